@@ -18,6 +18,7 @@ from tests.pages.halls import ADA, BEN, CLEO, PhonePool, Phones, RunningHall, ex
 from tests.pages.idle_waits import NothingLeftToDo, idle_limit
 from tests.pages.push_service import PushService
 from tests.pages.secret_councils import UMA
+from tests.pages.signing_out import choose_pin
 from tests.pages.test_apps import propose_app
 from tests.pages.test_keyboard import tab_to
 from tests.pages.test_phone_copies import COUNT_COPIES
@@ -183,6 +184,7 @@ def test_member_signs_in_votes_and_comments(
     cleo.goto(f"{hall.url}/off")
     assert cleo.evaluate(COUNT_COPIES) > 0
     cleo.get_by_role("button", name="Sign out").click()
+    choose_pin(cleo)
     expect(cleo.get_by_role("heading", name="You are signed out.")).to_be_visible()
     assert cleo.evaluate(COUNT_COPIES) == 0
 
@@ -273,4 +275,5 @@ def test_browser_decrypts_the_halls_push_message(
         # Ben signs out while the hall is off: the next person at this phone must not read notifications for him.
         ben.goto(f"{hall.url}/off")
         ben.get_by_role("button", name="Sign out").click()
+        choose_pin(ben)
         assert push_service.came.get(timeout=60)["messageType"] == "unregister"

@@ -101,6 +101,8 @@ def test_a_council_is_founded_despite_mishaps_and_invites_two_neighbours(evening
     assert find_barriers(ana) == []
     intercept_next(ana, "**/begin?*", drop_response)
     submit_founding_form(ana, "Ana")
+    expect(ana.get_by_text("Someone already uses this browser.")).to_be_visible()  # It could be another founder.
+    ana.get_by_role("button", name="Start", exact=True).click()
     expect(ana.get_by_text(BROKEN)).to_be_visible()
     server_error = {"rule": "fault", "message": "Something went wrong on the server."}
     intercept_next(ana, "**/session", lambda route: route.fulfill(status=500, json=server_error))
@@ -130,6 +132,10 @@ def test_a_council_is_founded_despite_mishaps_and_invites_two_neighbours(evening
     expect(late.get_by_role("heading", name="This page is for members.")).to_be_visible()
     expect(late.locator("#letter button")).to_be_enabled()
     expect(late.locator("#asked")).to_be_empty()
+    # He cannot know that his founding never arrived: the server may have been emptied since.
+    assert {"device", "words"} <= set(
+        late.evaluate("import(STATIC + '/browser_storage.js').then(({ names }) => names())")
+    )
 
     asked = re.search(r"what is word (\d+)\?", ana.locator("#paper").inner_text())
     assert asked

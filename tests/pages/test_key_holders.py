@@ -11,6 +11,7 @@ from tests.pages.hall_commands import run_moot
 from tests.pages.halls import ADA, BEN, BROKEN, CLEO, KEEP, Phones, drop_response, intercept_next, run_hall, store_keys
 from tests.pages.other_councils import IDA, JON, KIM, found_council_of_three
 from tests.pages.raw_requests import post_json, sign_in_headers
+from tests.pages.signing_out import PIN, choose_pin, enter_pin
 from tests.pages.test_phone_mishaps import dump_storage, open_invitation, read_key, read_words, type_words
 from tests.pages.test_restored_backup import leave_council
 
@@ -118,7 +119,7 @@ def test_neither_a_visitors_key_nor_an_unused_invitation_hides_the_pin(phones, h
     expect(computer.get_by_role("navigation", name="Mill Lane")).to_be_visible()
 
 
-def test_new_words_are_new_and_cost_the_working_key_only_after_a_warning(phones, hall):
+def test_new_words_are_new_and_the_working_key_stays_until_they_are_confirmed(phones, hall):
     phone = phones.new()
     old_words = apply(phone, hall, "Emil")
     old_key = read_key(phone)
@@ -135,13 +136,23 @@ def test_new_words_are_new_and_cost_the_working_key_only_after_a_warning(phones,
     expect(phone.get_by_text(BROKEN)).to_be_visible()
     assert not has_words(phone)
     press(phone, "Yes, it’s me")
-    expect(phone.get_by_text("you cannot vote on this phone until")).to_be_visible()
+    asks_for_pin = phone.locator("#join:not([aria-busy])").get_by_text("Choose a PIN for both keys")
+    expect(asks_for_pin).to_be_visible()
+    with phone.expect_response("**/keys"):
+        press(phone, "Yes, it’s me")
+    expect(asks_for_pin).to_be_visible()
     assert read_key(phone) == old_key
-    phone.evaluate(KEEP, ["above valley", "his key as a delegate"])
+    phone.get_by_label("Choose a 4-digit PIN").fill(PIN)
     press(phone, "Yes, it’s me")
     assert read_words(phone) != old_words
     assert read_key(phone) != old_key
-    assert "his key as a delegate" in dump_storage(phone)
+
+    phone.goto(f"{hall.url}/open")
+    phone.get_by_label("Your name").select_option(index=1)
+    enter_pin(phone)
+    expect(phone.locator(".me")).to_have_text("Emil")
+    assert read_key(phone) == old_key
+    assert dump_storage(phone).count('"salt"') == 2, "the new key still waits"
 
 
 def test_moot_hall_asks_before_it_adds_the_key_of_someone_who_is_signed_in(phones, hall):
@@ -220,6 +231,15 @@ def test_each_applicant_to_another_council_is_asked_whether_the_key_is_hers(phon
     assert read_words(tablet) == words
 
 
+def test_a_namesake_is_asked_whether_the_key_is_hers(phones, hall):
+    tablet = phones.new()
+    apply(tablet, hall, "Ilka")
+    open_invitation(tablet, hall, IDA, hall.ash, "letter for another Ilka")
+    tablet.get_by_label("Your name").fill("Ilka")
+    press(tablet, "Ask to join")
+    expect(tablet.get_by_text(IS_IT_YOU)).to_be_visible()
+
+
 def test_words_of_a_request_that_the_hall_does_not_know_are_not_passed_on_unasked(phones, hall):
     tablet = phones.new()
     fill_in_invitation(tablet, hall, "Lena")
@@ -279,8 +299,18 @@ def test_a_member_is_asked_before_she_uses_the_key_of_a_council_that_the_hall_la
     type_words(tablet, hall, KIM)
     expect(tablet.locator("#said")).to_contain_text(IS_IT_YOU)
     type_words(tablet, hall, KIM, pin="1618")
-    expect(tablet.locator("#said")).to_contain_text("they will need their recovery words")
+    for _ in range(2):
+        expect(tablet.locator("#mine:not([aria-busy]) #said")).to_contain_text("That person has to sign out first.")
+        with tablet.expect_response("**/session"):
+            press(tablet, "It’s me")
     assert read_key(tablet) == key
+    tablet.get_by_role("link", name="Only if the key in this browser is yours").click()
+    press(tablet, "Sign out")
+    choose_pin(tablet)
+    expect(tablet.get_by_role("heading", name="You are signed out.")).to_be_visible()
+    type_words(tablet, hall, KIM, pin="1618")
+    expect(tablet.locator("#said")).to_contain_text("Now a member has to confirm it.")
+    assert dump_storage(tablet).count('"salt"') == 2
 
 
 @pytest.mark.parametrize("failure", ["write", "signature"])

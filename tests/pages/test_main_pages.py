@@ -8,6 +8,7 @@ from playwright.sync_api import Page, expect
 from tests.pages.editor import open_preview, sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, go_away
 from tests.pages.messages import find_message, reply_to
+from tests.pages.signing_out import choose_pin
 from tests.pages.tabs import open_settings, open_tab, press_row
 from tests.pages.waiting import wait_until
 from tests.support.harness.repetitions import covered_by, repetitions
@@ -135,6 +136,7 @@ def test_us_page_lists_members_and_me_page_manages_the_account(phones: Phones) -
     phone.get_by_role("button", name="Sign out").click()
     expect(phone.get_by_role("dialog")).to_contain_text("Ring")
     phone.get_by_role("button", name="Sign out anyway").click()
+    choose_pin(phone)
     expect(phone.get_by_role("heading", name="This page is for members.")).to_be_visible()
     phone.reload()
     expect(phone.get_by_role("heading", name="This page is for members.")).to_be_visible()

@@ -16,6 +16,7 @@ from playwright.sync_api import Browser, expect
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall, unfold, wait_until_idle
 from tests.pages.shortcuts import fetch_text, open_phone, sign_in_phone
+from tests.pages.signing_out import BASIC_PAGES, LIST_CACHED_PAGES, choose_pin
 from tests.pages.tabs import open_tab
 from tests.pages.votes import expect_queued, expect_sent
 from tests.pages.waiting import wait_until
@@ -165,7 +166,7 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
     "tests/pages/test_offline.py::test_two_windows_send_waiting_answers_once_and_keep_drafts",
     "tests/pages/test_counting_rules.py::test_offline_vote_waits_and_is_sent_automatically",
 )
-def test_offline_answers_are_sent_automatically_and_signing_out_leaves_nothing(
+def test_offline_answers_are_sent_automatically_and_signing_out_leaves_no_pages(
     phones: Phones, hall: RunningHall, question: Ask
 ) -> None:
     vote, asked = hall.asks("Do we heat with wood?"), f"{hall.path}/quick/{question('Pizza', 'Soup')}"
@@ -190,8 +191,9 @@ def test_offline_answers_are_sent_automatically_and_signing_out_leaves_nothing(
     ben.context.set_offline(True)
     ben.goto(f"{hall.path}/letters")
     ben.get_by_role("button", name="Sign out").click()
+    choose_pin(ben)
     expect(ben.get_by_role("heading", name="You are signed out.")).to_be_visible()
-    assert ben.evaluate(KEPT) == []
+    assert ben.evaluate(LIST_CACHED_PAGES) == BASIC_PAGES
 
 
 def test_stored_pages_of_other_people_and_old_scripts_are_not_shown(phones: Phones, hall: RunningHall) -> None:
@@ -205,8 +207,8 @@ def test_stored_pages_of_other_people_and_old_scripts_are_not_shown(phones: Phon
     wait_until(ben, f"() => ({KEPT})().then((found) => !found.some((one) => one.includes('older')))")
     phones.sign_in(ben, CLEO)
     ben.context.set_offline(True)
-    with pytest.raises(Exception, match="ERR_"):
-        ben.goto(f"{hall.path}/decided")
+    ben.goto(f"{hall.path}/decided")
+    expect(ben.get_by_text("This page is not saved on this phone")).to_be_visible()
 
 
 def test_stored_pages_are_refreshed_after_a_decision(phones: Phones, hall: RunningHall) -> None:
@@ -386,11 +388,6 @@ def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: RunningHal
     ben.goto(f"{hall.url}/off")  # At this address, the page does not keep trying the server.
     expect(ben.get_by_role("heading", name="The server cannot be reached.")).to_be_visible()
     assert find_barriers(ben) == []
-    # People who have not written down their recovery words would lose them, so the page shows them first.
-    ben.evaluate("import(`${STATIC}/browser_storage.js`).then(({ keep }) => keep('words', new Uint8Array(32)))")
-    ben.get_by_role("button", name="Sign out").click()
-    expect(ben.locator("#words li")).to_have_count(24)
-    ben.evaluate("import(`${STATIC}/browser_storage.js`).then(({ forget }) => forget('words'))")
     ben.goto(f"{hall.path}/me")
     ben.context.set_offline(False)
     expect(ben.get_by_role("link", name="Add a device")).to_be_visible()  # the page loads by itself
@@ -403,9 +400,9 @@ def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: RunningHal
     ben.get_by_role("button", name="Sign out").click()
     expect(ben.get_by_role("dialog")).to_contain_text("signs in here in time:Do we heat with wood?")
     ben.get_by_role("button", name="Sign out anyway").click()
+    choose_pin(ben)
     expect(ben.get_by_role("heading", name="You are signed out.")).to_be_visible()
-    expect(ben.get_by_text("Nothing of yours is left")).to_have_attribute("hidden", "")
-    assert ben.evaluate(KEPT) == []
+    assert ben.evaluate(LIST_CACHED_PAGES) == BASIC_PAGES
     ben.context.set_offline(False)
     ben.goto(hall.path)
     expect(ben.locator(".me")).to_have_count(0)

@@ -25,6 +25,7 @@ from tests.pages.halls import (
 from tests.pages.messages import send_message
 from tests.pages.other_councils import IDA, JON, KIM, found_council_of_three
 from tests.pages.raw_requests import post_json, sign_in_headers
+from tests.pages.signing_out import choose_pin
 from tests.pages.tabs import open_tab
 from tests.pages.votes import expect_queued
 from tests.pages.waiting import wait_for_app
@@ -411,6 +412,7 @@ def test_a_hidden_vote_that_stays_after_signing_out_does_not_name_its_answer(pho
     ben.goto(f"{hall.url}/off")
     ben.get_by_role("button", name="Sign out").click()
     ben.get_by_role("button", name="Sign out anyway").click()
+    choose_pin(ben)
     expect(ben.get_by_role("heading", name="You are signed out.")).to_be_visible()
     stored = dump_storage(ben)
     mentions = stored.count("Quince"), stored.count("Medlar")
@@ -420,6 +422,7 @@ def test_a_hidden_vote_that_stays_after_signing_out_does_not_name_its_answer(pho
 def test_a_hidden_answer_is_not_stored_after_another_tab_has_signed_out(phones, hall):
     address = hall.asks("Which hedge?", "approval/1", ["Hazel", "Privet"], hidden=True)
     ben = phones.of(BEN)
+    ben.add_init_script("BroadcastChannel.prototype.addEventListener = () => {}")  # This tab has not heard of it yet.
     ben.goto(address)
     ben.get_by_role("checkbox", name="Hazel").check()
 
@@ -429,6 +432,7 @@ def test_a_hidden_answer_is_not_stored_after_another_tab_has_signed_out(phones, 
         other.goto(f"{hall.url}/off")
         other.get_by_role("button", name="Sign out").click()
         other.get_by_role("button", name="Sign out anyway").click()
+        choose_pin(other)
         expect(other.get_by_role("heading", name="You are signed out.")).to_be_visible()
         route.fulfill(response=response)
 

@@ -34,7 +34,7 @@ from tests.support.pages.phone_votes import MONEY, NAMES, TASKS, send_vote
 
 KEPT = """async () => {
   const { names, kept } = await import(STATIC + '/browser_storage.js');
-  const values = await Promise.all((await names()).filter((name) => !/^(device$|asked |councils )/.test(name)).map(kept));
+  const values = await Promise.all((await names()).filter((name) => !/^(device$|asked |councils |owner )/.test(name)).map(kept));
   const isPublic = (value) => ['id,revision,depth,time,since', 'name,id,kind,subject'].includes(Object.keys(value).join());  // every member sees that of a vote
   const { receipt = '{}', ...session } = sessionStorage;
   const { member, headers, time, hasArrived, ...rest } = JSON.parse(receipt);  // headers are in the log

@@ -188,10 +188,10 @@ def test_input_in_an_old_tab_lets_no_key_without_a_pin_expire(phones: Phones) ->
     script = """async () => {
       const { kept, ownDevice } = await import(STATIC + "/browser_storage.js");
       const { watch } = await import(STATIC + "/shared_computer.js");
-      await ownDevice();
+      const previous = await ownDevice();
       const listen = self.addEventListener, listeners = {};
       self.addEventListener = (type, listener) => (listeners[type] = listener);  // so that its end can be awaited
-      watch(() => {});
+      watch({ ...previous, until: Date.now() }, () => {});
       self.addEventListener = listen;
       await listeners.keydown();
       return "until" in (await kept("device"));

@@ -30,6 +30,7 @@ class NewPhone(msgspec.Struct, frozen=True):
     possession: the phone's signature, which proves that it holds its key.
     lost: the phones that it replaces.
     doubters: the members who have said that they do not know about it.
+    lost_doubters: the lost phones that have said so. Whoever holds one may not be its owner.
     is_computer: whether it says that it is a computer, which will keep a copy of the council.
     """
 
@@ -40,6 +41,10 @@ class NewPhone(msgspec.Struct, frozen=True):
     lost: tuple[LostPhone, ...] = ()
     doubters: tuple[bytes, ...] = ()
     is_computer: bool = False
+    lost_doubters: tuple[bytes, ...] = ()
+
+    def is_doubted_by(self, member: bytes, device: bytes) -> bool:
+        return member in self.doubters or device in self.lost_doubters
 
     def has_valid_proofs(self, council: bytes, person: bytes) -> bool:
         """Return whether all signatures of the new phone are valid.
@@ -76,14 +81,21 @@ class NewPhones:
         """
         earlier = self._store.get(phone.membership.hex())
         if earlier is not None and earlier.device == phone.device:
-            phone = structs.replace(phone, doubters=earlier.doubters)
+            phone = structs.replace(phone, doubters=earlier.doubters, lost_doubters=earlier.lost_doubters)
         self._store.put(phone.membership.hex(), phone)
 
-    def add_doubter(self, phone: NewPhone, member: bytes) -> None:
-        """Record that a member does not know about a waiting phone. Anyone can still confirm it."""
-        self._store.put(
-            phone.membership.hex(), structs.replace(phone, doubters=tuple(dict.fromkeys((*phone.doubters, member))))
-        )
+    def add_doubter(self, phone: NewPhone, member: bytes, device: bytes) -> None:
+        """Record that a member has said on a device that she does not know about a waiting phone.
+
+        Anyone can still confirm it.
+        """
+        if phone.is_doubted_by(member, device):
+            return
+        if member == phone.membership and any(lost.device == device for lost in phone.lost):
+            phone = structs.replace(phone, lost_doubters=(*phone.lost_doubters, device))
+        else:
+            phone = structs.replace(phone, doubters=(*phone.doubters, member))
+        self._store.put(phone.membership.hex(), phone)
 
     def list_waiting(self, council: Council) -> list[NewPhone]:
         """List the members' new phones that still have to be added to the council's log, the oldest first.

@@ -162,6 +162,6 @@ def doubt_new_phone(visit: VisitDependency, data: JSONBody[PhoneReference]) -> A
     """
     for phone in visit.hall.list_new_phones(visit.council):
         if phone.device.hex() == data.device:
-            visit.hall.new_phones.add_doubter(phone, visit.me)
+            visit.hall.new_phones.add_doubter(phone, visit.me, visit.device)
             visit.hall.service.signal_change()
     return Accepted()

@@ -10,6 +10,7 @@ from node.engine.councils.node_listings import get_node_listings
 from node.views.messages.members.contact_details import find_contact_details
 from node.views.messages.motions.effect_wording import word_line
 from node.views.messages.operations import own_action_text
+from node.views.queries.councils import build_council_line
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.views.queries.members.signed_operations import build_signed_operations
 from node.views.queries.motions.redundant_actions import list_absent_members
@@ -87,7 +88,7 @@ def show_account(visit: VisitDependency, show: FromQuery[str] = "", id: FromQuer
         "reach": lambda: render_page(
             visit, "settings_reach.html", reach=find_contact_details(visit.service, visit.council, visit.me)
         ),
-        "sign-out": lambda: render_page(visit, "settings_sign_out.html", export=find_export_command(visit)),
+        "sign-out": lambda: _render_sign_out(visit),
         "words": lambda: render_page(visit, "settings_words.html", can_renew_here=_can_renew_here(visit)),
     }
     response = screens[show]() if show in screens else _render_settings(visit)
@@ -112,6 +113,25 @@ def _render_settings(visit: Visit) -> Response[str]:
         reach=find_contact_details(visit.service, visit.council, visit.me),
         told=_find_channels(visit),
         muted=_list_muted(visit),
+    )
+
+
+def _render_sign_out(visit: Visit) -> Response[str]:
+    """Render the screen for signing out. It offers to remove this device only if someone could confirm a new one."""
+    this_device = format_did_key(visit.device)
+    only_in = []
+    for council, membership in visit.hall.list_device_memberships(visit.device):
+        if council.charter.chooses:
+            continue
+        devices = build_signed_operations(visit.hall.service, council, membership, most=1).devices
+        if not any(one.until is None and not one.kinds and one.device != this_device for one in devices):
+            only_in.append(council)
+    return render_page(
+        visit,
+        "settings_sign_out.html",
+        export=find_export_command(visit),
+        only_device=[build_council_line(visit.hall.service, council).name for council in only_in],
+        can_remove=all(len(council.head.members) > 1 for council in only_in),
     )
 
 

@@ -114,7 +114,8 @@ def show_join_page(hall: HallDependency, request: BrowserRequest) -> Response[st
     me = hall.find_membership(council, hall.find_device(request))
     if me is not None and me != code.membership:
         # The code is for someone else. Its cookie would make this the member's first page after the session has ended.
-        return Redirect("/", cookies=[hall.cookies.build_invitation_cookie("", 0)])
+        home = f"/c/{format_operation_id(council.id)}?invited=true"
+        return Redirect(home, cookies=[hall.cookies.build_invitation_cookie("", 0)])
     if code.membership:
         return _render_key_renewal(hall, request, council, code.membership)
     envelope = hall.service.find_envelope(council.id, code.invitation)

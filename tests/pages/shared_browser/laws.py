@@ -51,18 +51,18 @@ def check_grantable(record):
             raise BrokenLaw("words", f"{claim.who} has words whose request ({claim.kind}) can never be granted")
 
 
-def check_nothing_lost(record, before, after, who, accepted):
+def check_nothing_lost(record, before, after, accepted):
     """Check that a step has taken no only key, and no unwritten words, from a member or from someone who waits.
 
     before, after: the browser's holdings.
-    accepted: the warnings after which `who` pressed again, and `sign_out` if she signed out.
+    accepted: the warnings after which the step's person pressed again.
     """
     lost = before.keys - after.keys
     needed = [one for one in record.claims if one.state in ("open", "granted")]
     for claim in needed:
         if claim.person in lost and claim.person not in record.papers:
             raise BrokenLaw("kept", f"{claim.who} has lost unwritten words ({claim.kind}, {claim.state})")
-        if claim.device not in lost or _is_announced(claim, who, accepted):
+        if claim.device not in lost or _is_announced(claim, accepted):
             continue
         # A key that still waits does not stand in for one that works.
         spares = [one for one in needed if one.membership == claim.membership and one.state in ("granted", claim.state)]
@@ -83,14 +83,18 @@ def check_signed_out(record, who, holdings, screen):
         raise BrokenLaw("signed out", f"{who} has left behind her {', '.join(found)}")
 
 
+def check_keys_stay(who, before, after):
+    """Check that signing out has taken no key or words at all, even if their owner has others."""
+    if before.keys - after.keys:
+        raise BrokenLaw("kept", f"{who} has lost a key by signing out")
+
+
 def check_reachable(record, who, holdings, screen):
     """Check that a member with a locked key has got in, or sees what blocks her: a warning, or another's pages."""
     has_locked_key = any(one.device in holdings.locked for one in record.list_claims(who, "granted"))
-    if has_locked_key and screen.kind != "member" and screen.warning not in ("taken", "occupied"):
+    if has_locked_key and screen.kind != "member" and screen.warning not in ("taken", "occupied", "unplaced"):
         raise BrokenLaw("reachable", f"{who} cannot get to her locked key, and sees {screen}")
 
 
-def _is_announced(claim, who, accepted):
-    if claim.state == "open" and "applicant" in accepted:
-        return True
-    return claim.who == who and bool(accepted & {"working", "sign_out"})
+def _is_announced(claim, accepted):
+    return claim.state == "open" and "applicant" in accepted

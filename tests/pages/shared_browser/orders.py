@@ -5,12 +5,13 @@ from dataclasses import dataclass
 from .councils import COUNCILS
 from .record import PINS
 
-_CHANCES = {"pin": 0.35, "lose": 0.15, "open": 0.15, "return": 0.3}
+_CHANCES = {"pin": 0.35, "lose": 0.15, "open": 0.15, "return": 0.3, "off": 0.4}
 _OPTIONS = {
     "apply": ("pin", "lose", "open", "return"),
     "renew": ("pin", "lose", "open"),
     "type_words": ("pin", "lose", "open"),
     "press": ("lose",),
+    "sign_out": ("off",),
 }
 _WEIGHTS = {
     "apply": 3,
@@ -34,7 +35,8 @@ class Step:
     """One thing that a person does, or that the members do about her.
 
     options: a council, and any of `pin` (she chooses one), `lose` (the response is lost), `open` (she fills in the form
-    and walks away) and `return` (she applies with the words of a former membership).
+    and walks away), `return` (she applies with the words of a former membership) and `off` (the server is off when she
+    presses).
     """
 
     who: str

@@ -2,6 +2,8 @@
 
 from dataclasses import dataclass
 
+from tests.pages.signing_out import choose_pin
+
 from . import laws
 from .claims import CLAIMING_PATHS, ClaimListener
 from .record import PINS, derive_person_key
@@ -9,6 +11,10 @@ from .screens import press_form, read_screen
 from .storage import read_holdings, store_hidden_answer
 
 _PAUSE = "{ const now = Date.now; Date.now = () => now() + 11 * 60000; }"
+_HAS_ENDED = """() => {
+  const form = document.querySelector("form[data-act=done]");
+  return !form || form.querySelector("[role=status]").textContent;
+}"""
 
 
 @dataclass
@@ -24,7 +30,7 @@ class People:
     """The users of one browser. Each public method that takes a step is an action of an order.
 
     page: a tab without scripts, through which the test reads the storage.
-    accepted: the warnings after which the present step's person has pressed again, and `sign_out` if she signed out.
+    accepted: the warnings after which the present step's person has pressed again.
     """
 
     def __init__(self, page, url, councils, record, write_diary):
@@ -111,14 +117,15 @@ class People:
         tab, screen = self._enter(step.who)
         if self._is_own(step.who, screen):
             store_hidden_answer(self._page, step.who)
-            settings = f"{self._url}{tab.locator('body').get_attribute('data-path')}/me?show=sign-out"
-            screen = _submit_action(tab, settings, "done")
-            if screen.kind == "words":
-                self._copy_words(step.who, tab, screen)
-                screen = _submit_action(tab, settings, "done")
-            self.accepted.add("sign_out")
+            before = self.read_holdings(step.who)
+            tab.goto(f"{self._url}{tab.locator('body').get_attribute('data-path')}/me?show=sign-out")
+            _press_sign_out(tab, PINS[step.who], before.open_device in before.locked, "off" in step.options)
             self._write_diary("signs out")
-            laws.check_signed_out(self._record, step.who, self.read_holdings(step.who), screen)
+            after = self.read_holdings(step.who)
+            tab.close()
+            tab = self._open("/")
+            laws.check_signed_out(self._record, step.who, after, read_screen(tab))
+            laws.check_keys_stay(step.who, before, after)
         tab.close()
 
     def leave(self, step):
@@ -183,7 +190,7 @@ class People:
 
     def _answer(self, who, tab, warning):
         """Do what a warning asks of this person, and return whether she then presses again."""
-        if warning == "four":
+        if warning in ("four", "working"):
             _fill_folded(tab.locator("#figures"), PINS[who])
             return True
         if warning == "member":
@@ -191,7 +198,7 @@ class People:
         if warning == "occupied" and self._record.find_owner(self.read_holdings(who).open_words) == who:
             self._open_and_copy_words(who)
             return True
-        return warning in ("applicant", "working")
+        return warning == "applicant"
 
     def _enter(self, who):
         """Open the address, and try each entry with the person's name under "Who are you?". Return tab and screen."""
@@ -255,6 +262,18 @@ def _find_door(tab):
 def _fill_folded(field, text):
     field.evaluate("(field) => { field.closest('details').open = true; }")
     field.fill(text)
+
+
+def _press_sign_out(tab, pin, has_pin, is_off):
+    """Press "Sign out", choose a PIN if the key has none, and wait until the page leaves or says why it stays."""
+    button = tab.locator("form[data-act=done] button.do:enabled:not([aria-disabled])")
+    button.wait_for()
+    tab.context.set_offline(is_off)
+    button.click()
+    if not has_pin:
+        choose_pin(tab, pin)
+    tab.wait_for_function(_HAS_ENDED, polling=20)
+    tab.context.set_offline(False)
 
 
 def _submit_action(tab, address, action, words=None):

@@ -4,9 +4,11 @@ import re
 
 FAULTS = {
     "no question about the user": (r'warnOnce\(form, "member"\)', "null"),
-    "silent renewal": (r'warnOnce\(form, "working"\)', "null"),
+    "renewal deletes": (r"await lockKey\(device, ?pin\);(?=\s*})", ""),
+    "sign-out deletes": (r"await lockKey\(device, ?pin\);(?=\s*form)", ""),
+    "the server is told first": (r"(await lockSession\(\);\s*await tryEnd)", r"await endHallSession(); \1"),
     "answers outlast sign-out": (r"\(said\|", "("),
-    "no question for a PIN": (r"pinForm\.hidden = false;", ""),
+    "no question for a PIN": (r"offerPinForm\(pinForm, ?await people\(\)", "offerPinForm(pinForm, []"),
 }
 """Name -> a pattern in the scripts, and what replaces it."""
 

@@ -64,7 +64,7 @@ class Story:
         self._holdings = self._people.read_holdings(step.who)
         laws.check_keys_apart(self._record)
         laws.check_grantable(self._record)
-        laws.check_nothing_lost(self._record, before, self._holdings, step.who, self._people.accepted)
+        laws.check_nothing_lost(self._record, before, self._holdings, self._people.accepted)
 
     def _list_applications(self, who):
         return [one for one in self._record.list_claims(who, "open") if one.kind == "apply"]

@@ -36,6 +36,7 @@ _READ = f"""async (pins) => {{
     device: device ? [...device.publicKey] : null,
     words: words ? [...words] : null,
     locked: await Promise.all(locked),
+    unreadable: entries.filter(isLocked).flatMap(([, {{ secret, publicKey }}]) => (secret ? [[...publicKey]] : [])),
     text: JSON.stringify([others, {{ ...localStorage }}], (_, one) => (typeof one === "bigint" ? String(one) : one)),
   }};
 }}"""
@@ -70,7 +71,7 @@ def read_holdings(page):
     return Holdings(
         stored["device"] and format_did_key(bytes(stored["device"])),
         stored["words"] and _derive_key(stored["words"]),
-        frozenset(map(_derive_key, seeds)),
+        frozenset([*map(_derive_key, seeds), *(format_did_key(bytes(key)) for key in stored["unreadable"])]),
         stored["text"],
     )
 

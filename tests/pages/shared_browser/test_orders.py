@@ -43,7 +43,9 @@ def test_words_stay_apart_from_other_requests_and_sessions(browser, hall, order)
     ("fault", "law", "order"),
     [
         ("no question about the user", "apart", "Annika apply mill, Bruno apply ash"),
-        ("silent renewal", "kept", "Annika apply, Annika grant, Annika write_down, Annika renew"),
+        ("renewal deletes", "kept", "Annika apply, Annika grant, Annika write_down, Annika renew"),
+        ("sign-out deletes", "kept", "Annika apply, Annika grant, Annika sign_out off, Annika sign_in"),
+        ("the server is told first", "signed out", "Annika apply pin, Annika grant, Annika sign_out off"),
         ("answers outlast sign-out", "signed out", "Annika apply pin, Annika grant, Annika sign_out"),
         ("no question for a PIN", "reachable", "Annika apply pin, Annika grant, Annika pause, Annika sign_in"),
     ],

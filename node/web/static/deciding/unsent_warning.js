@@ -1,11 +1,10 @@
 // @ts-check
 // Before someone signs out, name what they have not sent.
 import { listDraftTexts } from "../sending/drafts.js";
-import { labelOf } from "../frame/form_submit.js";
 import { hasReachedFiles, listQueued } from "../sending/outbox.js";
 import { create } from "../base/own_lines.js";
 import { gettext } from "../base/phone_words.js";
-import { ask } from "../frame/moved_buttons.js";
+import { confirmLoss } from "../frame/question_sheet.js";
 import { nameVote } from "../voting/unsent_votes.js";
 import { listUnsentVotes } from "../voting/vote_queue.js";
 
@@ -35,13 +34,5 @@ export async function confirmSignOut(owner, button, isRevoked = false) {
     ...createList(gettext("These votes were not accepted:"), refused.map(nameVote)),
   ];
   if (!lists.length) return true;
-  const title = gettext("Some things are not sent yet");
-  const leave = create("button", { className: "do quiet", onclick: () => sheet.close("leave") }, gettext("Sign out anyway"));
-  const sheet = create("dialog", { className: "begins signing-out", ariaLabel: title }, create("h2", { tabIndex: -1, autofocus: true }, title), ...lists,
-    create("div", { className: "duo" }, create("button", { className: "do", onclick: () => sheet.close() }, gettext("Back")), leave));
-  button.textContent = labelOf(button);  // nothing is being sent
-  document.getElementById("main")?.append(sheet);
-  sheet.showModal();
-  ask(leave);  // a double tap must not answer it
-  return new Promise((resolve) => (sheet.onclose = () => resolve(sheet.returnValue === "leave"))).finally(() => sheet.remove());
+  return confirmLoss(button, gettext("Some things are not sent yet"), lists, gettext("Sign out anyway"));
 }

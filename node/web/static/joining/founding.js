@@ -1,25 +1,16 @@
 // Found the council of this hall, with keys that are created in this browser.
-import { kept } from "../base/browser_storage.js";
 import { decode } from "../base/codec.js";
 import { founded, founding } from "../keys/founding_keys.js";
-import { hex, unhex } from "../base/ids.js";
-import { noteOwnWords } from "./key_holder.js";
+import { unhex } from "../base/ids.js";
 import { nameIn, newKeys } from "./new_member_keys.js";
 import { envelope } from "../base/operation.js";
-import { preparedEnds, prepareEnd } from "../keys/person_key.js";
+import { prepareEnd } from "../keys/person_key.js";
 import { proofs } from "../keys/proofs.js";
 import { call } from "../sending/submit_operation.js";
-
-// A founder's membership has the id of her council.
-async function hasAskedToJoin() {
-  const device = await kept("device");
-  return Boolean(device) && (await preparedEnds(device)).some(({ council, membership }) => hex(council) !== hex(membership));
-}
 
 async function sendFounding(form, settings, query) {
   const draft = await call("/begin/draft", settings);
   await founding();
-  if (!(await hasAskedToJoin())) noteOwnWords(form);  // a founder tries again, or starts again
   const { device, person } = await newKeys(form, "begin");
   const { grant } = await proofs(person, device, unhex(draft.nonce));
   const body = { ...decode(unhex(draft.body)), person: person.publicKey, grant, name: 0 };

@@ -4,13 +4,13 @@ import { forget, kept } from "../base/browser_storage.js";
 import { hex } from "../base/ids.js";
 import { forgetWords } from "../keys/pin_lock.js";
 import { isWord, list, numbersOf, wordsOf } from "../keys/recovery_words.js";
-import { watch } from "../keys/shared_computer.js";
+import { watch } from "../base/shared_computer.js";
 import { showLoadWarning } from "../frame/page_loaded.js";
 
 const [form, device, seed] = [document.getElementById("paper"), await kept("device"), await kept("words")];
 const phrase = seed && (await wordsOf(seed).catch(showLoadWarning));  // the word list is a request of its own
 if (!seed) location.replace("/");
-if (device?.until) watch(() => location.replace("/"));  // the next user of a shared computer must not find the words
+if (device) watch(device, () => location.replace("/"));  // the next user of a shared computer must not find the words
 if (phrase) {
   tellForgetful();
   const [words, numbers] = [phrase.split(" "), await numbersOf(seed)];

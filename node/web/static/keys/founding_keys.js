@@ -1,29 +1,23 @@
 // A founder's keys are created before the council exists. If the response is lost, or another browser founds a council
-// first, it only becomes clear later whether they are a member's keys. A stored note records that this is still open,
-// and whether the keys are new.
-import { clear, forget, keep, kept } from "../base/browser_storage.js";
+// first, it only becomes clear later whether they are a member's keys. A stored note records that this is still open.
+// The keys are never deleted here: a hall that does not know them may have lost their council.
+import { forget, keep, kept } from "../base/browser_storage.js";
 import { signIn } from "../sending/submit_operation.js";
 
 const NOTE = "founding";
 
-// Call this before the keys are created. Keys that are here already are kept: they may be those of a member whose
-// council is being restored.
-export async function founding() {
-  if (!(await kept(NOTE))) await keep(NOTE, { fresh: !(await kept("device")) });
-}
+// Call this before the keys are created.
+export const founding = () => keep(NOTE, true);
+export const isFounding = async () => Boolean(await kept(NOTE));
 
-// Return whether these keys founded the council of this hall. If someone else did, delete the keys that were created
-// for it. Throw an error if that cannot be determined: a hall that only failed for a moment may know the keys.
+// Return whether these keys founded the council of this hall. Throw an error if that cannot be determined: a hall that
+// only failed for a moment may know the keys.
 export async function founded() {
-  const note = await kept(NOTE);
-  if (!note) return false;
-  const device = await kept("device");
-  const refusal = device && (await signIn(device).then(() => null, (error) => error));
-  if (refusal && refusal.rule !== "stranger") throw refusal;
+  const device = (await isFounding()) && (await kept("device"));
+  if (!device) return false;
+  const refusal = await signIn(device).then(() => null, (error) => error);
+  if (refusal?.rule === "stranger") return false;
+  if (refusal && !["asked", "standing"].includes(refusal.rule)) throw refusal;
   await forget(NOTE);
-  if (device && !refusal) return true;
-  if (!note.fresh) return false;
-  if (device?.shut) await forget(device.shut);
-  await clear();
-  return false;
+  return !refusal;
 }

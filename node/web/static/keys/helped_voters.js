@@ -1,5 +1,5 @@
 // The people whom this phone helps to vote on paper. A locked key of each of them is stored here.
-import { listed } from "./shared_computer.js";
+import { listed } from "../base/shared_computer.js";
 
 export const PREFIX = "paper ";
 

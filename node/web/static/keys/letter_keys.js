@@ -16,7 +16,7 @@ import { helped, keyFor } from "./helped_voters.js";
 import { keyOf } from "../base/key.js";
 import { hex, operationText } from "../base/ids.js";
 import { open, seal, unseal } from "./pin_lock.js";
-import { listed } from "./shared_computer.js";
+import { listed } from "../base/shared_computer.js";
 import { ending, proofs } from "./proofs.js";
 import { call, say, sayAll } from "../sending/submit_operation.js";
 

@@ -3,7 +3,8 @@
 // the owner leaves. The key is the 24 recovery words.
 import { keep, kept, listEntries } from "../base/browser_storage.js";
 import { keyOf } from "../base/key.js";
-import { hex, operationText } from "../base/ids.js";
+import { operationText } from "../base/ids.js";
+import { getEndPrefix } from "../base/key_owners.js";
 import { ending } from "./proofs.js";
 import { seedOf } from "./recovery_words.js";
 
@@ -19,14 +20,11 @@ export async function person(typed) {
 
 // While the person key is available, it also signs the revocation of this device, so that the owner can revoke it later
 // without the words.
-const PREFIX = "end ";
-/** @type {(device: Bytes) => string} */
-const nameOf = (device) => `${PREFIX}${hex(device)} `;
 /** @type {(person: Key, device: Key, council: Bytes, membership: Bytes) => Promise<void>} */
 export async function prepareEnd(person, device, council, membership) {
   const grant = await ending(person, council, membership, device.publicKey);
-  await keep(nameOf(device.publicKey) + operationText(membership), { council, membership, grant });
+  await keep(getEndPrefix(device.publicKey) + operationText(membership), { council, membership, grant });
 }
 
 /** @type {(device: Key) => Promise<unknown[]>} */
-export const preparedEnds = async (device) => (await listEntries(nameOf(device.publicKey))).map(([, revocation]) => revocation);
+export const preparedEnds = async (device) => (await listEntries(getEndPrefix(device.publicKey))).map(([, revocation]) => revocation);

@@ -23,6 +23,7 @@ export * from "../federation/matters.js";
 export * from "../federation/tier_answers.js";
 export * from "../federation/upward_proposals.js";
 export * from "../deciding/motions.js";
+export * from "../deciding/this_device.js";
 export * from "../deciding/committees.js";
 export * from "../deciding/rule_form.js";
 export * from "../deciding/quiet_members.js";

@@ -7,6 +7,9 @@ import { chat } from "../frame/chat.js";
 import { leaveFor, once } from "../frame/form_submit.js";
 import { hex, parseOperation } from "../base/ids.js";
 import { gettext, ngettext } from "../base/phone_words.js";
+import { offerPinForm } from "../keys/pin_form.js";
+import { unlockForGood } from "../keys/pin_lock.js";
+import { people } from "../base/shared_computer.js";
 import { insist } from "../proofs/proof_signatures.js";
 import { WEEK_MS, findText } from "../rescue/rescue_client.js";
 import { readLink, readPasted, signLink } from "../rescue/rescue_link.js";
@@ -24,7 +27,14 @@ const getHost = (origin) => new URL(origin).host;
 const say = (name, values) => (statusLine.textContent = name ? format(statusLine.dataset[name], values) : "");
 const showOnly = (...ids) => document.querySelectorAll("[data-step]").forEach((element) => (element.hidden = !ids.includes(element.id)));
 const link = new URLSearchParams(location.hash.slice(1)), device = await kept("device");
-const councils = device && !device.until ? await listCopiedCouncils() : [];
+// The copy of someone who has signed out needs her PIN.
+const lockedKeys = await people(), lockedCopies = new Map();
+for (const id of lockedKeys.length ? await listCopiedCouncils() : []) {
+  const state = await openCopy(id).getState();
+  const key = lockedKeys.find(({ publicKey }) => hex(publicKey) === state.device);
+  if (key) lockedCopies.set(id, key);
+}
+const councils = device && !device.until ? (await listCopiedCouncils()).filter((id) => !lockedCopies.has(id)) : [];
 let [council] = councils, rescue, timer;
 let target = null;  // the other server: {origin, sender}, {origin, start} or {origin, secret}
 let shared = `${location.origin}/rescue`, belongings;
@@ -170,7 +180,7 @@ async function begin() {
   target = null;
   offerReplacement().catch(() => {});  // as above
   const moved = await kept("moved").catch(() => null);
-  if (!council) return moved ? showNewAddress(moved.origin) : say("none");
+  if (!council) return moved ? showNewAddress(moved.origin) : say(lockedCopies.size ? "locked" : "none");
   if (councils.includes(link.get("council"))) council = link.get("council");
   await showCopy();
   say("looking");
@@ -204,6 +214,11 @@ onSubmit("rescue-move", () => {
 onSubmit("rescue-enrol", () => {
   problemLine.hidden = true;
   return rescue.confirmNewPhone().then(() => showNewAddress(target.origin), showProblem);
+});
+// A rescue takes days, so the key has to stay unlocked.
+offerPinForm(byId("shared"), council ? [] : [...new Set(lockedCopies.values())], async (name, pin) => {
+  await unlockForGood(name, pin);
+  location.reload();
 });
 addEventListener("hashchange", () => location.reload());
 await run(begin);

@@ -5,6 +5,7 @@ import { checkBeforeSigning } from "./deciding_kinds.js";
 import { sign } from "../base/key.js";
 import { hex, operationText, parseOperation, personText, unhex } from "../base/ids.js";
 import { envelope, hash } from "../base/operation.js";
+import { noteOwner } from "../base/key_owners.js";
 import { fetchUnlessStalled } from "./uploads.js";
 import { note } from "./recent_operations.js";
 
@@ -25,6 +26,7 @@ export async function signIn(device, offered = null) {
   const reply = await send(offered).catch((error) => (offered && error.status === 403 ? send(null) : Promise.reject(error)));
   if (reply.rule) throw Object.assign(new Error(reply.message), reply, { status: 403 });
   if (!device.until) await noteCouncils(personText(device.publicKey), reply.councils ?? []).catch(() => {});  // full storage must not lock anyone out
+  await noteOwner(device, reply).catch(() => {});  // as above
   return reply;
 }
 

@@ -159,3 +159,14 @@ async def test_a_member_who_does_not_know_about_a_phone_warns_the_others(street:
     assert (asked in own, "Yes, confirm it" in own) == (False, True), "she can still change her mind"
     assert not build_push_message(pages.hall, ADA.device(), (), 0, language).words
     assert (asked in other, "Ada does not know about this." in other) == (True, True)
+
+
+async def test_a_denial_on_the_lost_phone_is_not_put_in_its_owners_mouth(street: Street) -> None:
+    pages = street.pages
+    street.ask_for_new_phone(street.council)
+    assert (await pages.press(BEN, "/phones/doubt", {"device": BEN.device(1).hex()}))[0] == 200
+    street.ask_for_new_phone(street.council)
+    other = await pages.page(CYD)
+    assert "The phone that was reported as lost has answered" in other
+    assert "Ben does not know about this." not in other
+    assert "You said that you do not know" in await pages.page(BEN)
