@@ -301,11 +301,12 @@ export async function showCode(context, { voter, assembly }, formData, form) {
 const EASTERN_DIGITS = /[\u0660-\u0669\u06f0-\u06f9]/g;  // Arabic and Persian digits
 
 // Record the proxy of an absent member, signed with the key from that member's letter. Everyone can see who entered it.
-export async function enterSlip(context, { assembly, given: proxies, helped: comment }, formData) {
+export async function enterSlip(context, { assembly, helped: comment }, formData, form) {
   const [owner, to] = [formData.get("owner"), formData.get("to")], digits = formData.get("code").replace(EASTERN_DIGITS, (digit) => String(digit.charCodeAt(0) & 15)).replace(/\D/g, "");
   if (owner === to) throw new Error("same");
   if (digits.length !== 16) throw new Error("digits");
-  const letter = await keyOfCode(digits, parseOperation(owner)), [, replaces] = JSON.parse(proxies)[owner] ?? [];
+  const { replaces } = form.elements.owner.selectedOptions[0].dataset;
+  const letter = await keyOfCode(digits, parseOperation(owner));
   const signed = await appointByLetter(letter, context.council, assembly, to, { replaces }).catch((error) => {
     throw error.rule === "author" || error.status === 403 ? new Error("stranger") : error;
   });

@@ -6,6 +6,7 @@ They know only the words on the screen, and the council's state. Words that they
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 from datetime import datetime
 from decimal import Decimal
 from typing import Final
@@ -68,3 +69,37 @@ def judge_amounts(claim: Claim, balances: Mapping[str, Mapping[str, int]]) -> It
         shown[unit][second.replace("all of us", "ours")] -= credit
     if shown != {unit: Counter(amounts) for unit, amounts in balances.items()}:
         yield Fault("amounts", claim.page, f"{shown} is not {balances} | {claim.words}")
+
+
+@dataclass(frozen=True)
+class Press:
+    """One press of a form's button in a browser.
+
+    screen: the words of the page just before it.
+    signed: what it signed, or None.
+    message: what the page answered.
+    is_kept: whether the form still had its input afterwards.
+    """
+
+    screen: str
+    signed: object
+    message: str
+    is_kept: bool
+
+
+def judge_presses(page: str, presses: list[Press], expected: object, change: str, *, may_ask: bool) -> Iterator[Fault]:
+    """A form signs the state that its page has learned of. It asks again only after a change, which it names.
+
+    expected: what that state calls for, or None if there is nothing left to sign.
+    change: words that name the change.
+    may_ask: whether the change concerns the form.
+    """
+    *asked, last = presses
+    if last.signed != expected:
+        yield Fault("stale", page, f"{last.signed} is not {expected} | {last.screen}")
+    if len(asked) > may_ask:
+        yield Fault("needless", page, asked[-1].message)
+    if asked and may_ask and change not in asked[0].message:
+        yield Fault("unexplained", page, asked[0].message)
+    if not all(press.is_kept for press in asked):
+        yield Fault("input", page, last.screen)

@@ -2,6 +2,7 @@
 // scroll position are preserved.
 import { labelOf } from "./form_submit.js";
 import { holdAll, named } from "./moved_buttons.js";
+import { rememberServed } from "./served_copies.js";
 
 // A part in which the user has typed, chosen or pressed something is not updated until its form is sent. These forms
 // have been sent, but still look busy until the page shows the result.
@@ -12,12 +13,13 @@ export async function showSent(form, update) {
   sent.delete(form);
 }
 export const isPressed = (part) => [...part.querySelectorAll("form[aria-busy=true]")].some((form) => !sent.has(form));
-const isChanged = ({ options }) => ([...options].find((option) => option.defaultSelected) ?? options[0])?.selected === false;
-export const begun = (part) =>
-  isPressed(part) ||
-  (part.contains(document.activeElement) && document.activeElement.matches("textarea, input, select")) ||
-  [...part.querySelectorAll("select")].some(isChanged) ||
-  [...part.querySelectorAll("textarea, input")].some((input) => ["checkbox", "radio"].includes(input.type) ? input.checked !== input.defaultChecked : input.value !== input.defaultValue);
+export const isSent = (part) => [part, ...part.querySelectorAll("form[aria-busy=true]")].some((form) => sent.has(form));
+export function isChanged(field) {
+  if (field.options) return ([...field.options].find((option) => option.defaultSelected) ?? field.options[0])?.selected === false;
+  return ["checkbox", "radio"].includes(field.type) ? field.checked !== field.defaultChecked : field.value !== field.defaultValue;
+}
+export const hasInput = (part) => [...part.querySelectorAll("textarea, input, select")].some(isChanged);
+export const begun = (part) => isPressed(part) || (part.contains(document.activeElement) && document.activeElement.matches("textarea, input, select")) || hasInput(part);
 
 // A section keeps the key that it had first, since a browser may translate its summary.
 const sectionKeys = new WeakMap();
@@ -80,6 +82,12 @@ function keepSeen(part, next) {
   }
 }
 
+// Carry over to the next version of a part what its reader has read.
+export function keepRead(part, next) {
+  keepTexts(part, next);
+  keepSeen(part, next);
+}
+
 // Close a section in which something is only entered once. The result is shown above it.
 export function shut(form) {
   const section = form.closest("details[data-once]");
@@ -127,12 +135,12 @@ export function retell() {
 // Identify an element across updates, so that keyboard focus returns to the same button or to what has replaced it.
 const identify = (element) => [element.closest("[id]")?.id, element.tagName, element.getAttribute("href"), element.name, element.value, element.form && named(element.form), labelOf(element).trim()].join("\n");
 export function exchange(part, next) {
-  keepTexts(part, next);
-  keepSeen(part, next);
+  keepRead(part, next);
   keepSectionsOpen(part, next);
   keepStatuses(part, next);
   if (part.isEqualNode(next)) return;
   const focused = document.activeElement, { top, bottom } = focused.getBoundingClientRect();
+  rememberServed(next);
   part.replaceWith(document.adoptNode(next));
   if (focused.isConnected) return;
   const twin = [...document.querySelectorAll(`#main ${focused.tagName}`)].find((element) => identify(element) === identify(focused));
@@ -151,7 +159,9 @@ export function exchangeRows(list, next) {
   for (const [index, row] of rows.entries()) {
     const same = old.get(row.id);
     if (same?.matches(".pressed")) row.classList.add("pressed");
-    if (!same) list.insertBefore(row, list.children[index] ?? null);
-    else if (!begun(same)) exchange(same, row);
+    if (!same) {
+      rememberServed(row);
+      list.insertBefore(row, list.children[index] ?? null);
+    } else if (!begun(same)) exchange(same, row);
   }
 }

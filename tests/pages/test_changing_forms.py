@@ -1,0 +1,221 @@
+"""A yes does what the screen said, also if the council changes between loading a page, typing and pressing."""
+
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Browser, Page, Request, Route, expect
+
+from protocol.codec import decode
+from protocol.log.operation import Operation, decode_envelope
+from tests.life.predictions.law import Fault
+from tests.life.predictions.signing_law import Press, judge_presses
+from tests.pages.changing_forms import SCENES, Scene, Stage, prepare_short_term, read_time
+from tests.pages.halls import ADA, BEN, CLEO, Phones, intercept_next, run_hall, unfold, wait_until_idle
+from tests.pages.shortcuts import sign_in_phone, sign_text_on
+from tests.pages.signatures import sign_votes, split_address
+from tests.pages.votes import expect_sent
+from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import repetitions
+from tests.warm_moot import PreloadedMoot
+
+pytestmark = pytest.mark.long
+
+_NOTE_UPDATES = """document.addEventListener("renewed", ({ detail }) => (self.shownAt = Number(detail.getElementById("hours").dataset.now)))"""
+_READ_FIELD = "(field) => field.selectedOptions?.[0].text ?? (field.type === 'checkbox' ? field.checked : field.value)"
+
+
+@dataclass
+class Play:
+    """Ada's phone in a scene, and the operations that it has sent."""
+
+    us: Stage
+    scene: Scene
+    phone: Page
+    sent: list[Operation] = field(default_factory=list)
+
+    def note_request(self, request: Request) -> None:
+        if request.method == "POST" and request.url.endswith("/operations"):
+            data = request.post_data_buffer
+            envelopes = decode(data, len(data)) if "/c/" in request.url else [data]
+            self.sent += [decode_envelope(one).operation for one in envelopes]
+
+    def list_fields(self):
+        form = self.phone.locator(self.scene.beside or self.scene.form)
+        return [(form.locator(selector), value) for selector, value in self.scene.typed.items()]
+
+    def focus(self) -> None:
+        for control, _ in self.list_fields()[:1]:
+            unfold(control)
+            control.focus()
+
+    def type(self) -> None:
+        for control, value in self.list_fields():
+            unfold(control)
+            if isinstance(value, bool):
+                control.set_checked(value)
+            elif control.evaluate("(field) => field.matches('select')"):
+                control.select_option(label=value)
+            else:
+                control.fill(value)
+
+    def chatter(self) -> None:
+        """Let Cleo write something that concerns no form, and wait until the page has been updated."""
+        before = read_time()
+        self.us.say(CLEO, "proposal.open", {"title": 0, "text": 0}, texts=(f"A party at {before}",))
+        self.phone.wait_for_function("(at) => self.shownAt >= at", arg=before)
+
+    def change(self) -> None:
+        self.scene.change()
+        self.chatter()
+
+    def press(self) -> Press:
+        form = self.phone.locator(self.scene.form)
+        unfold(form)
+        screen = self.phone.inner_text("main")
+        form.locator("button:not([type])").first.click()
+        wait_until_idle(self.phone)
+        signed = [self.scene.read(one.body) for one in self.sent if one.kind in self.scene.kind.split()]
+        if signed:
+            return Press(screen, signed[self.scene.place], "", is_kept=True)
+        message = " ".join(self.phone.locator("main [role=status]").all_inner_texts())
+        is_kept = all(control.evaluate(_READ_FIELD) == value for control, value in self.list_fields())
+        return Press(screen, None, message, is_kept)
+
+    def press_until_signed(self) -> list[Press]:
+        """Press at most twice. In between, something unrelated happens."""
+        presses = [self.press()]
+        if presses[0].signed is None:
+            self.chatter()
+            presses.append(self.press())
+        return presses
+
+
+@contextmanager
+def open_scene(browser: Browser, home: Path, moot: PreloadedMoot, prepare, fault=None) -> Iterator[Play]:
+    """fault: a piece of the page's script, and what replaces it."""
+
+    def plant(route: Route) -> None:
+        response = route.fetch()
+        route.fulfill(response=response, body=response.text().replace(*fault))
+
+    with ExitStack() as stack:
+        us = Stage(stack.enter_context(use_clock(moot.clock)))
+        scene = prepare(us)
+        us.hall = stack.enter_context(run_hall(home, others=[us.world, *us.others], warm=moot))
+        phone = sign_in_phone(stack.enter_context(Phones(browser, us.hall.url, copies=0)), ADA)
+        phone.add_init_script(_NOTE_UPDATES)
+        if fault:
+            phone.route("**/page*.js", plant)
+        phone.goto(us.hall.place(us.world) + scene.path)
+        play = Play(us, scene, phone)
+        phone.on("request", play.note_request)
+        yield play
+
+
+def check_story(play: Play, order: str) -> list[Fault]:
+    """Take the steps in this order, press, and judge the presses."""
+    form = play.phone.locator(play.scene.form)
+    for step in order.split(", "):
+        getattr(play, step)()
+        if play.scene.after is None and not form.count():
+            return []  # There is nothing left to sign, and the page offers nothing.
+    is_changed = "change" in order
+    scene = play.scene
+    expected = scene.after if is_changed else scene.before
+    return list(judge_presses(scene.path, play.press_until_signed(), expected, scene.words, may_ask=is_changed))
+
+
+ORDERS = ["type, change", "type, chatter", "change, type", "focus, change, type"]
+IN_CI = ["order / type, change", "substitute / type, change", "count / type, change", "absence / focus, change, type"]
+ALL = dict.fromkeys([*IN_CI, *(f"{name} / {order}" for order in ORDERS for name in SCENES)])
+
+
+@pytest.mark.parametrize("story", repetitions([*ALL], quick=0, long=len(IN_CI)))
+def test_what_is_signed_is_what_the_page_shows(browser, tmp_path, warm_moot, story):
+    name, order = story.split(" / ")
+    with open_scene(browser, tmp_path / "home", warm_moot, SCENES[name]) as play:
+        faults = check_story(play, order)
+    assert not faults, "\n".join(map(str, faults))
+
+
+PLANTED = [
+    ("stale", "order / type, change", "if (isStale(form, button))", "if (false)"),
+    (
+        "needless",
+        "order / type, chatter",
+        "if (isStale(form, button))",
+        "if (!form.querySelector('[role=status]').textContent)",
+    ),
+    ("unexplained", "order / type, change", "...changes,", ""),
+    ("input", "order / type, change", "restoreChoices();", "part.reset();"),
+]
+"""The clause that has to notice, the story, and what is replaced by what in the page's script."""
+
+
+@pytest.mark.parametrize("planted", repetitions(PLANTED, quick=0, long=1), ids=lambda one: one[0])
+def test_the_law_notices_a_planted_fault(browser, tmp_path, warm_moot, planted):
+    clause, story, *fault = planted
+    name, order = story.split(" / ")
+    with open_scene(browser, tmp_path / "home", warm_moot, SCENES[name], fault) as play:
+        assert clause in {one.clause for one in check_story(play, order)}
+
+
+def test_a_change_during_a_press_does_not_slip_in(browser, tmp_path, warm_moot):
+    with open_scene(browser, tmp_path / "home", warm_moot, SCENES["order"]) as play:
+        held = []
+        intercept_next(play.phone, "**/orders/amount", held.append)
+        play.type()
+        with play.phone.expect_request("**/orders/amount"):
+            play.phone.get_by_role("button", name="Yes, I’ve ordered").click()
+        with play.phone.expect_request_finished(lambda request: request.url == play.phone.url):
+            play.scene.change()
+        expect(play.phone.locator("#table")).to_contain_text("Total: €20.00")
+        held[0].continue_()
+        expect(play.phone.locator("#table")).to_contain_text("Total: €23.00")
+
+
+@pytest.mark.exhaustive
+def test_a_phone_that_missed_midnight_does_not_sign_yesterday(browser, tmp_path, warm_moot):
+    with open_scene(browser, tmp_path / "home", warm_moot, SCENES["count"]) as play:
+        play.type()
+        play.us.pass_midnight()
+        play.phone.evaluate("(now) => { Date.now = () => now }", read_time())
+        play.phone.get_by_role("button", name="I’ve counted it").click()
+        expect(play.phone.get_by_text("a new day has begun")).to_be_visible()
+        assert play.sent == []
+        assert play.press().signed == play.scene.after
+
+
+@pytest.mark.exhaustive
+def test_a_note_stays_with_the_topic_that_its_form_names(browser, tmp_path, warm_moot):
+    with open_scene(browser, tmp_path / "home", warm_moot, SCENES["note"]) as play:
+        play.focus()
+        play.change()
+        play.type()
+        play.scene.change(play.us.say(BEN, "meet.point", {"title": 0}, texts=("The bins",)))
+        expect(play.phone.get_by_role("heading", name="The bins", level=1)).to_be_visible()
+        expect(play.phone.locator("#sentences")).to_contain_text("About: The roof")
+        assert play.press().signed == play.scene.after
+
+
+@pytest.mark.exhaustive
+def test_a_term_that_moves_with_the_clock_costs_no_press(browser, tmp_path, warm_moot):
+    with open_scene(browser, tmp_path / "home", warm_moot, prepare_short_term) as play:
+        play.type()
+        play.change()
+        assert play.press().signed
+
+
+def test_a_vote_takes_one_press_while_others_vote_and_comment(phones, hall):
+    address = hall.asks("Do we paint the gate?")
+    ben = phones.of(BEN)
+    ben.goto(address)
+    ben.get_by_role("radio", name="Yes", exact=True).check()
+    sign_votes(hall.node, *split_address(address), [(CLEO, "no")])
+    sign_text_on(hall, CLEO, address, "Green, please.")
+    expect(ben.locator("#talk").get_by_text("Green, please.")).to_be_attached()
+    ben.get_by_role("button", name="Vote", exact=True).click()
+    expect_sent(ben)
