@@ -103,7 +103,8 @@ const isWatched = (form) => Boolean(copyOf(form) && boxOf(form)) && !form.matche
 export function isStale(form, button) {
   // What is typed about a topic stays with that topic, which the form names.
   if (newest === firstPage || !isWatched(form) || "about" in form.dataset) return false;
-  return !isFresh(form, button.value ? [button] : []);
+  // A button can belong to the form from another live part, which has its own updates.
+  return !isFresh(form, listControls(form, "button[value]").filter((other) => other === button));
 }
 
 /** Return whether a form signs a day that has ended since the last update. @param {Form} form */
