@@ -186,7 +186,7 @@ def test_member_signs_in_votes_and_comments(
     cleo.get_by_role("button", name="Sign out").click()
     choose_pin(cleo)
     expect(cleo.get_by_role("heading", name="You are signed out.")).to_be_visible()
-    assert cleo.evaluate(COUNT_COPIES) == 0
+    assert cleo.evaluate(COUNT_COPIES) == 1, "only that of the council that the server lacks stays"
 
 
 @pytest.mark.engines
