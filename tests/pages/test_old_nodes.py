@@ -11,6 +11,10 @@ from tests.pages.valleys import LEA, MAX, UMA, found_commune, press_button, run_
 
 pytestmark = pytest.mark.long
 
+_CLAIM_REMOVALS = (
+    "document.addEventListener('readystatechange', () => (document.body.dataset.removals = ''), { once: true })"
+)
+
 
 @pytest.mark.parametrize("is_kept", [False, True])
 def test_the_new_phone_removes_the_old_laptop(browser, tmp_path, real_time_moot, is_kept):
@@ -50,4 +54,20 @@ def test_the_new_phone_removes_the_old_laptop(browser, tmp_path, real_time_moot,
             new.goto(f"{hill.phones.url}{path}/me?show=computer&id={format_node_key(UMA.node)}")
             expect(new.get_by_text("That computer is not listed under your name.")).to_be_visible()
         removals = hill.hall.ask("GET", f"/v1/councils/{path[3:]}/operations?kind=node.revoke")
-        assert {one["body"]["node"] for one in removals} == (set() if is_kept else {UMA.node.hex()})
+        assert [one["body"]["node"] for one in removals] == ([] if is_kept else [UMA.node.hex()])
+
+
+def test_a_hall_cannot_make_another_phone_remove_a_node(browser, tmp_path, real_time_moot):
+    world = found_commune("Hill", LEA, MAX, UMA)
+    uma = world.council.head.persons()[UMA.key]
+    world.say(UMA, "node.enrol", {"node": UMA.node, "possession": UMA.listing(uma)["node_possession"], "addresses": []})
+    world.epoch()
+    council = format_operation_id(world.council.id)
+    with run_hall(tmp_path, real_time_moot, browser, world) as hill:
+        phone = hill.of(UMA)
+        phone.route("**/removals", lambda route: route.fulfill(json={"nodes": [UMA.node.hex()], "devices": []}))
+        phone.add_init_script(_CLAIM_REMOVALS)
+        with phone.expect_request("**/removals"):
+            phone.goto(f"{hill.phones.url}/c/{council}")
+        expect(phone.locator("body[data-removals]")).to_have_count(0)
+        assert hill.hall.ask("GET", f"/v1/councils/{council}/operations?kind=node.revoke") == []

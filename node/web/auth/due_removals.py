@@ -9,7 +9,7 @@ import msgspec
 from litestar import post
 from litestar.params import JSONBody
 
-from node.engine.councils.lost_devices import is_lost_in_group
+from node.engine.councils.lost_devices import has_revoked, is_lost_in_group
 from node.views.queries.members.signed_operations import map_old_nodes
 from node.views.schemas import Accepted
 from node.web.auth.request_bodies import parse_hex
@@ -41,11 +41,17 @@ def find_due_removals(visit: Visit) -> DueRemovals | None:
     """Return what the reader's phone has to remove from the council, or None if there is nothing."""
     old = map_old_nodes(visit.service, visit.council, visit.me)
     nodes = [node.hex() for node, device in old.items() if device == visit.device]
-    reported = (*_load_reports(visit.hall, visit.council), *_list_replaced_phones(visit.hall, visit.council))
+    reported = (*_list_confirmed_reports(visit.hall, visit.council), *_list_replaced_phones(visit.hall, visit.council))
     devices = [
         (one.membership.hex(), one.device.hex(), one.grant.hex()) for one in _select_listed(visit.council, reported)
     ]
     return DueRemovals(nodes, devices) if nodes or devices else None
+
+
+def _list_confirmed_reports(hall: Hall, council: Council) -> list[RevokeDevice]:
+    """List the reported devices that another council or group has removed. Stolen words alone must remove nothing."""
+    councils = hall.service.councils.values()
+    return [one for one in _load_reports(hall, council) if any(has_revoked(other, one.device) for other in councils)]
 
 
 def _list_replaced_phones(hall: Hall, group: Council) -> list[RevokeDevice]:

@@ -60,7 +60,7 @@ def build_signed_operations(service: CouncilSource, council: Council, me: bytes,
 def map_old_nodes(service: CouncilSource, council: Council, me: bytes) -> dict[bytes, bytes]:
     """Map each personal node that a member listed before she got new keys to the new device, which is to remove it.
 
-    Empty once that device has removed a node, or has been in use for a week: what is left then, she has chosen to keep.
+    Empty once that device has been in use for a week: what is left then, she has chosen to keep.
     """
     rekey = map_latest_rekeys(council).get(me)
     if rekey is None or not (nodes := list_personal_nodes(council, me, service.node, rekey.epoch)):
@@ -73,8 +73,10 @@ def map_old_nodes(service: CouncilSource, council: Council, me: bytes) -> dict[b
         envelope = service.find_envelope(council.id, council.dag.ids[row])
         kind = None if envelope is None else envelope.operation.kind
         # A new computer lists its own node before it has the log, which may arrive much later.
-        if kind == "node.revoke" or (kind != "node.enrol" and council.dag.time[row] < week_ago):
+        if kind != "node.enrol" and council.dag.time[row] < week_ago:
             return {}
+        if envelope is not None and kind == "node.revoke":  # No epoch may have recorded it yet.
+            nodes = [node for node in nodes if node != envelope.operation.body["node"]]
     return dict.fromkeys(nodes, rekey.device)
 
 

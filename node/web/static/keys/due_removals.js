@@ -7,19 +7,22 @@ import { call, sayAll } from "../sending/submit_operation.js";
 /** @typedef {Parameters<typeof sayAll>[0]} Device */
 
 /** @type {(council: string, device: Device) => string} */
-const nameChoice = (council, device) => `keeps nodes ${council} ${hex(device.publicKey)}`;
+const nameChoice = (council, device) => `removes nodes ${council} ${hex(device.publicKey)}`;
 
 // The choice has to outlast the page, since the others may confirm the keys days later.
 /** @type {(council: string, device: Device, isKept: boolean) => Promise<unknown>} */
-export const noteOldNodes = (council, device, isKept) => (isKept ? keep(nameChoice(council, device), true) : forget(nameChoice(council, device)));
+export const noteOldNodes = (council, device, isKept) => (isKept ? forget(nameChoice(council, device)) : keep(nameChoice(council, device), true));
 
 /** @param {{path: string, council: string, device: Device}} context */
 export async function signDueRemovals({ path, council, device }) {
-  if (!("removals" in document.body.dataset)) return;
+  // Nothing proves that the hall's list of nodes is true, so only a phone that has asked for new keys follows it.
+  const removesNodes = await kept(nameChoice(council, device));
+  if (!removesNodes && !("removals" in document.body.dataset)) return;
   // A stored page may be days old, so the hall is asked again.
   /** @type {{nodes: string[], devices: string[][]}} */
   const due = await call(`${path}/removals`, {});
-  const nodes = (await kept(nameChoice(council, device))) ? [] : due.nodes;
+  const nodes = removesNodes ? due.nodes : [];
+  if (removesNodes && !nodes.length) await forget(nameChoice(council, device));
   /** @type {Parameters<typeof sayAll>[2]} */
   const drafts = [];
   for (const node of nodes) drafts.push(["node.revoke", { node: unhex(node) }]);

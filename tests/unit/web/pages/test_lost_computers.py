@@ -128,6 +128,17 @@ async def test_old_nodes_are_removed_however_late_the_phone_connects_but_not_aft
         assert bool(map_old_nodes(hall.node.service, world.council, ben)) == is_removed
 
 
+@pytest.mark.trio
+async def test_removing_one_old_node_by_hand_does_not_spare_the_others(tmp_path):
+    world, ben = found()
+    spare = Person("Spare laptop")
+    list_node(world, BEN, spare)
+    renew_keys(world, ben, ADA, CLEO)
+    world.say(FRESH, "node.revoke", {"node": spare.node})
+    async with open_pages(tmp_path, world) as hall:
+        assert list(map_old_nodes(hall.node.service, world.council, ben)) == [BEN.node]
+
+
 def test_new_keys_never_remove_the_node_that_is_in_use():
     world, ben = found()
     renew_keys(world, ben, ADA, CLEO)

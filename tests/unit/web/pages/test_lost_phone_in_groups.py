@@ -174,7 +174,7 @@ async def test_any_phone_of_a_group_is_given_the_revocation_of_a_lost_one(tmp_pa
         else:
             keys = {name: key for name, key in BEN.enrolment(member, 1).items() if name != "person"}
             pages.hall.new_phones.add_phone(NewPhone(member, **keys, lost=(LostPhone(BEN.device(), grant),)))
-            assert await list_due() == [], "no member has confirmed the loss"
+        assert await list_due() == [], "the recovery words alone remove nothing"
         await scene.lose_phone(BEN, carrier=ADA)
         assert "data-removals" in await pages.page(ADA, path(group))
         assert await list_due() == [[member.hex(), BEN.device().hex(), grant.hex()]]
