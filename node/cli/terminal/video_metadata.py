@@ -16,6 +16,9 @@ _TEXT_BOXES: Final = frozenset({b"udta", b"meta", b"uuid"})
 _DATA_TRACKS: Final = frozenset({b"meta", b"text", b"sbtl", b"subt"})
 """The types of track with sensor data or subtitles, in which drones and dashcams record their position."""
 _ZERO: Final = b"\0"
+_REFUSAL: Final = (
+    "This video is damaged, and may reveal to everyone where it was taken. Save it again, and attach the new file."
+)
 
 
 class _Box(NamedTuple):
@@ -33,7 +36,7 @@ def is_video(data: bytes) -> bool:
 def strip_video_location(data: bytes) -> bytes:
     """Return an MP4 or QuickTime video with its metadata and sensor tracks, such as GPS positions, blanked out.
 
-    Raise `Refused` if the file is damaged, since the metadata could then not be found.
+    Raise `Refused` if the file is damaged, or has such a track in fragments, since not all could then be found.
     """
     video = bytearray(data)
     for box in _list_boxes(video, 0, len(video)):
@@ -42,7 +45,7 @@ def strip_video_location(data: bytes) -> bytes:
             for track in _list_boxes(video, box.inside, box.end):
                 if track.kind == b"trak":
                     _clear_text(video, track)
-                    _clear_sensor_track(video, track)
+                    _clear_sensor_track(video, box, track)
         elif box.kind in _TEXT_BOXES:
             _clear_box(video, box)
     return bytes(video)
@@ -57,10 +60,7 @@ def _list_boxes(video: bytearray, offset: int, end: int) -> Iterator[_Box]:
             payload_start = offset + 16
         size = size or end - offset  # the last box may leave out its size
         if offset + size > end or payload_start > offset + size:
-            raise Refused(
-                "film-place",
-                "This video is damaged, and may reveal to everyone where it was taken. Save it again, and attach the new file.",
-            )
+            raise Refused("film-place", _REFUSAL)
         yield _Box(bytes(video[offset + 4 : offset + 8]), offset, payload_start, offset + size)
         offset += size
 
@@ -76,12 +76,14 @@ def _clear_text(video: bytearray, box: _Box) -> None:
             _clear_box(video, child)
 
 
-def _clear_sensor_track(video: bytearray, track: _Box) -> None:
+def _clear_sensor_track(video: bytearray, movie: _Box, track: _Box) -> None:
     """Blank out a track of an MP4 video if it contains sensor data or subtitles."""
     media = _find_box(video, track, b"mdia")
     handler = media and _find_box(video, media, b"hdlr")
     if media is None or handler is None or bytes(video[handler.inside + 8 : handler.inside + 12]) not in _DATA_TRACKS:
         return
+    if _find_box(video, movie, b"mvex") is not None:  # The track's table omits the samples in later fragments.
+        raise Refused("film-place", _REFUSAL)
     media_info = _find_box(video, media, b"minf")
     table = media_info and _find_box(video, media_info, b"stbl")
     if table is not None:

@@ -74,6 +74,17 @@ def test_the_location_is_blanked_and_the_frames_keep_their_offsets(handler: byte
     assert strip_location(make_video(b"soun")).count(PLACE) == 2, "sound is no measurement"
 
 
+def make_fragmented(handler: bytes) -> bytes:
+    movie = make_box(b"moov", make_track(handler, [], []), make_box(b"mvex"))
+    return make_box(b"ftyp", b"isom") + movie + make_box(b"moof") + make_box(b"mdat", PLACE)
+
+
+def test_a_video_in_fragments_is_refused_only_if_it_has_subtitles_or_sensor_data() -> None:
+    assert strip_location(make_fragmented(b"vide")) == make_fragmented(b"vide")
+    with pytest.raises(Refused, match="where it was taken"):
+        strip_location(make_fragmented(b"sbtl"))
+
+
 @given(st.integers(4, 400), st.integers(0, 255))
 def test_a_damaged_video_is_refused_or_keeps_its_length(cut: int, byte: int) -> None:
     data = make_video()
@@ -86,14 +97,21 @@ def test_the_browser_script_strips_videos_like_the_command(tmp_path: Path) -> No
     if node is None:
         pytest.skip("Node is not installed")
     wide = make_video().replace(b"stco", b"stcx")
-    films = [make_video(), make_video(b"soun"), wide, *map(make_video, (b"text", b"sbtl", b"subt")), make_video()[:-30]]
+    films = [
+        make_video(),
+        make_video(b"soun"),
+        wide,
+        *map(make_video, (b"text", b"sbtl", b"subt")),
+        make_fragmented(b"vide"),
+    ]
+    refused = [make_video()[:-30], make_fragmented(b"sbtl")]
     program = f"""
         import {{ isFilm, withoutPlace }} from "./films.mjs";
-        for (const film of {json.dumps([list(one) for one in films])}) {{
+        for (const film of {json.dumps([list(one) for one in films + refused])}) {{
           try {{ console.log(isFilm(new Uint8Array(film)), Buffer.from(withoutPlace(new Uint8Array(film))).toString("hex")); }}
           catch ({{ message }}) {{ console.log(message); }}
         }}"""
     (tmp_path / "films.mjs").write_text((STATIC / "talk" / "video_metadata.js").read_text())
     (tmp_path / "tried.mjs").write_text(program)
     done = subprocess.run([node, tmp_path / "tried.mjs"], capture_output=True, text=True, check=True)
-    assert done.stdout.split("\n") == [*(f"true {strip_location(one).hex()}" for one in films[:-1]), "film", ""]
+    assert done.stdout.split("\n") == [*(f"true {strip_location(one).hex()}" for one in films), "film", "film", ""]

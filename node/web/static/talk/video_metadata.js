@@ -56,9 +56,10 @@ function* samples(video, table) {
 
 // Some cameras record the location in a separate track, as sensor data or as subtitles.
 const DATA_TRACK_TYPES = ["meta", "text", "sbtl", "subt"];
-function clearMetadataTrack(video, track) {
+function clearMetadataTrack(video, movie, track) {
   const media = find(video, track, "mdia"), handler = find(video, media, "hdlr");
   if (!handler || !DATA_TRACK_TYPES.includes(kindAt(video, handler.inside + 8))) return;
+  if (find(video, movie, "mvex")) throw new Error("film");  // the track's table omits the samples in later fragments
   const table = find(video, find(video, media, "minf"), "stbl");
   for (const [at, size] of table ? [...samples(video, table)] : []) video.fill(0, at, at + size);
   clear(video, track);
@@ -72,7 +73,7 @@ export function withoutPlace(video) {
     for (const track of boxes(video, box.inside, box.end)) {
       if (track.kind !== "trak") continue;
       clearMetadata(video, track);
-      clearMetadataTrack(video, track);
+      clearMetadataTrack(video, box, track);
     }
   }
   return video;
