@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, run_hall
 from tests.pages.test_vote_queue import no_vote_waits
 from tests.pages.waiting import wait_until
-from tests.support.harness.releases import extract_release
+from tests.support.harness.releases import PREVIOUS_RELEASE, extract_release
 from tests.support.harness.repetitions import repetitions
 from tests.support.nodes.node_processes import ROOT
 from tests.support.pages.offline_phones import count_operations, restart_node, wait_until_cached
@@ -23,7 +23,9 @@ WITHOUT_VOTE_RETRIES = "389b21de"
 """The commit of a program whose pages send queued votes only when they load or reconnect."""
 
 
-@pytest.mark.parametrize("release", repetitions([WITHOUT_OUTBOX, WITHOUT_VOTE_RETRIES], quick=0, long=1))
+@pytest.mark.parametrize(
+    "release", repetitions([PREVIOUS_RELEASE, WITHOUT_OUTBOX, WITHOUT_VOTE_RETRIES], quick=0, long=2)
+)
 def test_key_draft_and_queued_votes_and_comment_outlast_an_upgrade(browser, tmp_path, real_time_moot, release):
     program = extract_release(release, tmp_path / "program")
     with run_hall(tmp_path / "home", program=str(program)) as hall, Phones(browser, hall.url, copies=0) as phones:
@@ -41,7 +43,7 @@ def test_key_draft_and_queued_votes_and_comment_outlast_an_upgrade(browser, tmp_
         for answer in ("No", "Yes"):
             ben.get_by_role("radio", name=answer, exact=True).check()
             ben.get_by_role("button", name="Vote", exact=True).click()
-            expect(ben.locator("#keeps")).to_have_text(answer)
+            expect(ben.locator("#kept")).to_contain_text(answer)
             ben.locator("#rethink").click()
         ben.goto(proposal)
         ben.locator("#word").fill("Of brass.")
