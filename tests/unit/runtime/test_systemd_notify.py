@@ -34,6 +34,7 @@ from node.runtime.startup.ports import _open_on_localhost
 print([one.getsockname()[0] for one in _open_on_localhost(port)], _open_on_localhost(0)[0].getsockname()[1] != port)
 """
 _SERVE_EXPLANATION = """
+os.dup2(1, 2)
 from node.web import startup_page
 startup_page.HALL_PORT = port
 startup_page.serve_explanation(("The disk is full.", "<b>"), "moot: as it says itself", 600)
@@ -89,8 +90,10 @@ def test_startup_page_explains_why_the_node_is_off(sockets: list[socket.socket])
             assert '<html lang="de" dir="ltr">' in page
             assert "Die Festplatte ist voll." in page
             assert "&lt;b&gt;" in page
-            assert "moot: as it says itself" in page
+            assert "as it says itself" not in page  # A tunnel's visitor gets the same page.
+            assert "journalctl -u folkmoot" in page
         standing.terminate()
+        assert standing.communicate()[0] == "moot: as it says itself\n"
     # Nothing responds now, but the address stays bound, so no other program can take it.
     with socket.create_connection(sockets[0].getsockname()), pytest.raises(OSError, match="in use"):
         socket.create_server(sockets[0].getsockname())
