@@ -48,7 +48,7 @@ def test_key_draft_and_queued_votes_and_comment_outlast_an_upgrade(browser, tmp_
         ben.goto(proposal)
         ben.locator("#word").fill("Of brass.")
         ben.locator("#composer").get_by_role("button", name="Send").click()
-        expect(ben.locator(".unsent")).to_contain_text("Of brass.")
+        expect(ben.locator(".unsent", has_text="Of brass.")).to_have_count(1)
         ben.locator("#word").fill("And not too loud")
         stored = f'import("{static}/browser_storage.js").then(async ({{ names, kept }}) => Promise.all((await names()).map(kept)))'
         wait_until(ben, f'() => {stored}.then((values) => JSON.stringify(values).includes("not too loud"))')
