@@ -9,14 +9,18 @@ import pytest
 from playwright.sync_api import Browser, Page, Request, Route, expect
 
 from protocol.codec import decode
+from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Operation, decode_envelope
+from protocol.time_units import DAY_MS
+from tests.attacks.councils import membership
 from tests.life.predictions.law import Fault
 from tests.life.predictions.signing_law import Press, judge_presses
 from tests.pages.changing_forms import SCENES, Scene, Stage, prepare_short_term, read_time
-from tests.pages.halls import ADA, BEN, CLEO, Phones, intercept_next, run_hall, unfold, wait_until_idle
+from tests.pages.halls import ADA, BEN, CLEO, Phones, admit_member, intercept_next, run_hall, unfold, wait_until_idle
 from tests.pages.shortcuts import sign_in_phone, sign_text_on
 from tests.pages.signatures import sign_votes, split_address
 from tests.pages.votes import expect_sent
+from tests.support.councils.small_councils import Person
 from tests.support.harness.clocks import use_clock
 from tests.support.harness.repetitions import repetitions
 from tests.warm_moot import PreloadedMoot
@@ -24,6 +28,7 @@ from tests.warm_moot import PreloadedMoot
 pytestmark = pytest.mark.long
 
 _NOTE_UPDATES = """document.addEventListener("renewed", ({ detail }) => (self.shownAt = Number(detail.getElementById("hours").dataset.now)))"""
+_GONE = "can no longer be done here"
 _READ_FIELD = "(field) => field.selectedOptions?.[0].text ?? (field.type === 'checkbox' ? field.checked : field.value)"
 
 
@@ -177,7 +182,6 @@ def test_a_change_during_a_press_does_not_slip_in(browser, tmp_path, warm_moot):
         expect(play.phone.locator("#table")).to_contain_text("Total: €23.00")
 
 
-@pytest.mark.exhaustive
 def test_a_phone_that_missed_midnight_does_not_sign_yesterday(browser, tmp_path, warm_moot):
     with open_scene(browser, tmp_path / "home", warm_moot, SCENES["count"]) as play:
         play.type()
@@ -189,7 +193,6 @@ def test_a_phone_that_missed_midnight_does_not_sign_yesterday(browser, tmp_path,
         assert play.press().signed == play.scene.after
 
 
-@pytest.mark.exhaustive
 def test_a_note_stays_with_the_topic_that_its_form_names(browser, tmp_path, warm_moot):
     with open_scene(browser, tmp_path / "home", warm_moot, SCENES["note"]) as play:
         play.focus()
@@ -201,12 +204,111 @@ def test_a_note_stays_with_the_topic_that_its_form_names(browser, tmp_path, warm
         assert play.press().signed == play.scene.after
 
 
-@pytest.mark.exhaustive
 def test_a_term_that_moves_with_the_clock_costs_no_press(browser, tmp_path, warm_moot):
     with open_scene(browser, tmp_path / "home", warm_moot, prepare_short_term) as play:
         play.type()
         play.change()
         assert play.press().signed
+
+
+def prepare_other_spelling(us: Stage) -> Scene:
+    """The page of a motion leads to one in another spelling, once that has more support."""
+    dov = Person("Dov")
+    admit_member(us.world, dov, [ADA, BEN, CLEO])
+    admit_member(us.world, Person("Eva"), [ADA, BEN, CLEO, dov])
+    effect = {"kind": "office", "office": "cook", "members": [membership(us.world, BEN)]}
+    motion = us.write(BEN, "motion.move", {"effect": effect})
+
+    def change() -> None:
+        other = us.say(CLEO, "motion.move", {"effect": {**effect, "office": "Cook"}})
+        us.say(dov, "motion.assent", {"motion": other}, other)
+
+    path = f"/m/{format_operation_id(motion)}"
+    return Scene(
+        path, "[data-act=refuse]", {"[name=text]": "Too salty"}, change, "comment.write", bool, True, None, _GONE
+    )
+
+
+def test_a_form_signs_nothing_once_its_page_leads_elsewhere(browser, tmp_path, warm_moot):
+    with open_scene(browser, tmp_path / "home", warm_moot, prepare_other_spelling) as play:
+        play.type()
+        with play.phone.expect_request_finished(lambda request: request.redirected_from is not None):
+            play.scene.change()
+        with play.phone.expect_request(play.phone.url):  # An update only begins once the last one has ended.
+            play.us.say(CLEO, "proposal.open", {"title": 0, "text": 0}, texts=("A party",))
+        press = play.press()
+        assert play.sent == []
+        assert _GONE in press.message
+        assert "no longer says" not in press.message
+        assert press.is_kept
+
+
+def prepare_ideas(us: Stage) -> Scene:
+    """The home page has the form for a question with one idea. With more than four, it only has a link."""
+    noise = us.write(BEN, "topic.ask", {"title": 0, "until": read_time() + DAY_MS}, texts=("The noise?",))
+    us.write(BEN, "topic.idea", {"ask": noise, "title": 0}, noise, texts=("Carpets",))
+
+    def change() -> None:
+        for title in ("Slippers", "Curtains", "Quiet hours", "Moving out"):
+            us.say(CLEO, "topic.idea", {"ask": noise, "title": 0}, noise, texts=(title,))
+
+    typed = {"[name=idea]": "Earplugs"}
+    return Scene("", "[data-act=markIdeas]", typed, change, "topic.idea", bool, True, True, "")
+
+
+def prepare_first_idea(us: Stage) -> Scene:
+    """The page of a question has another form once there is an idea to answer."""
+    noise = us.write(BEN, "topic.ask", {"title": 0, "until": read_time() + DAY_MS}, texts=("The noise?",))
+
+    def change() -> None:
+        us.say(CLEO, "topic.idea", {"ask": noise, "title": 0}, noise, texts=("Carpets",))
+
+    path = f"/ideas/{format_operation_id(noise)}"
+    return Scene(path, "[data-act=suggest]", {"[name=idea]": "Earplugs"}, change, "topic.idea", bool, True, True, "")
+
+
+@pytest.mark.parametrize("prepare", repetitions([prepare_first_idea, prepare_ideas], quick=0, long=1))
+def test_other_members_ideas_do_not_block_an_answer(browser, tmp_path, warm_moot, prepare):
+    with open_scene(browser, tmp_path / "home", warm_moot, prepare) as play:
+        play.type()
+        play.change()
+        assert play.press().signed
+
+
+def test_input_does_not_move_to_another_question(browser, tmp_path, warm_moot):
+    with open_scene(browser, tmp_path / "home", warm_moot, prepare_ideas) as play:
+        body = {"title": 0, "until": read_time() + DAY_MS}
+        tea = play.us.say(BEN, "quick.ask", body, texts=("Tea?",))
+        play.chatter()
+        play.type()
+        noise = parse_operation_id(play.phone.locator(play.scene.form).get_attribute("data-ask"))
+        play.us.say(BEN, "topic.end", {"ask": noise, "back": True}, noise)
+        play.us.say(BEN, "quick.end", {"ask": tea, "back": True}, tea)
+        garden = play.us.say(BEN, "topic.ask", body, texts=("The garden?",))
+        play.us.say(BEN, "topic.idea", {"ask": garden, "title": 0}, garden, texts=("Beans",))
+        play.chatter()
+        stale = play.phone.locator("[data-act=quickly] button").first
+        unfold(stale)
+        stale.click()
+        for question, text in ((garden, ""), (noise, "Earplugs")):
+            expect(play.phone.locator(f"[data-ask={format_operation_id(question)}] [name=idea]")).to_have_value(text)
+
+
+def test_a_discussion_keeps_no_copy_of_the_page_for_each_message(phones, hall):
+    address = hall.asks("Do we paint the shed?")
+    ben = phones.of(BEN)
+    ben.goto(address)
+    session = ben.context.new_cdp_session(ben)
+
+    def count_documents_after(numbers: range) -> int:
+        for number in numbers:
+            sign_text_on(hall, CLEO, address, f"Colour {number}.")
+            expect(ben.locator("#talk").get_by_text(f"Colour {number}.")).to_be_attached()
+        session.send("HeapProfiler.collectGarbage")
+        return session.send("Memory.getDOMCounters")["documents"]
+
+    before = count_documents_after(range(2))
+    assert count_documents_after(range(2, 10)) - before < 4
 
 
 def test_a_vote_takes_one_press_while_others_vote_and_comment(phones, hall):

@@ -11,10 +11,11 @@ import { copyOf, firstPage, patch, servedAt, timeOf } from "./served_copies.js";
 
 // Ballots and the editor follow changes by themselves.
 const SELF_UPDATING = "form[data-shape], form[data-act=answerItems], form[data-draft-base]";
-// The others name the text that their reader has seen, give one answer to one ballot, or only add words to a discussion.
-const EXEMPT = `${SELF_UPDATING}, [data-seen], [data-holds], [data-act=voteHere], [data-act=comment], .discussion *`;
+// The others name the texts that their reader has seen, give one answer to one ballot, or only add words or an idea.
+const EXEMPT = `${SELF_UPDATING}, [data-seen], [data-holds], [data-act=markIdeas], [data-act=voteHere], [data-act=comment], [data-act=suggest], .discussion *`;
 const BOXES = "[data-rows] > *, [data-live], #main";
 const EARLIEST_MOMENT = 1e12, CLOCK_TOLERANCE = 10000;  // ms
+const NO_PAGE = document.implementation.createHTMLDocument("");
 
 /** @typedef {HTMLFormElement} Form */
 
@@ -115,10 +116,16 @@ export const isAsking = (form) => asked.has(form) && form.querySelector("button[
 
 // --- renewing ---
 
+/** Return what all versions of a form have in common. Input must never move to another subject. @param {Form} form */
+function subjectOf(form) {
+  const { act, entry, on } = (copyOf(form) ?? form).dataset;
+  return JSON.stringify([act, entry, on, idOf(form), form.closest("[data-item]")?.getAttribute("data-item")]);
+}
+
 /** Return how many values two forms share, or 0 if one cannot be a version of the other. @param {Form} one @param {Form} other */
 function measureLikeness(one, other) {
   const [ours, theirs] = [one, other].map((form) => (copyOf(form) ?? form).dataset);
-  if (ours.act !== theirs.act || ours.entry !== theirs.entry || idOf(one) !== idOf(other)) return 0;
+  if (subjectOf(one) !== subjectOf(other)) return 0;
   return Object.keys({ ...ours, ...theirs }).filter((name) => ours[name] === theirs[name]).length;
 }
 
@@ -190,10 +197,12 @@ function renewAlone(form, main) {
   if (version instanceof Element) renewPart(form, version, new Map());
 }
 
-/** Take note of a page from the hall, before an update takes its parts. @param {Document} page */
+/**
+ * Take note of a page from the hall, before an update takes its parts.
+ * @param {Document | null} page null if the hall no longer serves it. No form is offered then.
+ */
 export function noteNewest(page) {
-  for (const form of listForms(document.body)) if (!lastFresh.has(form)) lastFresh.set(form, newest);
-  newest = /** @type {Document} */ (page.cloneNode(true));
+  newest = page ? /** @type {Document} */ (page.cloneNode(true)) : NO_PAGE;
   newestForms = null;
   midnight = findMidnight(newest);
 }
@@ -216,6 +225,7 @@ export function renewIdleForms() {
 
 /** Return sentences that say what has changed in a form's box, or else on its page. @param {Form} form @param {Element} box */
 function explain(form, box) {
+  if (newest === NO_PAGE) return [];
   const next = newest.getElementById(idOf(box));
   const nearby = next ? describeChanges(listLines(copyOf(box) ?? box), listLines(next)) : [];
   if (nearby.length) return nearby;
