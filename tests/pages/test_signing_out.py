@@ -160,6 +160,49 @@ def test_the_copy_stays_for_a_rescue_until_the_server_answers(browser, hall):
         assert ben.evaluate(COUNT_COPIES) == 0
 
 
+def test_an_open_rescue_page_loses_the_key_at_sign_out(browser, hall):
+    with Phones(browser, hall.url) as phones:
+        ben = phones.of(BEN)
+        wait_until(ben, COUNT_COPIES)
+        rescue = ben.context.new_page()
+        rescue.route("**/rescue/api/**", lambda route: route.abort())
+        rescue.goto(f"{hall.url}/rescue")
+        expect(rescue.locator("#rescue-state")).to_contain_text("No computer at our usual address")
+        ben.route("**/done", lambda route: route.abort())
+        ben.goto(f"{hall.url}/off")
+        press(ben, "Sign out")
+        choose_pin(ben)
+        expect_locked(rescue)
+
+
+def test_a_key_that_is_unlocked_for_a_rescue_is_not_taken_for_an_unused_one(phones, hall):
+    ben = phones.of(BEN)
+    ben.goto(f"{hall.url}/off")
+    press(ben, "Sign out")
+    choose_pin(ben)
+    expect(ben.get_by_role("heading", name="You are signed out.")).to_be_visible()
+    is_spare = """async (pin) => {
+      const [{ isSpare }, { unlockForGood }, { people }] = await Promise.all(
+        ["key_holder", "pin_lock", "shared_computer"].map((name) => import(`${STATIC}/${name}.js`)));
+      await unlockForGood((await people())[0].name, pin);
+      return isSpare({ rule: "stranger" });
+    }"""
+    phones.aside(ben)
+    assert not ben.evaluate(is_spare, PIN), "a server that has lost her council does not know the key"
+
+
+def test_a_tab_that_waits_for_the_server_does_not_sign_in_after_sign_out(phones, hall):
+    ben = phones.of(BEN)
+    ben.goto(f"{hall.url}/off")
+    waiting = ben.context.new_page()
+    waiting.route("**/session", lambda route: route.abort())
+    with waiting.expect_request("**/session"):
+        waiting.goto(f"{hall.url}/open")
+    press(ben, "Sign out")
+    choose_pin(ben)
+    expect_locked(waiting)
+
+
 def test_wrong_pins_bring_a_pause_and_other_tabs_leave_at_once(phones, hall):
     ben = phones.of(BEN)
     other = ben.context.new_page()
@@ -179,12 +222,13 @@ def test_wrong_pins_bring_a_pause_and_other_tabs_leave_at_once(phones, hall):
 
 
 def test_a_new_key_waits_through_a_reload_and_replaces_one_whose_pin_is_forgotten(phones, hall):
-    ben = phones.of(BEN)
+    ben = phones.of(BEN, viewport={"width": 360, "height": 640})
     sign_out_and_choose_pin(ben, "1111")
     type_words(ben, hall, BEN, pin=PIN)
     expect(ben.locator("#said")).to_contain_text("Now a member has to confirm it.")
     ben.reload()
     expect(ben.locator("#waiting")).to_contain_text("Now a member has to confirm it.")
+    assert ben.evaluate("scrollY") == 0, "the notice is in sight"
     cleo = phones.of(CLEO)
     press(cleo, "Yes, confirm it")
     expect(ben.locator(".me")).to_have_text("Ben")

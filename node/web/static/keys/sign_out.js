@@ -30,7 +30,9 @@ function choosePin(device, button, notes) {
     form.closest("dialog")?.close("yes");
   });
   return showSheet(button, gettext("Lock your key"), ...notes,
-    create("p", {}, gettext("Your key stays in this browser. With your PIN, you can sign in here again.")),
+    create("p", {}, gettext("Your key stays in this browser. With your PIN, you can sign in here again."), " ",
+      gettext("If you forget it, you need your 24 recovery words, and another member has to confirm that it is you.")),
+    create("p", { className: "fine" }, gettext("Until you remove the PIN under “This device”, you get no notifications and no pages offline.")),
     create("p", { className: "fine" }, gettext("A PIN keeps the next person out of these pages. It does not stop someone who examines this browser’s storage.")),
     form);
 }

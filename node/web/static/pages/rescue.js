@@ -9,7 +9,7 @@ import { hex, parseOperation } from "../base/ids.js";
 import { gettext, ngettext } from "../base/phone_words.js";
 import { offerPinForm } from "../keys/pin_form.js";
 import { unlockForGood } from "../keys/pin_lock.js";
-import { people } from "../base/shared_computer.js";
+import { people, watch } from "../base/shared_computer.js";
 import { insist } from "../proofs/proof_signatures.js";
 import { WEEK_MS, findText } from "../rescue/rescue_client.js";
 import { readLink, readPasted, signLink } from "../rescue/rescue_link.js";
@@ -27,6 +27,7 @@ const getHost = (origin) => new URL(origin).host;
 const say = (name, values) => (statusLine.textContent = name ? format(statusLine.dataset[name], values) : "");
 const showOnly = (...ids) => document.querySelectorAll("[data-step]").forEach((element) => (element.hidden = !ids.includes(element.id)));
 const link = new URLSearchParams(location.hash.slice(1)), device = await kept("device");
+if (device) watch(device, () => location.reload());  // the next user must not sign with it, or take it to another server
 // The copy of someone who has signed out needs her PIN.
 const lockedKeys = await people(), lockedCopies = new Map();
 for (const id of lockedKeys.length ? await listCopiedCouncils() : []) {
