@@ -4,7 +4,7 @@ from collections.abc import Callable
 import cbor2
 import pytest
 
-from protocol.codec import MAX_DEPTH, decode, encode, encode_bytes_head, measure_canonical_size
+from protocol.codec import MAX_DEPTH, decode, encode, encode_bytes_head, measure_canonical_size, measure_head
 from protocol.errors import Malformed, Misuse
 from tests.support.harness.table_tests import for_each_row
 
@@ -269,3 +269,8 @@ def test_values_that_need_further_checks_are_not_measured() -> None:
     assert measure_canonical_size({"b": 0, "aa": 0}) == 8
     assert measure_canonical_size([[0]], room=2) == 3
     assert measure_canonical_size([[0]], room=1) == 0
+
+
+def test_a_head_is_measured_as_it_is_encoded() -> None:
+    for argument in (0, 23, 24, 255, 256, 65_535, 65_536, (1 << 32) - 1, 1 << 32):
+        assert measure_head(argument) == len(encode(argument))

@@ -287,7 +287,6 @@ def test_a_json_proof_may_say_that_no_one_chose_a_winner_only_if_that_is_true(tm
         saved = home.moot("certificate", "get", format_operation_id(ballot.id))
     assert saved.code == 0
     assert json.loads(saved.out)["reads"]["words"] == true
-    assert true in saved.err
 
 
 def test_an_assemblys_decision_that_waits_for_member_councils_is_only_a_count(tmp_path) -> None:

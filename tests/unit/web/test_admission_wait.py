@@ -21,8 +21,7 @@ const location = { pathname: "/" };
 const findPageChallenge = () => null;
 const forgetMembersPages = async () => {};
 const go = () => {};
-const kept = async () => ({});
-const hex = () => "the same key";
+const isGone = async () => false;
 async function signIn() {
   attempts.push(now / 1000);
   if (attempts.length % 10 === 0) throw new Error("The connection was lost.");

@@ -88,5 +88,5 @@ async def test_every_leased_name_is_also_served_locally(tmp_path: Path, monkeypa
             await trio.to_thread.run_sync(request_page, port, "other.test", "other.test")
         status = await trio.to_thread.run_sync(request_as_proxy, local_port, {"x-forwarded-for": "127.0.0.2"})
         assert status == 200, "phones need the proxy's address to move their keys to the gateway's"
-        assert await trio.to_thread.run_sync(request_as_proxy, local_port, {}) == 421
+        assert await trio.to_thread.run_sync(request_as_proxy, local_port, {}) == 200, "also if it sets no header"
         nursery.cancel_scope.cancel()

@@ -17,6 +17,7 @@ from node.views.schemas.hall import HallAnswer
 from protocol.keys import derive_public_key
 from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.support.nodes.homes import PASSPHRASE, CommandResult, Home, run_in_thread
+from tests.support.pages.local_browser import Browser
 
 HALL = ("/opt/folk moot/.venv/bin/moot", "node", "run")
 
@@ -61,10 +62,7 @@ def test_a_user_who_can_open_its_home_administers_the_halls_node(keeper: Adminis
         assert run_moot("hall", "--no-browser").out == f"{url}\n"
         assert "Folkmoot has been running here since" in run_moot("node", "status").out
         assert "Backed up to" in run_moot("backup", str(tmp_path / "hall.backup")).out
-        assert (
-            "How you will decide"
-            in send_request(SimpleNamespace(url=url), "GET", "/", accept="text/html").said.decode()
-        )
+        assert "How you will decide" in Browser.at(hall.home.config).ask("GET", "/").said
         # No one has a key in a hall's home, and none is asked for.
         shown = hall.home.moot("hall", "--json")
         assert (shown.code, shown.json) == (0, {"url": url, "device": None})
