@@ -114,6 +114,7 @@ def open_scene(browser: Browser, home: Path, moot: PreloadedMoot, prepare, fault
         phone.add_init_script(_NOTE_UPDATES)
         if fault:
             phone.route("**/page*.js", plant)
+            phone.route("**/stale_forms.part.js", plant)
         phone.goto(us.hall.place(us.world) + scene.path)
         play = Play(us, scene, phone)
         phone.on("request", play.note_request)
@@ -147,11 +148,11 @@ def test_what_is_signed_is_what_the_page_shows(browser, tmp_path, warm_moot, sto
 
 
 PLANTED = [
-    ("stale", "order / type, change", "if (isStale(form, button))", "if (false)"),
+    ("stale", "order / type, change", "if (staleForms?.isStale(form, button))", "if (false)"),
     (
         "needless",
         "order / type, chatter",
-        "if (isStale(form, button))",
+        "if (staleForms?.isStale(form, button))",
         "if (!form.querySelector('[role=status]').textContent)",
     ),
     ("unexplained", "order / type, change", "...changes,", ""),

@@ -170,6 +170,26 @@ def test_voting_works_while_a_part_never_arrives(lane, phones):
     vote(ben, "Yes")
 
 
+def test_voting_works_while_the_parts_for_replies_never_arrive(lane, phones):
+    ben = phones.of(BEN)
+    ben.route(re.compile(r"(stale_forms|receipt_words)\.part"), lambda route: None)
+    ben.goto(lane.asks("A slide?"), wait_until="commit")
+    vote(ben, "Yes")
+
+
+def test_update_changes_nothing_until_it_can_find_stale_forms(lane, phones):
+    ben, part = phones.of(BEN), "**/stale_forms.part.js"
+    renew = 'self[Symbol.for("modules")].$live_update.renew()'
+    ben.route(part, lambda route: route.abort())
+    ben.reload()
+    lane.asks("A pond?")
+    assert ben.evaluate(renew) is False
+    expect(ben.get_by_text("A pond?")).to_have_count(0)
+    ben.unroute(part)
+    assert ben.evaluate(renew) is True
+    expect(ben.get_by_text("A pond?").first).to_be_attached()
+
+
 def test_form_does_nothing_without_the_part_of_one_of_its_fields(lane, phones):
     """Otherwise "I'm away" would silently keep the shifts that the member wants to give away."""
     ben = phones.of(BEN)

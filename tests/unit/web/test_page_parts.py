@@ -58,6 +58,6 @@ def test_page_links_the_parts_that_it_names(script, body, parts):
 
 def test_parts_that_scripts_load_by_name_are_served():
     """A script stops being a part when page.js comes to import it."""
-    names = re.findall(r'importPart\("(\w+)"\)', "".join(load_scripts().values()))
+    names = re.findall(r'(?:importPart|loadReplyPart)\("(\w+)"\)', "".join(load_scripts().values()))
     assert "copy_page" in names
     assert [name for name in names if find_static_file(f"{name}.part.js") is None] == []

@@ -5,8 +5,8 @@ import { hex, operationText, unhex } from "../base/ids.js";
 import { change, still } from "../frame/moved_buttons.js";
 import { hash } from "../base/operation.js";
 import { create, createLine } from "../base/own_lines.js";
+import { loadReplyPart, replyParts } from "../frame/page_parts.js";
 import { gettext } from "../base/phone_words.js";
-import { describePress } from "../words/receipt_words.js";
 import { recordsOf } from "../voting/signed_ballots.js";
 
 const STORED = "receipt", MAX_AGE_MS = 60000;
@@ -42,7 +42,7 @@ async function createEntries(signed) {
     byCouncil.set(council, [...byCouncil.get(council) ?? [], { id: hex(await hash(unhex(header))), author, kind, body }]);
   }
   for (const [council, operations] of byCouncil) {
-    for (const line of await describePress(recordsOf(council), operations)) entries.set(line.title ? line : line.verb, { council, line });
+    for (const line of await replyParts.receipt_words.describePress(recordsOf(council), operations)) entries.set(line.title ? line : line.verb, { council, line });
   }
   const list = (isFolded) => [...entries.values()].filter(({ line }) => isConfirmedHere(line) === isFolded).map(({ council, line }) => createEntry(council, line));
   const folded = list(true), summary = create("summary", {}, gettext("Signed on this phone"));
@@ -60,6 +60,7 @@ function place() {
 async function draw() {
   const signed = headers;
   if (!receipt.isConnected) place();  // screen readers only announce changes to what is there already
+  if (!(await loadReplyPart("receipt_words"))) return document.addEventListener("renewed", draw, { once: true });
   const entries = await createEntries(signed);
   await still();
   if (signed === headers) change(() => receipt.replaceChildren(...entries));

@@ -13,6 +13,17 @@ export async function importPart(name) {
   }
 }
 
+// The parts that only work on the hall's replies, by name, once they are here. Pages do not link them, and start without
+// them.
+export const replyParts = {};
+
+// Return whether such a part is here. After a failure, the next call tries again.
+export async function loadReplyPart(name) {
+  const part = replyParts[name] ?? (await importPart(name).catch(() => null));
+  if (part) replyParts[name] = part;
+  return Boolean(part);
+}
+
 // Name -> whether it has arrived, for the parts of this page and of all its updates.
 const parts = new Map();
 async function loadPart(name) {

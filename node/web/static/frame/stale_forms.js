@@ -6,6 +6,7 @@
 import { gettext } from "../base/phone_words.js";
 import { describeChanges, listLines } from "./changed_lines.js";
 import { holdAll } from "./moved_buttons.js";
+import { dayOf, noteDay } from "./page_day.js";
 import { hasInput, isChanged, isSent, keepRead, read, tell } from "./page_update.js";
 import { copyOf, firstPage, patch, servedAt, timeOf } from "./served_copies.js";
 
@@ -27,10 +28,6 @@ const lastFresh = new WeakMap();
 /** @type {WeakSet<Form>} */
 const asked = new WeakSet();
 
-/** Return when a page's day ends, by this phone's clock. @param {Document} page */
-const findMidnight = ({ body }) => ("off" in body.dataset ? timeOf(body) : Date.now()) + Number(body.dataset.night);
-let midnight = findMidnight(firstPage);
-
 /** @param {Element} part @returns {Form[]} */
 const listForms = (part) => /** @type {Form[]} */ ([part, ...part.querySelectorAll("form[data-act]")].filter((one) => one.matches("form[data-act]")));
 /** Return the part that is renewed together with a form. @param {Element} form */
@@ -39,8 +36,6 @@ const boxOf = (form) => form.closest(BOXES);
 const listControls = (form, selector) => [...form.querySelectorAll(selector)].filter((control) => boxOf(control) === boxOf(form));
 /** @param {Element} element */
 const idOf = (element) => element.getAttribute("id") ?? "";  // a field can hide the property of its form
-/** @param {Form} form */
-const dayOf = ({ dataset }) => dataset.day ?? dataset.today;
 
 // --- what a form signs ---
 
@@ -107,9 +102,6 @@ export function isStale(form, button) {
   // A button can belong to the form from another live part, which has its own updates.
   return !isFresh(form, listControls(form, "button[value]").filter((other) => other === button));
 }
-
-/** Return whether a form signs a day that has ended since the last update. @param {Form} form */
-export const isFromYesterday = (form) => dayOf(form) !== undefined && Date.now() > midnight;
 
 /** Return whether a form has only just asked again. A key that is held down must not answer that. @param {Form} form */
 export const isAsking = (form) => asked.has(form) && form.querySelector("button[data-late]") !== null;
@@ -204,7 +196,7 @@ function renewAlone(form, main) {
 export function noteNewest(page) {
   newest = page ? /** @type {Document} */ (page.cloneNode(true)) : NO_PAGE;
   newestForms = null;
-  midnight = findMidnight(newest);
+  noteDay(newest);
 }
 
 /** Renew the stale forms in which nothing was typed, and those beside a form that was just sent. */
