@@ -221,8 +221,10 @@ function explain(form, box) {
   const next = newest.getElementById(idOf(box));
   const nearby = next ? describeChanges(listLines(copyOf(box) ?? box), listLines(next)) : [];
   if (nearby.length) return nearby;
-  const [before, after] = [lastFresh.get(form) ?? firstPage, newest].map((page) => [...page.querySelectorAll("#bar, #main")].flatMap((part) => listLines(part, true)));
-  return describeChanges(before, after);
+  const listPage = (/** @type {Document} */ page) => [...page.querySelectorAll("#bar, #main")].flatMap((part) => listLines(part, true));
+  const recent = describeChanges(listPage(lastFresh.get(form) ?? firstPage), listPage(newest));
+  // An option can have changed before it was chosen, while the form was still fresh.
+  return recent.length ? recent : describeChanges(listPage(firstPage), listPage(newest));
 }
 
 /**
