@@ -27,7 +27,7 @@ from tests.support.pages.served_html import fetch_html
 
 pytestmark = pytest.mark.long
 
-NOTHING_KEPT = f"async () => !(await ({KEPT})()).length"
+ONLY_BASIC_PAGES = f"async () => (await ({LIST_CACHED_PAGES})()).every((path) => {BASIC_PAGES}.includes(path))"
 
 
 STORE_OLDER_PAGE = r"""async (address) => {
@@ -239,7 +239,7 @@ def test_quick_question_written_offline_is_kept_as_a_draft(phones: Phones, hall:
     expect(ben.get_by_label("Ask a quick question")).to_have_value("Who has a ladder?")
 
 
-def test_shared_computer_stores_no_pages(phones: Phones, hall: RunningHall) -> None:
+def test_shared_computer_stores_no_pages_with_data(phones: Phones, hall: RunningHall) -> None:
     ben = phone_with_worker(phones)
     phones.aside(ben)
     ben.evaluate("""async () => {
@@ -253,7 +253,7 @@ def test_shared_computer_stores_no_pages(phones: Phones, hall: RunningHall) -> N
     ben.goto(f"{hall.path}/decided")
     expect(ben.get_by_role("heading", name="Decided")).to_be_visible()
     ben.wait_for_load_state("networkidle")
-    wait_until(ben, NOTHING_KEPT)
+    wait_until(ben, ONLY_BASIC_PAGES)
 
 
 def test_text_that_the_hall_rejects_later_returns_to_its_field(
