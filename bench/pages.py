@@ -1,6 +1,6 @@
 """Measure a node's first page after its start, and how the pages of an open vote grow with the members.
 
-The first page is the set-up page of a new node, in a process of its own. The other pages are each read directly after a
+The first page is *Check a proof* on a new node, in a process of its own. The other pages are each read directly after a
 new vote, when nearly everyone has voted. All times are processor times.
 """
 
@@ -80,7 +80,7 @@ def _measure_start(home: Path) -> dict[str, Any]:
             process = psutil.Process(node.pid)
             start, idle = sum(process.cpu_times()[:2]), process.memory_info().rss
             with closing(HTTPConnection("localhost", port)) as browser:
-                browser.request("GET", "/", headers={"accept": "text/html"})
+                browser.request("GET", "/check", headers={"accept": "text/html"})
                 response = browser.getresponse()
                 assert b"</html>" in response.read()
                 assert response.status == 200, response.status
