@@ -40,7 +40,7 @@ _OVERTAKEN: Final = (
 
 
 class _HastyProgram(Program):
-    Tellership = staticmethod(partial(TellerTasks, timeouts=Timeouts(precommit=0)))
+    TellerTasks = staticmethod(partial(TellerTasks, timeouts=Timeouts(precommit=0)))
 
 
 class _HastyEvening(ConvenedEvening):

@@ -25,6 +25,7 @@ def run_release(commit: str, arguments: Sequence[str]) -> int:
         program = extract_release(commit, Path(folder), "tests", "scripts", "bench")
         for package in ("tests/simulation/co_op_years", "tests/support/accounts"):
             shutil.copytree(ROOT / package, program / package, dirs_exist_ok=True)
+        shutil.copy(ROOT / "tests/support/harness/releases.py", program / "tests/support/harness")
         # -P keeps this checkout off the path.
         command = [sys.executable, "-P", "-m", __package__, *arguments]
         return subprocess.run(command, env=os.environ | {"PYTHONPATH": folder}, check=False).returncode

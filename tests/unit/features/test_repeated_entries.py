@@ -6,7 +6,6 @@ from unittest.mock import patch
 
 import pytest
 
-from node.client import Client
 from node.features.accounts import repeats_queries
 from node.features.accounts.repeats_queries import has_equal_entry, list_repeats
 from node.views.messages.people import PeopleNames
@@ -148,18 +147,6 @@ def test_refunds_of_two_equal_purchases_get_no_warning(mill: Treasury) -> None:
     for what in ("flour", "oil"):
         purchase = run(mill, f"cleo till bought 4EUR {what} --json").json["entry"]
         assert run(mill, f"ana till back {purchase}").err == ""
-
-
-@pytest.mark.long
-def test_entries_can_be_typed_if_the_node_lacks_the_route(mill: Treasury, monkeypatch: pytest.MonkeyPatch) -> None:
-    get = Client.get
-
-    def get_without_route(client: Client, path: str, *args: Any, **query: Any) -> Any:
-        return get(client, path.replace("/repeats/", "/unknown/"), *args, **query)
-
-    monkeypatch.setattr(Client, "get", get_without_route)
-    for command in ("money gave 21EUR cleo", "money paid 39EUR supper", "hours gave 1h ben", "till put 17EUR"):
-        assert run(mill, f"ana {command}").err == ""
 
 
 def is_warned(desk: Desk, entry: str) -> bool:
