@@ -12,7 +12,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from node.runtime.demo.mill_street import get_next_evening
 from tests.pages.crawl import crawl
-from tests.pages.halls import PATIENCE, Phones, close_phone, put_phone_away
+from tests.pages.halls import PATIENCE, Phones, close_phone, fetch_pass, put_phone_away
 from tests.pages.tabs import open_tab, open_us_row
 from tests.pages.topics import find_topic
 from tests.pages.votes import expect_sent
@@ -95,6 +95,7 @@ def test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk(
             expect(phone.locator("#assessment")).to_contain_text("No harsh chemicals Graded by 5 of 5 2 out of 5")
             open_us_row(phone, "Tools", "Plan together", "Help at home next month")
             expect(phone.locator("#plan-totals")).to_contain_text("short")
+            fetch_pass(phone)  # The crawl only opens pages that answer at once.
             faults = crawl(phone)
             assert {address: found for address, found in faults.items() if found} == {}
             assert len(faults) > 60
