@@ -11,7 +11,7 @@ from node.web.components.federation.federation_picture import PictureCommune, Up
 from node.web.rendering import _build_environment
 from node.web.static_files import get_static_path
 from protocol.ids import format_operation_id
-from tests.pages.halls import Phones, RunningHall, find_barriers, run_hall, wait_until_idle
+from tests.pages.halls import Phones, RunningHall, expect_update, find_barriers, run_hall, wait_until_idle
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.federations import build_mandate
@@ -134,8 +134,14 @@ def test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall(bro
         member.get_by_text("Propose to recall Cedar 1").click()
         member.get_by_role("button", name="Ask the others").click()
         member.wait_for_url("**/m/*")
+        with expect_update(delegate, "[data-act=recall]", "We are voting on this now."):
+            member.get_by_role("button", name="Put it to a vote").click()
+        # There is no vote left for her to open, so her button gives way to a link.
+        form = delegate.locator("[data-act=recall]")
+        form.get_by_role("button", name="Put it to a vote").click()
+        expect(form.get_by_role("status")).to_contain_text("Nothing was sent, because something has changed.")
+        form.get_by_role("link", name="We are voting on this now.").click()
         for phone in (member, delegate):
-            phone.get_by_role("button", name="Put it to a vote").click()
             phone.wait_for_url("**/b/*")
             expect(phone.get_by_role("heading", name="Recall Cedar 1 from The valley?")).to_be_visible()
         assert member.url == delegate.url

@@ -11,7 +11,17 @@ from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assem
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away, run_hall
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    CLEO,
+    Phones,
+    RunningHall,
+    expect_update,
+    find_barriers,
+    put_phone_away,
+    run_hall,
+)
 from tests.pages.shortcuts import sign_in_phone
 from tests.pages.test_meeting import call_meeting, join_meeting
 from tests.pages.votes import expect_queued, expect_sent
@@ -72,7 +82,8 @@ def test_chair_chooses_the_version_and_voters_see_how_it_differs(browser: Browse
         chair.get_by_role("checkbox", name="1. The dues").check()
         expect(chair.get_by_role("radio", name="The text in the invitation")).to_be_checked()
         chair.get_by_role("radio", name="Text by Cleo").check()
-        amend(hall, CLEO, text, "Everyone but Cleo pays 60 euros.")
+        with expect_update(chair, "#chair", "but Cleo"):
+            amend(hall, CLEO, text, "Everyone but Cleo pays 60 euros.")
         assert find_barriers(chair) == []
         chair.get_by_role("button", name=re.compile("^Open item 1")).click()
         card = voter.locator("[data-vote]")

@@ -77,9 +77,12 @@ function offersChoice(form, other, choice) {
   const value = choice.getAttribute("value") ?? "";
   // The words of an option matter, too: "tomorrow" becomes "today".
   const describeChoice = (/** @type {Element} */ one) => (one instanceof HTMLOptionElement ? JSON.stringify([one.closest("select")?.name, one.disabled, { ...one.dataset }, one.textContent]) : one.getAttribute("name"));
+  // A choice with a round stays valid for that round, even if the page no longer lists it.
+  const round = choice.getAttribute("data-round");
   return [...other.querySelectorAll(choice.tagName)].some((one) => {
     const otherValue = one.getAttribute("value") ?? "";
-    return otherValue === value ? describeChoice(one) === describeChoice(choice) : followsClock(form, value, otherValue);
+    const isSameRound = round !== null && one.getAttribute("data-round") === round;
+    return otherValue === value || isSameRound ? describeChoice(one) === describeChoice(choice) : followsClock(form, value, otherValue);
   });
 }
 
