@@ -39,7 +39,7 @@ def test_a_windows_teller_decides_with_linux_tellers_and_loses_nothing_when_kill
         ana.person("ana")
         ben.home.person("ben")
         with ana.run_node() as node:
-            nonce = ben.home.moot("council", "nonce", "--json").json["nonce"]
+            nonce = ana.moot("council", "nonce", "--json").json["nonce"]
             offers = [home.moot("node", "teller", nonce, "--json").json["offer"] for home in (*members, hall.home)]
             tellers = [f"--teller={offer}" for offer in offers]
             found_together(members, "--min", "2", "--nonce", nonce, *tellers, "--may-be-off", "0")
