@@ -1,10 +1,11 @@
 """Extract earlier versions of the program from this repository's history, for tests."""
 
-import fcntl
 import subprocess
 from pathlib import Path
 
 import pytest
+
+from node.support.system import lock_file
 
 _ROOT = Path(__file__).parents[3]
 PREVIOUS_RELEASE = "625948792"
@@ -30,8 +31,8 @@ def get_previous_release() -> Path:
     """Return the folder of the previous release, which no test may change. They share it, so it is compiled once."""
     program = _ROOT / "build" / "releases" / PREVIOUS_RELEASE
     program.parent.mkdir(parents=True, exist_ok=True)
-    with program.with_suffix(".lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with program.with_suffix(".lock").open("wb") as lock:
+        lock_file(lock, wait=True)
         if not program.exists():
             extract_release(PREVIOUS_RELEASE, program.with_suffix(".part")).rename(program)
     return program
