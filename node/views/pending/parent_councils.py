@@ -45,7 +45,7 @@ from node.views.queries.motions.twins import group_twins
 from node.views.queries.news_times import get_arrival
 from node.views.schemas import PersonAnswer
 from node.views.schemas.ballots import SeatVote
-from node.views.schemas.endorsements import AskedAnswer, EndorsementAnswer
+from node.views.schemas.endorsements import AskedAnswer
 from node.views.schemas.mandates import MandateAnswer
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
@@ -72,6 +72,9 @@ _EFFECT_PROPOSED: Final = gettext_noop(
 )
 _ASKED_AGAIN: Final = gettext_noop(
     "%(words)s has to ask again: the earlier answers do not count. We can answer %(until)s."
+)
+_ASKED_TWICE: Final = gettext_noop(
+    "%(words)s opened this question twice, and our answer in the other vote does not count here. Please answer again %(until)s."
 )
 _WORDING_MISSING: Final = gettext_noop(
     "%(words)s asks us about something, but its wording is missing. We can answer %(until)s."
@@ -121,16 +124,19 @@ def _ask_for_endorsement(snapshot: CouncilSnapshot, asked: AskedAnswer) -> Itera
     is_due = is_decided or snapshot.has_passed(compute_request_time(parent, above))
     if not is_due and not list_proposed_instructions(council, above.id):
         return
-    says = _ANSWER_DISPUTED if is_decided else _choose_endorsement_sentence(text)
+    says = _ANSWER_DISPUTED if is_decided else _choose_endorsement_sentence(asked)
     request = ActionRequest("endorse", NO_MEMBERS, words=text.asker, says=says)
     item = _build_instruction_item(snapshot, window, request, is_decided)._replace(title=text.title)
     yield item if is_decided else _ask_for_votes(snapshot, above, item)
 
 
-def _choose_endorsement_sentence(text: EndorsementAnswer) -> str | None:
+def _choose_endorsement_sentence(asked: AskedAnswer) -> str | None:
+    text = asked.endorsement
     if text.missing:
         return _WORDING_MISSING
-    if text.again:
+    if text.again == "split" and asked.answer.earlier is not None:
+        return _ASKED_TWICE
+    if text.again not in (None, "split"):
         return _ASKED_AGAIN
     return None if text.kind == "adopt" else _EFFECT_PROPOSED
 

@@ -117,8 +117,11 @@ class EndorsementAnswer(Answer, frozen=True):
     """
     closed: bool = False
     """True if it no longer waits, so that the councils cannot be asked again."""
-    again: Literal["seats", "tellers", "uncounted"] | None = None
-    """Why an earlier ballot had no effect: the member councils changed, the tellers did, or it could not be counted."""
+    again: Literal["seats", "tellers", "uncounted", "split"] | None = None
+    """Why an earlier ballot had no effect: the member councils changed, the tellers did, or it could not be counted.
+
+    `split`: the question was opened twice, and a council approved in the other ballot.
+    """
     origin: str | None = None
     """For a question that is passed on, the name of the council that decided it; otherwise, or if unknown, null."""
     caution: str | None = None

@@ -9,6 +9,9 @@ _REASONS: Final = {
     "seats": gettext_noop("The communes are asked again, because who takes part or how many must agree has changed."),
     "tellers": gettext_noop("The communes are asked again, because the counting computers were replaced."),
     "uncounted": gettext_noop("The communes are asked again, because their answers could not be counted."),
+    "split": gettext_noop(
+        "This question was opened twice, and approvals are not added up. A commune that answered in another vote has to answer again here."
+    ),
 }
 _EARLIER_ANSWERS: Final = {
     "yes": gettext_noop("Last time, we said yes. That does not count this time."),

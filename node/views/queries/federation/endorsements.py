@@ -74,6 +74,7 @@ _VOID_CAUSES: Final = {
     "seats": "who takes part or how many must agree has changed",
     "tellers": "the counting computers were replaced",
     "uncounted": "the answers could not be counted",
+    "split": "the question was opened twice, and approvals are not added up",
 }
 
 

@@ -14,9 +14,10 @@ from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.epoch_entry import EpochEntry
 from protocol.council.federation.adopted_texts import EndorsementReply, EndorsementResult
+from protocol.council.teller_tasks.split_approvals import list_approvals_elsewhere
 from protocol.council.voting.ballot import Ballot
 
-Cause = Literal["seats", "tellers", "uncounted"]
+Cause = Literal["seats", "tellers", "uncounted", "split"]
 Stage = Literal[
     "delegates", "voting", "communes", "agreed", "in force", "replaced", "decided", "answered", "refused", "lapsed"
 ]
@@ -148,7 +149,9 @@ def find_void_cause(council: Council, ballot: Ballot) -> Cause | None:
             return "seats"
         case lapse_reasons.TELLERS_REPLACED:
             return "tellers"
-    return None if any(map(ballot.effect, ballot.certified.values())) else "uncounted"
+    if any(map(ballot.effect, ballot.certified.values())):
+        return None
+    return "split" if list_approvals_elsewhere(council, ballot) else "uncounted"
 
 
 def read_outcome_time(council: Council, ballot: Ballot) -> int:

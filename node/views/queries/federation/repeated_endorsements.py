@@ -10,7 +10,9 @@ from node.views.schemas.endorsements import EndorserAnswer
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Instruct
+from protocol.council.teller_tasks.split_approvals import list_approvals_elsewhere
 from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_operation_id
 
 
 def is_spare_endorsement(council: Council, ballot: Ballot) -> bool:
@@ -33,8 +35,19 @@ def list_answers(service: CouncilSource, council: Council, ballot: Ballot) -> tu
     order = get_order(ballot)
     latest_first = sorted(same, key=get_order, reverse=True)
     previous = next((one for one in latest_first if get_order(one) < order and one.accepted()), None)
-    if previous is None or (cause := find_void_cause(council, previous)) is None:
-        return None, endorsers
-    said = list_endorsers(service, council, previous)
-    earlier = {one.council: one.state for one in said if one.state in ("yes", "no", "abstain")}
+    cause = None if previous is None else find_void_cause(council, previous)
+    earlier = dict[str, str]()
+    if previous is not None and cause is not None:
+        earlier = dict.fromkeys(_list_silent_approvers(council, previous), "yes")
+        said = list_endorsers(service, council, previous)
+        earlier |= {one.council: one.state for one in said if one.state in ("yes", "no", "abstain")}
+    elif same and not ballot.certified and (approvers := _list_silent_approvers(council, ballot)):
+        cause = "split"
+        earlier = dict.fromkeys(approvers, "yes")
     return cause, [replace(one, earlier=earlier.get(one.council)) for one in endorsers]
+
+
+def _list_silent_approvers(council: Council, ballot: Ballot) -> list[str]:
+    """List the ids of the councils that approved in a duplicate, and have no answer in this ballot."""
+    seats = list_approvals_elsewhere(council, ballot) - ballot.standpoints.list_answering_seats()
+    return [format_operation_id(ballot.roll[seat].person) for seat in seats]

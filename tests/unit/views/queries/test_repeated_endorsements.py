@@ -3,11 +3,16 @@
 import pytest
 
 from node.views.messages.audience_language import audience_language
+from node.views.messages.ballots.ballot_status import describe_ballot_status
 from node.views.messages.federation.repeated_endorsements import describe_repetition
+from node.views.messages.reader_context import Reader
 from node.views.pending.inbox import list_inbox_items
+from node.views.queries.ballots.ballots import build_ballot_answer
 from node.views.queries.federation.endorsements import build_endorsements, get_endorsement
 from node.views.queries.motions.decisions import list_decisions
+from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
+from tests.support.councils.real_charters import TimedWitness
 from tests.support.councils.small_councils import Person, wire
 from tests.support.federations.endorsing_federations import found_commune, found_federation, found_named_commune
 from tests.support.pages.page_client import open_pages
@@ -85,3 +90,34 @@ async def test_a_duplicate_neither_asks_nor_reports_a_refusal_once_the_councils_
         assert build_endorsements(service, home).asked == []
         assert get_endorsement(service, parent, subject).ballot == format_operation_id(ballot)
         assert [one.above.state for one in list_decisions(service, home, above=True) if one.above] == ["holds"]
+
+
+@pytest.mark.parametrize("stage", ["open", "extended", "repeated"])
+async def test_a_commune_that_approved_in_a_duplicate_is_asked_again_and_no_teller_is_blamed(tmp_path, stage):
+    communes = [found_named_commune(name, 1) for name in ("Alder", "Birch", "Cedar")]
+    valley = found_federation(*communes, endorsement={"threshold": ["at_least", 2, 3], "notice": 86_400})
+    world = valley.world
+    valley.tellers = [TellerTasks(world.council, world.teller.seed, TimedWitness(world))]
+    subject = decide(valley, "text")
+    ballot = valley.ask(subject, deadline=world.clock + WEEK)
+    duplicate = valley.ask(subject, deadline=world.clock + WEEK, who=world.founder.device_seed(0))
+    valley.answer(0, duplicate, "yes")
+    valley.answer(1, ballot, "yes")
+    run_tellers(world, valley.tellers, {"open": 1, "extended": WEEK // 1000 + 3600, "repeated": WEEK // 500}[stage])
+    if stage == "repeated":
+        valley.ask(subject, deadline=world.clock + WEEK)
+    communes[0].world.clock = world.clock
+    async with open_pages(tmp_path, communes[0].world) as pages:
+        service = pages.node.service
+        parent, home = await load(service, valley)
+        language = audience_language(service)
+        (asked,) = build_endorsements(service, home).asked
+        assert "has to answer again here. Last time, we said yes." in describe_repetition(
+            asked.endorsement, asked.answer, language
+        )
+        assert "asked again because the question was opened twice" in asked.endorsement.words
+        assert "Please answer again" in str(list_inbox_items(service, home, home.id, 0))
+        answer = build_ballot_answer(service, parent, parent.box.ballots[ballot])
+        status = describe_ballot_status(answer, Reader(world.clock, None, language)).words
+        assert ("opened twice" in status) is (stage != "open")
+        assert "counting computer" not in status
