@@ -54,10 +54,21 @@ async def show(node, teller, *passes):
         return parse_frame(await stream.receive(MAX_FRAME_BYTES))[0]
 
 
-async def wait_until_shut_out(laptop, teller, tier):
+async def sync(node, source, tier):
+    """Sync now, or after a sync that the node has begun by itself, and return the report."""
+    while (report := await node.syncer.sync_now(source.host.peer, tier.id)).refused and report.refused.rule == "later":
+        await trio.lowlevel.checkpoint()
+    return report
+
+
+async def wait_for_end_of_access(laptop, teller, tier):
     await settled(teller, lambda: not teller.service.may_read(council_at(teller, tier.id), laptop.host.peer))
+
+
+async def wait_until_shut_out(laptop, teller, tier):
+    await wait_for_end_of_access(laptop, teller, tier)
     comment = await write_comment(teller, tier)
-    assert (await laptop.syncer.sync_now(teller.host.peer, tier.id)).refused == CLOSED_REFUSAL
+    assert (await sync(laptop, teller, tier)).refused == CLOSED_REFUSAL
     assert comment not in council_at(laptop, tier.id)
 
 
@@ -122,12 +133,11 @@ async def test_hall_with_a_pass_gives_other_members_no_more_than_before(tmp_path
         await other.service.fetch_council(top.id, [(hall.host.peer, ()), (teller.host.peer, ())])
         for source in (hall, teller):
             assert [await show(other, source, one) for one in (borrowed, forged, expired)] == ["closed"] * 3
-            while (refusal := (await other.syncer.sync_now(source.host.peer, top.id)).refused).rule == "later":
-                await trio.lowlevel.checkpoint()  # Its own download is asking.
-            assert refusal == CLOSED_REFUSAL
-        assert not (await hall.syncer.sync_now(other.host.peer, top.id)).bytes_out
+            assert (await sync(other, source, top)).refused == CLOSED_REFUSAL
+        assert not (await sync(hall, other, top)).bytes_out
         assert other.service.councils.keys() <= {home.id, tiers[1].id}
         hall.service.own_passes.add(sign_pass(tiers, 3, hall.host.peer, read_clock(), 0))
+        await wait_for_end_of_access(hall, teller, top)  # It would otherwise pass the region's comment on.
         await wait_until_shut_out(hall, region, top)
         assert await show(hall, region, borrowed) == "replaced"
 
