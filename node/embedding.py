@@ -62,7 +62,7 @@ async def run_node(home: str | os.PathLike[str]) -> AsyncIterator[EmbeddedNode]:
                 if os.getpid() != owner:
                     _exit_forked_process(own_error or sys.exception())
             nursery.cancel_scope.cancel()
-    except ExceptionGroup as group:
+    except ExceptionGroup as group:  # The nursery wraps a refusal to start, which callers catch as `Refused`.
         causes = flatten_exceptions(group)
         if node is None and all(isinstance(cause, Refused) for cause in causes):
             raise causes[0] from None

@@ -29,6 +29,7 @@ from node.web.cookies import BrowserRequest, HallCookies
 from node.web.hosted_space import HostedSpace
 from node.web.notifications.chat_connection import ChatConnector
 from node.web.notifications.email_delivery import MailServer
+from node.web.open_rescue import RescueState
 from node.web.read_marks import Position, build_position
 from node.web.server.address import HallAddress
 from node.web.storage import HallStorage
@@ -364,6 +365,10 @@ class Hall:
         if invitation is None or invitation.used + requested < invitation.uses:
             return None
         return "ticket-used" if invitation.uses == 1 else "ticket-crowded"
+
+    def find_rescue(self) -> RescueState | None:
+        """Return the state of the open rescue, by a time that has certainly passed."""
+        return self.storage.rescue.find_state(self.local.clock.get_certain_time())
 
     def get_language(self, browser: BrowserRequest) -> Language:
         """Return the language in which to show pages to a browser, with the council's time zone.

@@ -117,9 +117,9 @@ async def answer_phone(hall: Hall, request: RescueRequest, origin: str) -> dict[
     origin: the address of the page that sent the request.
     """
     rescue = hall.storage.rescue
-    rescue.find_state(hall.local.clock.get_certain_time())
+    hall.find_rescue()  # An expired rescue is only deleted while the lock is free.
     async with rescue.lock:
-        is_open = rescue.find_state(hall.local.clock.get_certain_time()) is not None
+        is_open = hall.find_rescue() is not None
         if is_open and not rescue.state.is_decided and (reply := await _collect(hall, rescue, request, origin)):
             return reply
         if is_open:

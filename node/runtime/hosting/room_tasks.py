@@ -69,7 +69,7 @@ class RoomTasks:
 
     def is_rescuing(self) -> bool:
         """Return whether phones are bringing a council here, and too few members have agreed so far."""
-        return self._hall.storage.rescue.find_state(self._node.clock.get_certain_time()) is not None
+        return self._hall.find_rescue() is not None
 
     def is_lost(self) -> bool:
         """Return whether the node lacks the council that the host's list has for it."""
@@ -84,7 +84,7 @@ class RoomTasks:
 
     def count_people(self) -> int:
         """Return how many members the council has: 0 if it has not been founded yet, and 1 during a rescue."""
-        rescue = self._hall.storage.rescue.find_state(self._node.clock.get_certain_time())
+        rescue = self._hall.find_rescue()
         if rescue is not None:
             return 2 if rescue.is_decided else int(rescue.is_started)  # A decided one must not give way to others.
         people = max((len(council.head.members) for council in self._node.service.councils.values()), default=0)
@@ -101,7 +101,7 @@ class RoomTasks:
         start = self._start
         if start.about.closed_until:
             return 1000 * start.about.closed_until
-        rescue = self._hall.storage.rescue.find_state(self._node.clock.get_certain_time())
+        rescue = self._hall.find_rescue()
         if rescue is not None and rescue.is_started:
             return 1000 * (self.used + UNUSED_SECONDS) if rescue.is_decided else rescue.began + RESCUE_MS
         return 1000 * (self.used + UNUSED_SECONDS if self.count_people() else start.created + FOUNDING_SECONDS)

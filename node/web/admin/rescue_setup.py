@@ -29,7 +29,7 @@ def find_stranded_council(hall: Hall) -> Council | None:
 def show_rescue_setup(hall: HallDependency, request: BrowserRequest) -> Response[Any] | Redirect:
     """Offer to begin a rescue, or show the link for the first phone, or how far the members are."""
     get_administrator(hall, request)
-    state = hall.storage.rescue.find_state(hall.local.clock.get_certain_time())
+    state = hall.find_rescue()
     if state is None and hall.service.councils and find_stranded_council(hall) is None:
         return Redirect("/keeper")
     link = (
@@ -58,7 +58,7 @@ def get_rescue_progress(hall: HallDependency, request: BrowserRequest) -> dict[s
 
 
 def _name_progress(hall: Hall) -> str:
-    state = hall.storage.rescue.find_state(hall.local.clock.get_certain_time())
+    state = hall.find_rescue()
     return (
         ""
         if state is None
@@ -77,7 +77,7 @@ async def begin_rescue(hall: HallDependency, request: BrowserRequest) -> Accepte
         if hall.storage.is_restoring or has_join_request(hall) or (hall.service.councils and stranded is None):
             raise AccessDenied
         claim_node(hall, user)
-        is_new = rescue.find_state(hall.local.clock.get_certain_time()) is None
+        is_new = hall.find_rescue() is None
         if is_new and stranded is None:
             rescue.begin(now)
         elif is_new and stranded is not None:
@@ -92,7 +92,7 @@ async def cancel_rescue(hall: HallDependency, request: BrowserRequest) -> Accept
     """Delete an unfinished rescue. The phones keep their copies."""
     get_administrator(hall, request)
     async with hall.storage.rescue.lock:
-        state = hall.storage.rescue.find_state(hall.local.clock.get_certain_time())
+        state = hall.find_rescue()
         if state is not None and not state.is_decided:
             hall.storage.rescue.delete()
     return Accepted()

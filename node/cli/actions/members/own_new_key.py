@@ -7,14 +7,13 @@ from typing import Any, Final
 from node.cli.actions.members.lost_nodes import fetch_own_nodes
 from node.cli.actions.members.old_nodes import keep_old_nodes
 from node.cli.actions.motions.motions import propose_or_assent
-from node.cli.actions.signing import unlock_keys, unlock_signer
+from node.cli.actions.signing import remove_old_nodes_if_enrolled, unlock_keys, unlock_signer
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import print_notes
 from node.engine.serialization.effect_code import format_effect_code
 from node.errors import Refused
-from node.views.schemas import MemberAnswer
 from protocol.council.operations.kinds import Rekey, enrolment_message
-from protocol.ids import format_did_key, parse_did_key, parse_operation_id
+from protocol.ids import parse_did_key, parse_operation_id
 from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 
 _MIN_MEMBERS: Final = 3
@@ -54,8 +53,6 @@ def propose_own_key(caller: CommandContext, new_name: str, params: Mapping[str, 
     elif any(node.personal for node in fetch_own_nodes(signer.client, signer.council.council, signer.me.membership)):
         print_notes([_OTHER_NODES_NOTE])
     propose_or_assent(signer, effect, (), params, next_step)
-    roll = signer.client.get(f"{signer.path}/roll", list[MemberAnswer])
-    if any(format_did_key(keys.device) in member.devices for member in roll):
-        unlock_signer(replace(caller, name=new_name), signer.council.council, members_only=True).remove_old_nodes()
+    remove_old_nodes_if_enrolled(replace(caller, name=new_name), signer.client, signer.council.council, keys.device)
     # Anyone who knows the old words could propose another key in the same name.
     print_notes([f"Tell the others to agree only if their page shows this code: {format_effect_code(effect.data())}"])
