@@ -64,7 +64,7 @@ def about(local: NodeDependency) -> NodeAnswer:
         port=local.port,
         started=local.corrected_start,
         connected=len(local.network.list_connected_peers()),
-        clock=local.teller.clocks.describe_own_offset(),
+        clock=local.teller.describe_clock_offset(),
         key_shared=local.is_key_shared(),
         warnings=_list_warnings(local),
         storage=local.service.disk_bytes(),

@@ -145,5 +145,8 @@ def use_clock(clock: Clock | None = None) -> Iterator[Clock]:
     }
     # A teller would take each jump for a stall, and extend a vote if they go on for a minute after its deadline.
     no_stalls = mock.patch("node.engine.tellers.stalls._MIN_STALL_SECONDS", float("inf"))
-    with no_stalls, mock.patch.multiple(time, **patches):
+    # Browsers keep the real time, and nothing confirms the date of a node that starts after a jump.
+    no_disputes = mock.patch("node.engine.tellers.member_clocks.MAX_MEMBER_OFFSET_MS", float("inf"))
+    no_gaps = mock.patch("node.engine.tellers.clock.Clock.find_unconfirmed_gap", return_value=None)
+    with no_stalls, no_disputes, no_gaps, mock.patch.multiple(time, **patches):
         yield clock

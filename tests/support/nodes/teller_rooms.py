@@ -241,6 +241,12 @@ class Room:
         body = {"ballot": ballot.id, "revision": 0, "choice": choice, "for": membership(self.world, owner)}
         return self.world.say(proxy, "proxy.cast", body, (ballot.id, appointment))
 
+    def visit(self, *people: Person, skew: int = 0) -> None:
+        """Let these members' phones tell their time to the computers that are on. skew: how far it is ahead, ms."""
+        for computer in self.computers:
+            for person in people if computer.is_on else ():
+                computer.teller.handle_member_clock(self.id, membership(self.world, person), self.world.clock + skew)
+
     def result(self, ballot: Ballot) -> str:
         """Return words such as `adopted 3:1`, `no quorum`, `declined` or `open`."""
         return describe_result(self.world.council, ballot.id)
