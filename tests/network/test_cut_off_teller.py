@@ -183,9 +183,7 @@ async def test_teller_that_starts_or_wakes_counts_only_if_it_has_listened_before
     async def assert_reported_as_off() -> None:
         await village.hall.teller.sign_due_operations(village.id)
         await trio.testing.wait_all_tasks_blocked()
-        assert (
-            village.hall.steady_peers.check_connection(council_at(village.hall, village.id), village.deadline) is None
-        )
+        assert village.hall.steady_peers.check_connection(council_at(village.hall, village.id), village.ballot) is None
         assert await village.close_at(village.deadline + MINUTE)
         assert not was_cut_off(village.ballot)
 

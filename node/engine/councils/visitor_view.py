@@ -6,11 +6,13 @@ from typing import Final, TypeAlias
 import trio
 
 from node.engine.councils.council_service import CouncilService
+from node.engine.councils.count_wait import CountWait
 from node.engine.councils.representation import find_acting_person
 from node.engine.councils.unlisted_keys import UnlistedKeys
 from node.formats.i18n.english import Language
 from protocol.council.council import Council
 from protocol.council.operations.kinds import Choose
+from protocol.council.voting.ballot import Ballot
 
 ANY_READER: Final = b"any"
 """The `reader` of a view whose user checks by itself who may see a borrowed log or a group."""
@@ -170,8 +172,8 @@ class VisitorView:
     def earliest_clock(self) -> int:
         return self._service.earliest_clock()
 
-    def is_awaiting_gate(self, council: Council, deadline: int) -> bool:
-        return self._service.is_awaiting_gate(council, deadline)
+    def find_count_wait(self, council: Council, ballot: Ballot) -> CountWait | None:
+        return self._service.find_count_wait(council, ballot)
 
     def list_unlisted_keys(self, council: Council) -> Iterable[UnlistedKeys]:
         return self._service.list_unlisted_keys(council)

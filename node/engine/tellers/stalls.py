@@ -16,6 +16,7 @@ from protocol.council.council import Council
 from protocol.council.federation.epochs_to_carry import list_unreported_seats
 from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD, can_be_extended
 from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership
 
 log = logging.getLogger("folkmoot.teller")
 
@@ -40,7 +41,7 @@ class StallWatch:
     def __init__(
         self,
         clock: Callable[[], int],
-        check_peers: Callable[[Council, int], bool | None],
+        check_peers: Callable[[Council, Ballot | None], bool | None],
         get_arrival_time: Callable[[bytes], int | None],
         wake: Callable[[], None],
         run_clock: Callable[[], float] = trio.current_time,
@@ -80,22 +81,43 @@ class StallWatch:
             self._listening_until = max(self._listening_until, now + listening)
         self.note_running()
 
-    def check_connection(self, council: Council, deadline: int) -> bool | None:
+    def check_connection(self, council: Council, ballot: Ballot | None) -> bool | None:
         """Like `SteadyPeers.check_connection`, but also False if a stall has cost a vote, or None while it may have."""
         self._notice_stall()  # After a stall, the teller can run before the tick does.
-        is_connected = self._check_peers(council, deadline)
+        is_connected = self._check_peers(council, ballot)
         now = self._clock()
         until = now + 1000 * (self._listening_until - self._run_clock())
-        if not is_connected or until <= deadline:
+        if ballot is None or is_connected is None or until <= ballot.current.deadline:
             return is_connected
+        deadline = ballot.current.deadline
         ballots = _list_extendable_ballots(council, deadline)
+        if ballot in ballots and self._has_held_up_departure(council, ballot):
+            # Only a close that is late, like that of a teller that was off, goes by the departure's own time.
+            return False if now >= deadline + ATTENDANCE_PERIOD else self._await_tick()
+        if not is_connected:
+            return False
         if any(self._has_held_up_vote(council, one) or self._has_held_up_report(council, one) for one in ballots):
             log.warning("This node was busy or frozen near the end of a vote, and an answer arrived too late.")
             return False
         if ballots and now < min(until, deadline + ATTENDANCE_PERIOD):
-            self.is_awaited = True
-            return None
+            return self._await_tick()
         return True
+
+    def _await_tick(self) -> bool | None:
+        self.is_awaited = True
+        return None
+
+    def _has_held_up_departure(self, council: Council, ballot: Ballot) -> bool:
+        """Return whether a voter's removal or departure was signed before the first deadline but arrived after it."""
+        if ballot.comings is None or ballot.current.number:
+            return False
+        deadline = ballot.current.deadline
+        return any(
+            signed_at < deadline <= (self._get_arrival_time(id) or 0)
+            for member, (causes, signed_at) in council.parted().items()
+            if ballot.place(Membership(member)) in ballot.comings.roll
+            for id in causes
+        )
 
     def _has_held_up_vote(self, council: Council, ballot: Ballot) -> bool:
         """Return whether a vote, or something that changes one, was signed before the deadline but arrived after it."""

@@ -96,7 +96,7 @@ class PeerProtocols:
         self.steady_peers = SteadyPeers(
             host, service, store, run_clock, connections.is_resting, teller.received, handle_tested, faults
         )
-        service.is_awaiting_gate = self.steady_peers.is_awaiting_gate
+        service.find_count_wait = self.steady_peers.find_wait
         self.syncer = Syncer(
             host,
             service,

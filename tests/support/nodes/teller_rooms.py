@@ -96,7 +96,7 @@ class Computer:
             FaultCounter(),
         )
         self.teller.check_connection = self.steady.check_connection
-        self.service.is_awaiting_gate = self.steady.is_awaiting_gate
+        self.service.find_count_wait = self.steady.find_wait
         self.scope = await self.room.nursery.start(self._watch)
         if self.room.id not in self.service.councils:
             await self.service.submit([wire(self.room.world.said[0])])

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from node.engine.councils.count_wait import CountWait
 from node.features.assembly import evening_pages, queries
 from node.features.assembly.evening_pages import USUAL_MINUTES
 from node.views.queries.ballots.ballot_results import build_ballot_result
@@ -139,7 +140,7 @@ async def test_every_page_of_a_vote_says_that_its_count_waits_for_the_gate(tmp_p
             )
         us.world.clock += 8 * MINUTE
         assert "The result of a vote is waiting for" in plain_page_text(await hall.page(BEN))
-        hall.node.service.is_awaiting_gate = lambda council, deadline: True
+        hall.node.service.find_count_wait = lambda council, ballot: CountWait("gate", us.world.clock + MINUTE)
         hall.node.service.signal_change()
         for path in paths:
             page = plain_page_text(await hall.page(BEN, path))

@@ -115,7 +115,7 @@ def _find_ballot_delay(
     now = local.service.earliest_clock()
     attempt = ballot.current
     standing = find_standing(local.service, council, ballot)
-    if standing.awaits_gate:
+    if standing.wait is not None:
         return None  # Its teller is working, and the ballot's status says what it waits for.
     age = now - council.time_of(ballot.id)
     phase = standing.phase

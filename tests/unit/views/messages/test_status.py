@@ -165,7 +165,7 @@ VOTES: list[tuple[str, BallotAnswer, str, tuple[str, ...]]] = [
     ("closed", make_ballot(state="closed"), "Voting is over. The result will be ready in a minute.", ()),
     ("no-quorum", make_counted_ballot(outcome="no quorum", voted=9), "Only 9 of 24 voted, but at least 12 had to. Nothing was decided.", ("vote-anew",)),
     ("no-quorum", make_counted_ballot(outcome="no quorum", voted=0), "No one voted, but at least 12 had to. Nothing was decided.", ("vote-anew",)),
-    ("lapsed", make_counted_ballot(outcome="lapsed"), "This vote has no result: each time it ended, too few of the counting computers were on.", ("vote-anew",)),
+    ("lapsed", make_counted_ballot(outcome="lapsed"), "This vote has no result: each time it ended, too few of the counting computers were on and connected.", ("vote-anew",)),
     ("without-effect", make_counted_ballot(lapsed="nobody of them is a member any more"), "This vote has no effect: those chosen have since left.", ("vote-anew",)),
     ("without-effect", make_counted_ballot(lapsed="it rains"), "This vote has no effect: it rains.", ("vote-anew",)),
     ("nobody", make_counted_ballot(**CHOSEN, idle=True), "This vote has no effect: no one was chosen who could do this. This is final.", ("see-count",)),

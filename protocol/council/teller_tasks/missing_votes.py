@@ -1,0 +1,85 @@
+"""Judge whether votes that have not reached a teller could matter, and so whether it has to test its connection.
+
+The node makes that test: see `node/engine/p2p/steady_peers.py`. It can only delay a result, or let an endorsement
+lapse. The count itself never depends on anything here.
+"""
+
+from collections.abc import Callable, Set
+from typing import Any
+
+from ...counting.rules import CountingRule, find_rule
+from ...ids import Membership
+from ...tellers.ballot_close import CastVote, CountedCasts
+from ..assembly.item_ballot import ItemBallot
+from ..core import CoreCouncil
+from ..federation.seat_votes import list_weighted_votes
+from ..voting.ballot import Ballot
+from ..voting.decision_record import encode_decision_record, find_due_effect, is_decision_adopted, read_decision
+from .early_close import meets_threshold
+from .proposed_closes import allows_late_attendance, can_be_extended
+
+__all__ = ["can_missing_votes_decide", "needs_connection_test"]
+
+
+def needs_connection_test(council: CoreCouncil, ballot: Ballot, received: Callable[[bytes], int | None]) -> bool:
+    """Return whether a teller's close of a ballot's current attempt depends on its connection.
+
+    A sole teller's does if it can cause an extension. At an endorsement's last deadline it does if the missing answers
+    decide, since a lapse is then truer than a rejection.
+
+    received: returns when an operation reached the teller, ms.
+    """
+    if ballot.profile.n > 1 or can_be_extended(ballot, ballot.current):
+        return True
+    return allows_late_attendance(ballot, ballot.current) and can_missing_votes_decide(council, ballot, received)
+
+
+def can_missing_votes_decide(council: CoreCouncil, ballot: Ballot, received: Callable[[bytes], int | None]) -> bool:
+    """Return whether those who have no timely vote in a ballot's current attempt could change its outcome or effect.
+
+    Only endorsements and open questions, such as yes or no, are tried out. Otherwise one missing voter is enough: a
+    teller must not show how secret or hidden votes stand, and an election has too many possible votes. The same goes
+    after a change of who may vote. That someone might change her vote is not considered.
+
+    received: returns when an operation reached the teller, ms.
+    """
+    if ballot.drawn:
+        return False
+    listed = ballot.standpoints.named(_list_timely(council, ballot, received))
+    casts = ballot.choose(listed, ballot.roll, None)
+    missing = ballot.roll.keys() - {Membership(cast.voter) for cast in casts}
+    if ballot.endorsing:
+        yes = {Membership(cast.voter) for cast in casts if list_weighted_votes(cast, 1) == [(1, "yes")]}
+        return meets_threshold(ballot, yes) != meets_threshold(ballot, yes | missing)
+    rule = find_rule(ballot.body.question.rule)
+    assert isinstance(rule, CountingRule), "the tellers have accepted the ballot"
+    if not missing or ballot.secret or ballot.body.hidden or not rule.answers or _has_other_voters(council, ballot):
+        return bool(missing)
+    # Every condition of these rules is a threshold, so the extremes are those in which all give the same answer.
+    present = _predict_outcome(ballot, casts)
+    additions = ([CastVote(b"", voter, b"", 0, 0, answer) for voter in missing] for answer in rule.answers)
+    return any(_predict_outcome(ballot, [*casts, *added]) != present for added in additions)
+
+
+def _list_timely(council: CoreCouncil, ballot: Ballot, received: Callable[[bytes], int | None]) -> Set[bytes]:
+    """Return the ids of the votes, reports and proxies that arrived in time, unless their device may be revoked."""
+    revoked = {body.device for body in council.box.revocations.values()}
+    revoked.update(device for members in council.box.rekeyed.values() for _, devices in members for device in devices)
+    deadline = ballot.current.deadline
+    ids = (*ballot.list_votes(), *(ballot.proxies.kept if isinstance(ballot, ItemBallot) else ()))
+    timely = (id for id in ids if ballot.seen.get(id) or (received(id) or deadline) < deadline)
+    return {id for id in timely if id in ballot.standpoints.told or ballot.cast(id).device not in revoked}
+
+
+def _has_other_voters(council: CoreCouncil, ballot: Ballot) -> bool:
+    """Return whether someone joined before the tellers accepted a ballot, or has left since it was opened."""
+    began = ballot.began()
+    if ballot.comings is None or began is None:
+        return False
+    return bool(ballot.comings.gone(council.head.members) or ballot.comings.came(council.branch.links[began].members))
+
+
+def _predict_outcome(ballot: Ballot, casts: list[CastVote]) -> tuple[Any, ...]:
+    """Return whether these votes make a quorum, adopt the question, and bring about its effect."""
+    record = read_decision(encode_decision_record(ballot, 0, ballot.id, [], CountedCasts(frozenset()), casts))
+    return record["outcome"], is_decision_adopted(record), find_due_effect(ballot, record, casts) is None
