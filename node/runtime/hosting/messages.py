@@ -50,6 +50,7 @@ class StartRoom(Message, frozen=True):
         None if it connects to no one.
     time_without_jump: what the clock would show without an unconfirmed jump ahead (ms since 1970), if there is one.
     was_founded, council: as in the host's list, with which the process finds out whether the council is lost.
+    is_clock_confirmed: whether the administrator has recently confirmed the clock, which overrules members' clocks.
     """
 
     label: str
@@ -61,6 +62,7 @@ class StartRoom(Message, frozen=True):
     time_without_jump: int | None = None
     was_founded: bool = False
     council: str = ""
+    is_clock_confirmed: bool = False
 
 
 class CreateRoom(Message, frozen=True):
@@ -155,6 +157,7 @@ class RoomState(Message, frozen=True):
     moved: whether another computer counts its votes now, and has everything that this one had.
     council: the hash of its id, or empty if there is none yet.
     tellers: the nodes that count its votes in place of this server.
+    is_clock_disputed: whether its members' clocks contradict the server's, or it waits to hear the date.
     """
 
     people: int
@@ -162,6 +165,7 @@ class RoomState(Message, frozen=True):
     moved: bool = False
     council: str = ""
     tellers: tuple[bytes, ...] = ()
+    is_clock_disputed: bool = False
 
 
 class RestRequest(Message, frozen=True):

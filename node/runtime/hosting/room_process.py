@@ -305,7 +305,9 @@ def _confirm_home(node: Node, start: StartRoom) -> None:
     """
     for council in node.teller.list_councils():
         node.teller.confirm_no_newer_copy(council)
-    if start.is_clock_right:
+    if start.is_clock_confirmed:
+        node.teller.confirm_clock()
+    elif start.is_clock_right:
         node.clock.accept_time()
     elif start.time_without_jump is not None:
         node.clock.note_jump(start.time_without_jump)
@@ -354,9 +356,11 @@ async def _wait_until_unneeded(
         people = tasks.count_people()
         day = tasks.used // DAY_SECONDS
         moved = await duty.has_moved()
-        if (people, day, moved) != state:
-            state = people, day, moved
-            await phones.report(RoomState(people, tasks.used, moved, tasks.name_council(), duty.list_successors()))
+        is_disputed = tasks.is_clock_disputed()
+        if (people, day, moved, is_disputed) != state:
+            state = people, day, moved, is_disputed
+            successors = duty.list_successors()
+            await phones.report(RoomState(people, tasks.used, moved, tasks.name_council(), successors, is_disputed))
         if tasks.is_removable() or (phones.gives_way and people <= 1):
             await phones.report(RemovalRequest())
         phones.gives_way = False

@@ -140,11 +140,18 @@ class RoomTasks:
         others = [*self._list_errands(), *self._list_missed_ends(now), self.find_removal_time()]
         if exchange is not None:
             others.append(exchange)
+        if self.is_clock_disputed():
+            others.append(now)  # The host's administrator or a time server may settle that at any time.
         return WakeRecord(
             running=False,
             count=min((at for at in counts if at > now), default=None),
             later=min(at if at > now else now + _RETRY_MS for at in others),
+            planned=now,
         )
+
+    def is_clock_disputed(self) -> bool:
+        """Return whether the members' clocks contradict the server's, or the teller waits to hear the date."""
+        return self._node.teller.is_clock_disputed()
 
     def _list_missed_ends(self, now: int) -> Iterator[int]:
         """Yield the deadlines (ms since 1970) of votes that have ended but are not counted yet.

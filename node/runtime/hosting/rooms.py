@@ -66,7 +66,7 @@ _START_SECONDS: Final = 10.0
 """The longest time, in seconds, that the host waits for a new process to answer before it starts others."""
 _END_SECONDS: Final = 10.0
 """The time, in seconds, that the process of a hosted council has to end. After that, it is killed."""
-_CHECK_SECONDS: Final = 600.0
+_CHECK_SECONDS: Final = 60.0
 """The longest time between two checks of the schedule, in seconds, since the clock may be set in the meantime."""
 _MAX_ATTEMPTS: Final = 3
 """How often the host tries to hand a phone's connection to a council's process, which may be just ending."""
@@ -159,6 +159,8 @@ class Rooms:
         self._existing_labels: set[str] = set()
         """The labels of the hosted councils whose homes existed when the host started."""
         self._lost: set[str] = set()
+        self._disputes: dict[str, bool] = {}
+        """Label -> whether that council disputed the server's clock in its last report."""
         self._removals: list[str] = []
         """The label of each call of `remove_room` that has not returned yet."""
         self._changed = trio.Event()
@@ -208,6 +210,10 @@ class Rooms:
         """Return the labels of the councils that keep failing to start for any other reason."""
         running = {label for label, room in self._awake.items() if room.answered.is_set()}
         return sorted(filter(self._is_served, set(self._schedule.list_failing()) - running - self._lost))
+
+    def list_disputing(self) -> list[str]:
+        """Return the labels of the councils whose members' clocks contradict the server's, or that await the date."""
+        return [label for label in self.registry.by_label if self._disputes.get(label)]
 
     def is_lost(self, name: str) -> bool:
         """Return whether the council with this host name waits for a restore."""
@@ -424,6 +430,7 @@ class Rooms:
                 without_jump,
                 record.was_founded,
                 record.council,
+                self._start_page.administration.is_clock_confirmed(),
             )
             await self._send(start, theirs)
         self._tasks.start_isolated(self._follow_room, label, room)
@@ -466,6 +473,7 @@ class Rooms:
             if self.paused:
                 await changed.wait()
                 continue
+            self._schedule.follow_clock(self._now())
             for label in self._schedule.list_due(self._now()):
                 await self._starts.acquire()
                 self._schedule.remove_room(label)
@@ -499,7 +507,8 @@ class Rooms:
                 self._lost.discard(label)
                 report: RoomReport = msgspec.json.decode(data, type=RoomReport)
                 match report:
-                    case RoomState(people, used, moved, council, tellers):
+                    case RoomState(people, used, moved, council, tellers, is_clock_disputed):
+                        self._disputes[label] = is_clock_disputed
                         with self._tasks.isolate("the use of a room"):  # A full disk must not end the process.
                             self.registry.record_use(label, people, used)
                             self.registry.record_council(label, council)

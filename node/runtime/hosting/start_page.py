@@ -27,6 +27,9 @@ class Administration(HostInterface, Protocol):
     def find_time_without_jump(self) -> int | None:
         """Return what the clock would show without an unconfirmed jump ahead, or None if there is no such jump."""
 
+    def is_clock_confirmed(self) -> bool:
+        """Return whether the administrator has confirmed the clock recently, and it has not jumped since."""
+
     def is_clock_right(self) -> bool:
         """Return whether this computer's clock can be trusted: there is no unconfirmed jump back or ahead.
 

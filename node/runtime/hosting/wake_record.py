@@ -26,11 +26,14 @@ class WakeRecord(msgspec.Struct, frozen=True):
     count: when the next vote ends. The process has to run by then, since a count that begins more than a minute late
         extends the vote.
     later: when something else is due, such as a notification, which can wait a little.
+    planned: when the process made this plan. If the clock goes back before that, the plan lacks the votes that seemed
+        to be over.
     """
 
     running: bool
     count: int | None = None
     later: int | None = None
+    planned: int | None = None
 
 
 def find_next_end(councils: Iterable[Council], now: int) -> int | None:

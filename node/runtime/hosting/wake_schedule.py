@@ -3,6 +3,7 @@
 from typing import Final, NamedTuple
 
 from node.runtime.hosting.wake_record import WakeRecord
+from node.support.clock_limits import MAX_OFFSET_MS
 
 MAX_LEAD_SECONDS: Final = 300.0
 """The longest time, in seconds, before the end of a vote at which the council's process is started to count it."""
@@ -21,10 +22,12 @@ class _Plan(NamedTuple):
 
     awake_by: when a vote ends; the process has to run by then.
     not_before: when something else is due, which cannot be done earlier.
+    made: when this was planned.
     """
 
     awake_by: float
     not_before: float
+    made: float
 
 
 class WakeSchedule:
@@ -46,7 +49,8 @@ class WakeSchedule:
         vote_end = float("inf") if record is None or record.count is None else record.count / 1000
         if record is not None and not record.running:
             self._failures.pop(label, None)
-            self._plans[label] = _Plan(vote_end, float("inf") if record.later is None else record.later / 1000)
+            later = float("inf") if record.later is None else record.later / 1000
+            self._plans[label] = _Plan(vote_end, later, now if record.planned is None else record.planned / 1000)
             return
         failures = self._failures[label] = self._failures.get(label, 0) + 1
         # The power is an integer, since a float would overflow after a thousand failures.
@@ -56,7 +60,14 @@ class WakeSchedule:
             if vote_end > now:
                 pause = min(pause, _MARGIN_SECONDS)
             vote_end = float("inf")
-        self._plans[label] = _Plan(vote_end, now + pause)
+        self._plans[label] = _Plan(vote_end, now + pause, now)
+
+    def follow_clock(self, now: float) -> None:
+        """If the clock has gone back, start the councils whose plans are from the future, so that they plan anew."""
+        outdated = [label for label, plan in self._plans.items() if plan.made > now + MAX_OFFSET_MS / 1000]
+        for position, label in enumerate(outdated):
+            plan = self._plans[label]
+            self._plans[label] = _Plan(plan.awake_by, min(plan.not_before, now + position * _START_SECONDS), now)
 
     def list_failing(self) -> list[str]:
         """Return the labels of the hosted councils whose processes have failed several times in a row."""
@@ -79,7 +90,9 @@ class WakeSchedule:
 
     def list_overdue(self, now: float) -> list[str]:
         """Return the labels (subdomains) of the hosted councils whose start is more than two minutes overdue."""
-        return [label for label, plan in self._plans.items() if min(plan) < now - _OVERDUE_SECONDS]
+        return [
+            label for label, plan in self._plans.items() if min(plan.awake_by, plan.not_before) < now - _OVERDUE_SECONDS
+        ]
 
     def _list_starts(self) -> list[tuple[float, str]]:
         """Return when each hosted council has to start, as (time, subdomain), the earliest first.

@@ -116,6 +116,7 @@ class Phone:
     """Someone's phone, which opens the pages of a hosted council and keeps its cookies.
 
     name: the domain of these pages.
+    clock: the time that it reports, if any.
     """
 
     port: int
@@ -123,6 +124,7 @@ class Phone:
     who: Person | None = None
     ip: str = "127.0.0.1"
     cookies: dict[str, str] = field(default_factory=dict, repr=False)
+    clock: str | None = None
 
     @property
     def origin(self) -> str:
@@ -185,6 +187,8 @@ class Phone:
         connection = http.client.HTTPConnection(self.name, self.port, timeout=60)
         connection.sock = self.connect()
         headers = {"cookie": self.cookie, "accept": "text/html" if data is None else "application/json"}
+        if self.clock is not None:
+            headers["clock"] = self.clock
         if data is None:
             connection.request("GET", path, headers=headers)
         else:

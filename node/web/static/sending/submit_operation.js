@@ -63,7 +63,7 @@ export async function call(path, body, type = "application/json", method = "POST
   const response = await transport(path, {
     method,
     signal,
-    headers: { "content-type": type },
+    headers: { "content-type": type, clock: String(Date.now()) },  // see node/web/phone_clocks.py
     body: type === "application/json" ? JSON.stringify(body) : body,
   }).catch(() => {
     throw new Away();

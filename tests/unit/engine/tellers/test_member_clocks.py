@@ -44,6 +44,8 @@ def vote_under_a_wrong_clock(tmp_path, ahead, lasting):
             await room.run(lasting, 2 * HOUR)
             hall.skew = 0
             hall.has_time_server = True
+        if hall.skew and hall.now() < ballot.body.deadline:
+            await room.run_until(ballot.body.deadline - hall.skew, 2 * HOUR)
         await room.run_until(ballot.body.deadline - 1000 * HOUR, 2 * HOUR)
         if room.result(ballot) == "open":
             vote(room, ballot, "no", *room.people[3:])
@@ -54,15 +56,16 @@ def vote_under_a_wrong_clock(tmp_path, ahead, lasting):
 
 
 @pytest.mark.parametrize(
-    ("ahead", "lasting"), [(30 * DAY, 30 * HOUR), (3 * DAY, 6 * DAY), (30 * DAY, None), (3 * DAY, None)]
+    ("ahead", "lasting"), [(30 * DAY, 30 * HOUR), (3 * DAY, 6 * DAY), (30 * DAY, None), (20 * HOUR, None)]
 )
 def test_votes_on_the_last_day_count_after_a_start_with_the_clock_ahead(tmp_path, ahead, lasting):
     assert vote_under_a_wrong_clock(tmp_path, ahead, lasting) == "rejected 2:3"
 
 
-def test_they_are_lost_if_the_phones_are_not_heard(tmp_path, monkeypatch):
+@pytest.mark.parametrize(("ahead", "result"), [(3 * DAY, "rejected 2:3"), (20 * HOUR, "adopted 2:1")])
+def test_without_phones_only_a_lead_of_over_a_day_is_noticed(tmp_path, monkeypatch, ahead, result):
     monkeypatch.setattr(MemberClocks, "note_time", lambda *_: None)
-    assert vote_under_a_wrong_clock(tmp_path, 3 * DAY, 6 * DAY) == "adopted 2:1"
+    assert vote_under_a_wrong_clock(tmp_path, ahead, None) == result
 
 
 @pytest.mark.parametrize(("wrong", "right", "is_held"), [(1, 0, False), (2, 0, True), (2, 1, True), (2, 2, False)])
@@ -133,25 +136,36 @@ def test_a_held_teller_shows_the_members_time_and_correcting_its_clock_ends_the_
 
 
 @pytest.mark.parametrize("witness", ["phone", "time server", None])
-def test_a_final_close_after_days_off_waits_up_to_a_day_for_the_date(tmp_path, witness):
+def test_after_days_off_a_close_waits_for_the_date_at_most_as_long_again(tmp_path, witness):
     async def story(room):
         hall, ballot = await open_without_time_server(room, 3 * DAY)
         room.vote(ballot, "yes", *room.people[:3])
-        for days, attempts in ((4, 1), (2, 2)):
-            await room.run(MINUTE, MINUTE)
-            await hall.stop()
-            await room.run(days * DAY, DAY)
-            await hall.start()
-            await room.run(4 * MINUTE, MINUTE)
-            assert len(ballot.instances) == attempts
-            await room.run(10 * MINUTE, MINUTE)
-            assert len(ballot.instances) == 2
-        assert room.result(ballot) == "open"
+        await room.run(MINUTE, MINUTE)
+        await hall.stop()
+        await room.run(4 * DAY, DAY)
+        await hall.start()
+        await room.run(HOUR, HOUR)
+        await restart(hall, 0)
+        await room.run(2 * DAY, DAY)
+        assert not ballot.instances[0].closes
         assert "has confirmed the date" in find_reason(room)
         if witness == "phone":
             room.visit(room.people[0])
         hall.has_time_server = witness == "time server"
-        await room.run(MINUTE if witness else DAY, HOUR)
+        await room.run(25 * HOUR if witness else 3 * DAY, HOUR)
+        assert room.result(ballot) == "adopted 3:0"
+
+    play(tmp_path, story)
+
+
+def test_days_off_delay_no_later_deadline_once_a_phone_has_agreed(tmp_path):
+    async def story(room):
+        hall, ballot = await open_without_time_server(room)
+        await hall.stop()
+        await room.run(3 * DAY, DAY)
+        await hall.start()
+        vote(room, ballot, "yes", *room.people[:3])
+        await room.run_until(ballot.body.deadline, DAY)
         assert room.result(ballot) == "adopted 3:0"
 
     play(tmp_path, story)

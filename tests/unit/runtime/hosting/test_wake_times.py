@@ -19,6 +19,18 @@ def build_wake_record(after: float, later: float | None = None) -> WakeRecord:
     return WakeRecord(running=False, count=int(1000 * (NOW + after)), later=later and int(1000 * (NOW + later)))
 
 
+def test_a_room_that_planned_under_a_clock_that_was_ahead_plans_anew_once_it_is_set_back() -> None:
+    schedule = WakeSchedule()
+    wrong = NOW + 30 * 86_400
+    missed_its_vote = WakeRecord(running=False, later=int(1000 * (wrong + 600)), planned=int(1000 * wrong))
+    schedule.add_room("woke meanwhile", missed_its_vote, NOW)
+    schedule.add_room("slept", WakeRecord(running=False, later=int(2000 * NOW), planned=int(1000 * NOW)), wrong)
+    schedule.follow_clock(wrong)
+    assert schedule.list_due(wrong) == []
+    schedule.follow_clock(NOW)
+    assert schedule.list_due(NOW + 60) == ["woke meanwhile"]
+
+
 def test_rooms_start_one_after_the_other_when_many_votes_end_together() -> None:
     schedule = WakeSchedule()
     for number in range(100):
