@@ -113,7 +113,8 @@ class Reader:
         A vote or an instruction is done when enough tellers of the ballot have confirmed it. Until the deadline, a
         later one can still take its place. A ballot is done when its result is final, for or against. A motion, a
         version of a text, a request to join or a departure is done when it is in force, after any endorsement. An
-        equal decision counts for a motion. A recall also has to reach the common council.
+        equal decision counts for a motion. A recall also has to reach the common council. An answer to a vote from
+        further up is followed into the common council's ballots, and no further.
 
         Raise `Refused` if one has failed, with the rule `late`, `replaced`, `overridden`, `cancelled`, `rejected`,
         `not-endorsed`, `no-quorum`, `lapsed` or `without-effect`, or `kind` if there is nothing to wait for, as after a

@@ -15,6 +15,7 @@ from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import capitalize
 from node.views.pending.feature import ActionRequest, AnswerNote, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.views.pending.notice_expiry import NoticeExpiry
+from node.views.pending.undelivered_answers import list_delivery_notes
 from node.views.pending.unfollowed_advice import list_advice_notes
 from node.views.pending.vote_notes import list_vote_notes
 from node.views.queries.ballots.ballot_states import find_standing
@@ -96,7 +97,7 @@ def list_assent_notes(service: CouncilSource, council: Council, me: bytes) -> li
             command=f"moot show {note.id}",
             section="news",
         )
-        for note in (*_list_notes(snapshot), *ended, *list_advice_notes(snapshot))
+        for note in (*_list_notes(snapshot), *ended, *list_advice_notes(snapshot), *list_delivery_notes(snapshot))
     ]
 
 

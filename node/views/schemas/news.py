@@ -114,6 +114,8 @@ class DecidedAnswer(Answer, frozen=True):
     """The title of the change for people, such as `Let Ana join`; null without one. Its words may change."""
     effect_rows: list[EffectRow] = msgspec.field(default_factory=list)
     """What the change replaces, and with what. A decided change is compared with the state of its own time."""
+    has_trace: bool = False
+    """True if a council above decided this, and a trace of it has been delivered to this council."""
 
 
 class NewsAnswer(Answer, frozen=True):

@@ -142,7 +142,9 @@ def name_decision_command(decision: DecidedAnswer) -> str:
         return "show"
     if decision.above is not None:
         return "show" if decision.above.has_left else "endorse"
-    return "trace" if decision.is_from_above else "minutes"
+    if decision.is_from_above:
+        return "trace" if decision.has_trace else "show"
+    return "minutes"
 
 
 def show_arguments(client: Client, council: str, id: str) -> None:

@@ -6,27 +6,36 @@ from msgspec.structs import replace
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.failure_reasons import describe_failure
+from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
 from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer, build_proxy_answer, has_lost_mandate
-from node.views.queries.federation.instructions import own_instruction
+from node.views.queries.federation.answer_delivery import DeliveryState, find_delivery
+from node.views.queries.federation.councils_above import list_paths
 from node.views.queries.federation.seat_votes import find_delegate_key, is_against_instruction
 from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.log import ProgressAnswer
 from protocol.council.assembly.item_ballot import ProxyVote
 from protocol.council.council import Council
 from protocol.council.epoch_entry import InstructEntry
-from protocol.council.federation.seat_votes import Standpoint
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership
-from protocol.light_client.instruction import Instruction, apply_instruction
 from protocol.tellers.ballot_close import CastVote, choose_casts
-from protocol.tellers.ballot_question import check_choice
 
 _COUNTED: Final = ProgressAnswer.done("This was counted.")
 _CONFIRMED: Final = ProgressAnswer.done("Enough tellers have confirmed that they received this on time.")
 _LATE: Final = ProgressAnswer.failed("late", "This was not counted: too few tellers confirmed it on time.")
 _OMITTED: Final = replace(_LATE, words="The tellers confirmed this, but left it out.")
 _REPLACED: Final = ProgressAnswer.failed("replaced", "Another vote by the same voter has replaced this one.")
+_DELIVERIES: Final[dict[DeliveryState, ProgressAnswer]] = {
+    "no seat": ProgressAnswer.failed("without-effect", "That ballot does not take instructions from this council."),
+    "invalid": ProgressAnswer.failed("without-effect", "This instruction is not a valid answer in that ballot."),
+    "overridden": ProgressAnswer.failed("overridden", "The council has since given another instruction."),
+    "late": _LATE,
+    "omitted": _OMITTED,
+    "sent": ProgressAnswer.pending("This is decided, but the common council's tellers have not confirmed it yet."),
+    "confirmed": _CONFIRMED,
+    "counted": _COUNTED,
+}
 
 
 def build_ballot_progress(service: CouncilSource, council: Council, ballot: Ballot) -> ProgressAnswer:
@@ -121,43 +130,27 @@ def build_instruction_progress(
 
     epoch, entry: the number of the epoch that decided it, and the entry in its record.
     """
+    delivery = find_delivery(service, council, epoch, entry)
+    if delivery is None:
+        return _follow_unreceived_answer(service, entry)
+    if delivery.state != "void":
+        return _DELIVERIES[delivery.state]
+    parent = service.councils[entry["parent"]]
+    failure = _find_ballot_failure(_describe_ballot(service, parent, delivery.ballot))
+    assert failure is not None
+    return failure
+
+
+def _follow_unreceived_answer(service: CouncilSource, entry: InstructEntry) -> ProgressAnswer:
+    """Return the progress of an answer for which the parent has no ballot here. It fails when the vote above ends."""
     parent = service.councils.get(entry["parent"])
-    if parent is None or (ballot := parent.box.ballots.get(entry["ballot"])) is None:
-        return ProgressAnswer.pending("This is decided, but this node does not have the common council's ballot.")
-    if (failure := _find_ballot_failure(_describe_ballot(service, parent, ballot))) is not None:
-        return failure
-    seat = next((id for id, member in ballot.roll.items() if member.seat and member.person == council.id), None)
-    if seat is None or ballot.body.hidden:
-        return ProgressAnswer.failed("without-effect", "That ballot does not take instructions from this council.")
-    own = apply_instruction({}, epoch, dict(entry)).get((parent.id, ballot.id))
-    if own is None or any(check_choice(ballot.body.question, choice) is not None for choice in own.choices):
-        return ProgressAnswer.failed("without-effect", "This instruction is not a valid answer in that ballot.")
-    compliance = ballot.obedience().get(seat)
-    has_arrived = compliance is not None and _is_same(own, compliance.point.instruction)
-    if ballot.certified and has_arrived:
-        return _COUNTED
-    if not _is_same(own, own_instruction(council, parent.id, ballot.id)):
-        return ProgressAnswer.failed("overridden", "The council has since given another instruction.")
-    if ballot.certified:
-        points = map(ballot.standpoints.of, ballot.standpoints.telling(seat, 0))
-        reported = [point for point in points if point is not None and _is_same(own, point.instruction)]
-        return _OMITTED if any(_is_confirmed(ballot, point) for point in reported) else _LATE
-    if compliance is not None and has_arrived and _is_confirmed(ballot, compliance.point):
-        return _CONFIRMED
-    return ProgressAnswer.pending("This is decided, but the common council's tellers have not confirmed it yet.")
-
-
-def _is_confirmed(ballot: Ballot, point: Standpoint) -> bool:
-    """Return whether enough tellers have confirmed a report of a seat's instruction. Each may have another report."""
-    points = ballot.standpoints
-    reports = (
-        id for id in points.telling(point.seat, 0) if points.point(points.told[id]).instruction == point.instruction
-    )
-    return len({teller for id in reports for teller in ballot.seen.get(id, ())}) >= ballot.profile.q
-
-
-def _is_same(first: Instruction, second: Instruction | None) -> bool:
-    return second is not None and (first.split, first.allowed) == (second.split, second.allowed)
+    for path in () if parent is None else list_paths(service, parent):
+        ballot = path[-1].box.ballots.get(entry["ballot"])
+        if ballot is None:
+            continue
+        if ballot.certified or find_standing(service, path[-1], ballot).phase == "failed":
+            return ProgressAnswer.failed("without-effect", "That vote has ended, and no ballot counted this answer.")
+    return ProgressAnswer.pending("This is decided, but this node does not have the common council's ballot.")
 
 
 def _describe_ballot(service: CouncilSource, council: Council, ballot: Ballot) -> BallotAnswer:

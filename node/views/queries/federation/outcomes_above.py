@@ -25,6 +25,7 @@ from msgspec.structs import replace
 
 from node.engine.councils.history_index import list_endorsements_about
 from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.tracing import index_brought
 from node.views.messages.federation.binding_decisions import get_decision_outcome
 from node.views.messages.federation.passed_words import follow_question
 from node.views.messages.federation.referrals import find_entry_referral
@@ -70,7 +71,8 @@ class OutcomesAbove:
     def find(self, id: bytes) -> DecidedAnswer | None:
         """Return the outcome of a ballot above. None if it has none, or if the members had no part in it."""
         if id not in self._built:
-            self._built[id] = self._choose(id)
+            row = self._choose(id)
+            self._built[id] = replace(row, has_trace=True) if row is not None and id in self._traced else row
         return self._built[id]
 
     def _choose(self, id: bytes) -> DecidedAnswer | None:
@@ -244,6 +246,11 @@ class OutcomesAbove:
             if id in tier.council.box.ballots:
                 return tier.council.box.ballots[id]
         return None
+
+    @cached_property
+    def _traced(self) -> dict[bytes, list[bytes]]:
+        """A ballot -> the operations that brought its traces. There are none if the members' vote was missing."""
+        return index_brought(self._home)
 
     @cached_property
     def _logged_votes(self) -> dict[bytes, list[str]]:

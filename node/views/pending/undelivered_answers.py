@@ -1,0 +1,102 @@
+"""Tell members that their council's answer has not reached its federation, or was not counted there."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from node.engine.councils.history_index import get_epoch_time, list_entries
+from node.formats.i18n.languages import gettext_noop
+from node.views.pending.feature import AnswerNote, CouncilSnapshot, Feature
+from node.views.pending.notice_expiry import NoticeExpiry
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.federation.answer_delivery import Delivery, find_delivery, list_receiving_ballots
+from node.views.queries.federation.binding_decisions import get_endorsement_title
+from node.views.queries.federation.councils_above import has_current_log
+from node.views.queries.federation.helper_ballots import describe_vote_above
+from node.views.queries.motions.assent_history import LONGEST_NOTICE_MS
+from node.views.queries.news_times import get_arrival
+from protocol.council.council import Council
+from protocol.council.epoch_entry import InstructEntry
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_operation_id
+
+_DELIVERY_MS: Final = 15_000
+"""How long an answer can be on its way without a note."""
+_WAITING: Final = gettext_noop(
+    "We have decided our answer, but have no confirmation that it has reached %(council)s. It can arrive %(until)s. Check that our counting computer and theirs are on and online."
+)
+_OVERDUE: Final = gettext_noop(
+    "The time is up, and we have no confirmation that our answer has reached %(council)s, so it may not count. Check that our counting computer and theirs are on and online."
+)
+_LOSSES: Final = {
+    "late": gettext_noop("Our last answer was not counted: %(council)s did not confirm it before voting ended."),
+    "omitted": gettext_noop("Our last answer was not counted, although %(council)s had confirmed it."),
+}
+
+
+def list_delivery_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
+    """Yield at most one note for each question whose ballots are on this node."""
+    if snapshot.me is None or snapshot.me not in snapshot.members:
+        return
+    service = snapshot.service
+    expiry = NoticeExpiry(snapshot, snapshot.me)
+    notes = dict[str, AnswerNote]()
+    for epoch, entry in _list_recent_answers(snapshot):
+        parent = service.councils[entry["parent"]]
+        decided = get_epoch_time(snapshot.council, epoch)
+        counts = [one.final for one in list_receiving_ballots(parent, entry["ballot"])]
+        # A council that was cut off hears of the count long after it.
+        arrivals = [get_arrival(service, parent, one.operation) for one in counts if one is not None]
+        if len(arrivals) == len(counts) and expiry.has_expired(max([decided, *arrivals])):
+            continue
+        delivery = find_delivery(service, snapshot.council, epoch, entry)
+        if delivery is not None and (words := _describe_delivery(snapshot, parent, delivery, decided)):
+            note = _build_note(snapshot, parent, delivery.ballot, words)
+            notes.setdefault(note.id, note)
+    yield from notes.values()
+
+
+def _list_recent_answers(snapshot: CouncilSnapshot) -> Iterator[tuple[int, InstructEntry]]:
+    """Yield `(epoch, entry)` for the instructions to parents whose logs are here, the latest first."""
+    council = snapshot.council
+    parents = council.head.parents & snapshot.service.councils.keys()
+    for epoch, entry in reversed(list_entries(council, "instruct")) if parents else ():
+        if entry["kind"] != "instruct" or entry["parent"] not in parents:
+            continue
+        # A teller's slow clock must not hide the note.
+        time = max(get_epoch_time(council, epoch), council.time_of(entry["reason"]))
+        if not snapshot.has_passed(time + LONGEST_NOTICE_MS):
+            yield epoch, entry
+
+
+def _describe_delivery(snapshot: CouncilSnapshot, parent: Council, delivery: Delivery, decided: int) -> str:
+    """Say what is wrong with an answer that was decided at this time (ms). Empty if nothing is."""
+    language = snapshot.names.language
+    name = snapshot.names.council(parent.id)
+    if delivery.state in _LOSSES:
+        return language.gettext(_LOSSES[delivery.state], council=name)
+    if delivery.state != "sent" or not has_current_log(snapshot.service, parent.id):
+        return ""  # A log that gets no news would never show the arrival.
+    end = find_standing(snapshot.service, parent, delivery.ballot).end
+    if snapshot.has_vote_ended(end):
+        return language.gettext(_OVERDUE, council=name)
+    if not snapshot.has_passed(decided + _DELIVERY_MS):
+        return ""
+    return language.gettext(_WAITING, council=name, until=language.until(end, snapshot.now))
+
+
+def _build_note(snapshot: CouncilSnapshot, parent: Council, ballot: Ballot, words: str) -> AnswerNote:
+    service = snapshot.service
+    id = format_operation_id(ballot.id)
+    title: str | None
+    if (above := describe_vote_above(service, parent, ballot)) is not None:
+        id = above.ballot
+        title = above.title
+    elif ballot.endorsing:
+        title = get_endorsement_title(service, parent, ballot)
+    else:
+        title = find_ballot_title(service, parent, ballot)
+    return AnswerNote(id, title, words, f"question/{id}", can_change=False)
+
+
+FEATURE: Final = Feature(item_kinds={}, list_items=lambda _: iter(()), list_notes=list_delivery_notes)

@@ -1,0 +1,102 @@
+"""Find out whether a council's answer (an instruction) has reached its parent, and counts there.
+
+An answer to a vote from further up is followed into the parent's ballots on that vote, and no further.
+"""
+
+from typing import Final, Literal, NamedTuple, get_args
+
+from node.engine.councils.history_index import list_instructing_ballots
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.federation.instructions import own_instruction
+from protocol.council.council import Council
+from protocol.council.epoch_entry import InstructEntry
+from protocol.council.federation.seat_votes import Standpoint
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership
+from protocol.light_client.instruction import Instruction, apply_instruction, read_answer_ballot
+from protocol.tellers.ballot_question import check_choice
+
+DeliveryState = Literal["no seat", "invalid", "overridden", "late", "omitted", "sent", "confirmed", "counted", "void"]
+"""`sent`: too few tellers have confirmed it. `omitted`: they confirmed it, but did not count it. `void`: the ballot
+decides nothing.
+"""
+_PRECEDENCE: Final[tuple[DeliveryState, ...]] = get_args(DeliveryState)
+"""If an answer goes to several ballots, the first of their states holds."""
+
+
+class Delivery(NamedTuple):
+    """The state of an answer, and a ballot of the parent in which it has that state."""
+
+    state: DeliveryState
+    ballot: Ballot
+
+
+def list_receiving_ballots(parent: Council, question: bytes) -> list[Ballot]:
+    """List the ballots in which a council counts its member councils' answers to the ballot `question`.
+
+    That is the ballot itself, or the accepted ones on its answers if it is further up. Those of tellers prevail.
+    """
+    if question in parent.box.ballots:
+        return [parent.box.ballots[question]]
+    instructing = list_instructing_ballots(parent, question)
+    accepted = [one for one in instructing if one.charter.behaviour.answers_follow_question and one.accepted()]
+    return [one for one in accepted if one.opener is None] or accepted
+
+
+def find_delivery(service: CouncilSource, council: Council, epoch: int, entry: InstructEntry) -> Delivery | None:
+    """Return what has become of an instruction of `council`. None if no ballot on this node receives it.
+
+    epoch, entry: the number of the epoch that decided it, and the entry in its record.
+    """
+    parent = service.councils.get(entry["parent"])
+    if parent is None:
+        return None
+    own = apply_instruction({}, epoch, dict(entry)).get((parent.id, entry["ballot"]))
+    is_latest = own is not None and _is_same(own, own_instruction(council, parent.id, entry["ballot"]))
+    deliveries = []
+    for ballot in list_receiving_ballots(parent, entry["ballot"]):
+        if find_standing(service, parent, ballot).phase == "failed":
+            deliveries.append(Delivery("void", ballot))
+            continue
+        answering = None if ballot.id == entry["ballot"] else read_answer_ballot(ballot.body.effect)
+        vote = own if answering is None else answering.convert(own)
+        deliveries.append(Delivery(_find_state(council, ballot, vote, is_latest=is_latest), ballot))
+    return min(deliveries, key=lambda one: _PRECEDENCE.index(one.state), default=None)
+
+
+def _find_state(council: Council, ballot: Ballot, vote: Instruction | None, *, is_latest: bool) -> DeliveryState:
+    seat = next((id for id, member in ballot.roll.items() if member.seat and member.person == council.id), None)
+    if seat is None or ballot.body.hidden:
+        return "no seat"
+    if vote is None or any(check_choice(ballot.body.question, choice) is not None for choice in vote.choices):
+        return "invalid"
+    compliance = ballot.obedience().get(seat)
+    has_arrived = compliance is not None and _is_same(vote, compliance.point.instruction)
+    if ballot.certified and has_arrived:
+        return "counted"
+    if not is_latest:
+        return "overridden"
+    if ballot.certified:
+        return "omitted" if _was_confirmed(ballot, seat, vote) else "late"
+    if compliance is not None and has_arrived and _is_confirmed(ballot, compliance.point):
+        return "confirmed"
+    return "sent"
+
+
+def _was_confirmed(ballot: Ballot, seat: Membership, vote: Instruction) -> bool:
+    points = map(ballot.standpoints.of, ballot.standpoints.telling(seat, 0))
+    return any(one is not None and _is_same(vote, one.instruction) and _is_confirmed(ballot, one) for one in points)
+
+
+def _is_confirmed(ballot: Ballot, point: Standpoint) -> bool:
+    """Return whether enough tellers have confirmed a report of a seat's instruction. Each may have another report."""
+    points = ballot.standpoints
+    reports = (
+        id for id in points.telling(point.seat, 0) if points.point(points.told[id]).instruction == point.instruction
+    )
+    return len({teller for id in reports for teller in ballot.seen.get(id, ())}) >= ballot.profile.q
+
+
+def _is_same(first: Instruction, second: Instruction | None) -> bool:
+    return second is not None and (first.split, first.allowed) == (second.split, second.allowed)

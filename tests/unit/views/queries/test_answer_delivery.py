@@ -1,0 +1,90 @@
+"""Members and programs learn whether their commune's answer has arrived, from whichever tier the question comes."""
+
+import pytest
+
+from node.engine.home.keystore import NodeKeys
+from node.views.pending.unclear_assents import list_assent_notes
+from node.views.queries.ballots.vote_progress import build_instruction_progress
+from protocol.council.teller_tasks.next_action import TellerTasks
+from protocol.ids import format_operation_id
+from tests.network.councils import keys_of
+from tests.support.councils.small_councils import seed, wire
+from tests.support.federations.answering_towers import FERRY, AnsweringTower
+from tests.support.federations.towers import DAY, set_clocks
+from tests.support.pages.page_client import open_pages, plain_page_text
+from tests.vectors.council_histories import PunctualWitness, run_tellers
+
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
+
+
+async def ask(folder, height):
+    tower = AnsweringTower(folder, height)
+    tower.open_vote()
+    await tower.pass_down()
+    return tower
+
+
+def answer_offline(tower):
+    tower.home.decide({"kind": "instruct", "parent": tower.tiers[1].id, "ballot": tower.vote, "split": [[1, 1, "no"]]})
+
+
+def pass_time(tower, span):
+    tower.home.world.clock = set_clocks(tower.tiers) + span
+
+
+async def look(folder, tower):
+    """Return the progress of the commune's last answer, and the notes that *Now* and a terminal both show."""
+    set_clocks(tower.tiers)
+    keys = NodeKeys(keys_of(tower.home.world.teller).host_seed, seed("teller", "elsewhere"))
+    async with open_pages(folder, tower.home.world, keys=keys) as pages:
+        service = pages.node.service
+        await service.submit([wire(one) for tier in tower.tiers[1:] for one in tier.world.said])
+        home = service.get_council(tower.home.id)
+        epoch, entry = [one for one in home.settled.values() if one[1]["kind"] == "instruct"][-1]
+        progress = build_instruction_progress(service, home, epoch, entry)
+        notes = list_assent_notes(service, home, home.id)
+        now = plain_page_text(await pages.page(tower.home.people[1], "/"))
+        assert all(
+            one.words in now and (one.title, one.id) == (FERRY, format_operation_id(tower.vote)) for one in notes
+        )
+        assert ("About your answers" in now) is bool(notes)
+        return progress.rule or progress.state, [one.words for one in notes]
+
+
+@pytest.mark.parametrize("height", [2, 3, 4])
+async def test_an_answer_that_does_not_arrive_is_noted_while_it_waits_and_after_the_count(tmp_path, height):
+    tower = await ask(tmp_path, height)
+    answer_offline(tower)
+    pass_time(tower, 60_000)
+    state, (note,) = await look(tmp_path / "waiting", tower)
+    assert state == "pending"
+    assert "no confirmation that it has reached District. It can arrive until" in note
+    tower.home.world.clock = tower.list_ballots(1)[0].body.deadline + 1000
+    state, (note,) = await look(tmp_path / "overdue", tower)
+    assert (state, note.startswith("The time is up")) == ("pending", True)
+    run_tellers(tower.tiers[1].world, tower.tiers[1].tellers, 3 * DAY // 1000)
+    state, (note,) = await look(tmp_path / "counted", tower)
+    assert (state, note.startswith("Our last answer was not counted")) == ("late", True)
+
+
+@pytest.mark.parametrize("height", [2, 3, 4])
+async def test_an_answer_that_arrives_is_done_and_needs_no_note(tmp_path, height):
+    tower = await ask(tmp_path, height)
+    parent = tower.tiers[1].world
+    witness = PunctualWitness()
+    witness.received = parent.council.time_of
+    tower.tiers[1].tellers = [TellerTasks(parent.council, parent.teller.seed, witness)]
+    tower.answer("no")
+    run_tellers(tower.tiers[1].world, tower.tiers[1].tellers, 60)
+    assert await look(tmp_path / "confirmed", tower) == ("done", [])
+    tower.count(1)
+    assert await look(tmp_path / "counted", tower) == ("done", [])
+
+
+async def test_an_answer_that_no_ballot_takes_fails_when_the_vote_above_ends(tmp_path):
+    tower = AnsweringTower(tmp_path, 3)
+    tower.open_vote()
+    answer_offline(tower)
+    assert (await look(tmp_path / "open", tower))[0] == "pending"
+    tower.count(2)
+    assert (await look(tmp_path / "counted", tower))[0] == "without-effect"
