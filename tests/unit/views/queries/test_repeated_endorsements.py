@@ -10,13 +10,15 @@ from node.views.pending.inbox import list_inbox_items
 from node.views.queries.ballots.ballots import build_ballot_answer
 from node.views.queries.federation.endorsements import build_endorsements, get_endorsement
 from node.views.queries.motions.decisions import list_decisions
+from node.views.queries.tellers.teller_waits import list_teller_waits
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.support.councils.real_charters import TimedWitness
 from tests.support.councils.small_councils import Person, wire
+from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.federations.endorsing_federations import found_commune, found_federation, found_named_commune
 from tests.support.pages.page_client import open_pages
-from tests.vectors.council_histories import run_tellers
+from tests.vectors.council_histories import PunctualWitness, run_tellers
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
@@ -121,3 +123,20 @@ async def test_a_commune_that_approved_in_a_duplicate_is_asked_again_and_no_tell
         status = describe_ballot_status(answer, Reader(world.clock, None, language)).words
         assert ("opened twice" in status) is (stage != "open")
         assert "counting computer" not in status
+
+
+async def test_four_punctual_tellers_extend_a_split_approval_and_are_not_named_as_absent(tmp_path):
+    valley = DelegateFederation("mill", "barn", "quay", halls=4)
+    world = valley.world
+    valley.tellers = [TellerTasks(world.council, one.seed, PunctualWitness()) for one in world.tellers]
+    subject = valley.decide({"kind": "join", "parent": b"l" * 32})["subject"]
+    end = world.clock + 600_000
+    ballots = [valley.ask(subject, deadline=end + later) for later in (0, 20_000)]
+    run_tellers(world, valley.tellers, 1)
+    for place, ballot in enumerate(ballots):
+        valley.answer(place, ballot, "yes")
+    run_tellers(world, valley.tellers, 3600)
+    assert [world.council.box.ballots[id].current.number for id in ballots] == [1, 1]
+    async with open_pages(tmp_path, world) as pages:
+        service = pages.node.service
+        assert list_teller_waits(pages.hall.local, service, service.get_council(valley.id)) == []
