@@ -105,6 +105,7 @@ class Node:
     started_at: int
     address_book: AddressBook
     steady_peers: SteadyPeers
+    stalls: StallWatch
 
     def build_context(self, port: int) -> NodeContext:
         """Return what an API on `port` needs of this node, without web pages or gateways."""
@@ -178,6 +179,8 @@ async def open_node(
             teller_keys = TellerKeyExchange(host, service, connections, intervals.every)
             orphans = OrphanSubmitter(service, config.home, intervals.every, faults)
             protocols = PeerProtocols(state, host, connections, carriers.epochs, clock, chance, intervals)
+            teller = state.teller
+            check_peers = teller.check_connection if rests else protocols.steady_peers.check_connection
             node = Node(
                 config,
                 keys,
@@ -187,13 +190,14 @@ async def open_node(
                 connections,
                 protocols.syncer,
                 protocols.gossip,
-                state.teller,
+                teller,
                 carriers.epochs,
                 state.clock,
                 state.arrival_counts,
                 clock(),
                 protocols.address_book,
                 protocols.steady_peers,
+                StallWatch(service.clock, check_peers, teller.received, teller.wake),
             )
             if passive:
                 with contextlib.closing(service):
@@ -226,14 +230,11 @@ def _start_connection_checks(nursery: trio.Nursery, node: Node, *, rests: bool) 
 
     rests: whether the node exits when idle. It then has no steady peers, but can stall like any other.
     """
-    teller = node.teller
-    check_peers = teller.check_connection
     if not rests:
         node.steady_peers.start(nursery)
-        check_peers = node.steady_peers.check_connection
-    stalls = StallWatch(node.service.clock, check_peers, teller.received, teller.wake)
-    IsolatedNursery(nursery, "teller", node.arrival_counts.faults).keep_running(stalls.run)
-    teller.check_connection = stalls.check_connection
+    node.stalls.note_running()
+    IsolatedNursery(nursery, "teller", node.arrival_counts.faults).keep_running(node.stalls.run)
+    node.teller.check_connection = node.stalls.check_connection
 
 
 def _start_council_tasks(

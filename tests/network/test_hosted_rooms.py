@@ -173,17 +173,17 @@ def wait_until(at: int) -> None:
 
 
 @contextmanager
-def freeze_room(host: HostHome, begins: int, ends: int) -> Iterator[None]:
-    """Freeze the mill's process between two times, in ms since 1970. The block runs at the beginning."""
+def freeze_room(host: HostHome, begins: int, ends: int, process: int | None = None) -> Iterator[None]:
+    """Freeze the mill's process, or another, between two times, in ms since 1970. The block runs at the beginning."""
     wait_until(begins)
-    room = find_process(host, MILL)
-    assert room is not None
-    os.kill(room, signal.SIGSTOP)
+    process = process or find_process(host, MILL)
+    assert process is not None
+    os.kill(process, signal.SIGSTOP)
     try:
         yield
         wait_until(ends)
     finally:
-        os.kill(room, signal.SIGCONT)
+        os.kill(process, signal.SIGCONT)
 
 
 def wait_for_close(host: HostHome, world: World, id: str) -> Ballot:
@@ -197,20 +197,21 @@ def wait_for_close(host: HostHome, world: World, id: str) -> Ballot:
 
 @pytest.mark.long
 @pytest.mark.trio
-async def test_a_room_extends_a_vote_for_an_answer_that_a_freeze_held_up(tmp_path: Path) -> None:
+@pytest.mark.parametrize("frozen", ["room", "host"])
+async def test_a_room_extends_a_vote_for_an_answer_that_a_freeze_held_up(tmp_path: Path, frozen: str) -> None:
     host = HostHome(tmp_path / "host")
     ends = int(time.time() * 1000) + 45_000
     world, ballot = make_voting_council(ADA, ends)
     await host_council(host, MILL, world)
     # A preloaded `moot` does not look for stalls.
-    with host.running(), ThreadPoolExecutor() as phone:
+    with host.running() as server, ThreadPoolExecutor() as phone:
         ada = host.phone(MILL, ADA)
         assert ada.sign_in() == 200
         at = ada.ask(f"/c/{format_operation_id(world.council.id)}/draft", {"needs": [ballot]})[1]
         body = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": "yes"}
         deps = tuple(map(parse_operation_id, at["deps"]))
         vote = Draft(world.council.id, ADA.device(), at["depth"], deps, at["now"], "ballot.cast", body, ())
-        with freeze_room(host, ends - 5000, ends + 2000):
+        with freeze_room(host, ends - 5000, ends + 2000, server if frozen == "host" else None):
             phone.submit(ada.ask, "/operations", vote.signed(ADA.device_seed()).encode())
         extended = wait_for_close(host, world, ballot)
     assert (len(extended.casts), len(extended.instances)) == (1, 2)

@@ -2,6 +2,8 @@
 
 Unlike a sleep, a stall keeps connections, so the votes that it held up arrive soon after it. The teller therefore need
 not guess. A vote's signed time only gives the reason for an extension, and never makes it count.
+
+A hosted council gets its phones' connections from the host's process, so a stall of that one counts as its own.
 """
 
 import logging
@@ -52,6 +54,7 @@ class StallWatch:
         self._wake = wake
         self._run_clock = run_clock
         self._ran_at = run_clock()
+        self._host_ran_at = math.inf  # Until a host's first tick.
         self._listening_until = -math.inf  # By `run_clock`.
         self.is_awaited = False
         """Whether the teller holds back a close until the next tick."""
@@ -73,13 +76,25 @@ class StallWatch:
         """Record that there is no unnoticed stall up to now."""
         self._ran_at = self._run_clock()
 
+    def note_host_tick(self) -> None:
+        """Record that the host's process runs. From now on, it is stalled whenever its next tick is overdue."""
+        self._notice_stall()
+        self._host_ran_at = self._run_clock()
+
+    def measure_listening(self) -> float:
+        """Return for how many more seconds the votes that a stall has held up may arrive."""
+        self._notice_stall()
+        return max(0.0, self._listening_until - self._run_clock())
+
     def _notice_stall(self) -> None:
-        now = self._run_clock()
-        gap = now - self._ran_at
+        gap = self._run_clock() - min(self._ran_at, self._host_ran_at)
         if gap > TICK_SECONDS + _MIN_STALL_SECONDS:
-            listening = min(max(gap, _MIN_LISTENING_SECONDS), _MAX_LISTENING_SECONDS)
-            self._listening_until = max(self._listening_until, now + listening)
+            self.listen(min(max(gap, _MIN_LISTENING_SECONDS), _MAX_LISTENING_SECONDS))
         self.note_running()
+
+    def listen(self, seconds: float) -> None:
+        """Expect held-up votes for this long from now, as after a stall."""
+        self._listening_until = max(self._listening_until, self._run_clock() + seconds)
 
     def check_connection(self, council: Council, ballot: Ballot | None) -> bool | None:
         """Like `SteadyPeers.check_connection`, but also False if a stall has cost a vote, or None while it may have."""

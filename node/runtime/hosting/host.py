@@ -70,6 +70,7 @@ def prepare_hosting(config: Config) -> Callable[[Node], Rooms]:
             notice,
             settings.rooms,
             faults,
+            node.stalls.measure_listening,
         )
 
     return open_rooms

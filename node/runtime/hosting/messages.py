@@ -10,6 +10,7 @@ CreateRoom, RemoveRoom ...  ->
 
 gateway                         room
 a connection                ->  with the client token and the bytes that were read already
+`TICK`                      ->  every second, so that the room notices a stall of the gateway
 `REST`                      ->  end if there is nothing to do
 `GIVE_WAY`                  ->  ask to be deleted if there is at most one member
                             <-  RoomState, RestRequest, RemovalRequest
@@ -30,6 +31,8 @@ REST: Final = b"rest"
 """The message that asks the process of a hosted council to end if it has nothing to do, since memory is short."""
 
 
+TICK: Final = b"tick"
+"""The message which shows that the process that accepts the phones' connections is running."""
 GIVE_WAY: Final = b"give way"
 """The message that asks a hosted council to request its own deletion if it has at most one member."""
 
@@ -51,6 +54,7 @@ class StartRoom(Message, frozen=True):
     time_without_jump: what the clock would show without an unconfirmed jump ahead (ms since 1970), if there is one.
     was_founded, council: as in the host's list, with which the process finds out whether the council is lost.
     is_clock_confirmed: whether the administrator has recently confirmed the clock, which overrules members' clocks.
+    listening: for how many more seconds the host may hand over connections that a stall has held up.
     """
 
     label: str
@@ -63,6 +67,7 @@ class StartRoom(Message, frozen=True):
     was_founded: bool = False
     council: str = ""
     is_clock_confirmed: bool = False
+    listening: float = 0.0
 
 
 class CreateRoom(Message, frozen=True):

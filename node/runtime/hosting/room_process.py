@@ -33,6 +33,7 @@ from node.runtime.hosting.messages import (
     GIVE_WAY,
     MAX_MESSAGE_BYTES,
     REST,
+    TICK,
     RemovalRequest,
     RestRequest,
     RoomReport,
@@ -90,6 +91,8 @@ class HostChannel(trio.abc.Listener[PhoneConnection]):
         self._channel = channel
         self.accept_node: Callable[[trio.SocketStream, str], None] = lambda stream, _: stream.socket.close()
         """Takes over the connection of another node, with its client token."""
+        self.note_tick: Callable[[], None] = lambda: None
+        """Called for each `TICK`."""
         self.phones = 0
         """The number of connections that the host has passed on so far."""
         self.last_connection = -math.inf
@@ -118,7 +121,9 @@ class HostChannel(trio.abc.Listener[PhoneConnection]):
             if not data:
                 self.end()
                 await trio.sleep_forever()
-            if not files:
+            if data == TICK:
+                self.note_tick()
+            elif not files:
                 self.is_memory_short |= data == REST
                 self.gives_way |= data == GIVE_WAY
                 self._notify()
@@ -252,6 +257,10 @@ async def _run(
             trio.open_nursery() as nursery,
         ):
             _confirm_home(node, start)
+            phones.note_tick = node.stalls.note_host_tick
+            node.stalls.note_host_tick()
+            if start.listening:
+                node.stalls.listen(start.listening)
             if outgoing is not None:
                 outgoing.attach(node)
             pages = RoomPages(node, start.about)

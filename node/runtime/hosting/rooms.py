@@ -15,6 +15,7 @@ import trio
 
 from node.engine.context import HostInterface
 from node.engine.home.hosted_room import HostedRoom, HostNotice, hash_council
+from node.engine.tellers.stalls import TICK_SECONDS
 from node.errors import Refused
 from node.runtime.hosting.free_memory import measure_free_memory
 from node.runtime.hosting.health import FULL_DISK
@@ -22,6 +23,7 @@ from node.runtime.hosting.messages import (
     GIVE_WAY,
     MAX_MESSAGE_BYTES,
     REST,
+    TICK,
     AllFound,
     CreateRoom,
     KillRoom,
@@ -118,6 +120,7 @@ class Rooms:
     launcher: the socket to the process that starts them.
     entrance: where the server's gateway accepts connections.
     max_rooms: the maximum number of councils.
+    measure_listening: that of this process's `StallWatch`.
     """
 
     def __init__(
@@ -130,6 +133,7 @@ class Rooms:
         notice: HostNotice,
         max_rooms: int,
         faults: FaultCounter,
+        measure_listening: Callable[[], float],
         now: Callable[[], float] = time.time,
     ) -> None:
         self.registry: Final = registry
@@ -154,6 +158,7 @@ class Rooms:
         self._port = "" if entrance.port == 443 else f":{entrance.port}"
         self._entrance = entrance
         self._faults = faults
+        self._measure_listening = measure_listening
         self._awake: dict[str, RoomProcessHandle] = {}
         self._schedule = WakeSchedule()
         self._existing_labels: set[str] = set()
@@ -225,6 +230,7 @@ class Rooms:
             self._tasks = IsolatedNursery(nursery, "gate", self._faults)
             nursery.start_soon(self._follow_launcher)
             self._tasks.keep_running(self._wake_in_time)
+            self._tasks.keep_running(self._send_ticks)
             self._tasks.keep_running(self._start_page.serve)
             self._tasks.keep_running(self._start_page.administration.run)
             await self._send(ListRooms())
@@ -431,6 +437,7 @@ class Rooms:
                 record.was_founded,
                 record.council,
                 self._start_page.administration.is_clock_confirmed(),
+                self._measure_listening(),
             )
             await self._send(start, theirs)
         self._tasks.start_isolated(self._follow_room, label, room)
@@ -462,6 +469,13 @@ class Rooms:
         """
         starting = sum(not room.answered.is_set() for room in self._awake.values())
         return bool(self._awake) and measure_free_memory() < _ROOM_BYTES * (1 + starting)
+
+    async def _send_ticks(self) -> None:
+        while True:
+            await trio.sleep(TICK_SECONDS)
+            for room in self._awake.values():
+                with contextlib.suppress(OSError):  # The process has just ended, or is stalled itself.
+                    room.line.send(TICK)
 
     async def _wake_in_time(self) -> None:
         """Keep starting hosted councils when they have work to do, even if no one opens their pages.

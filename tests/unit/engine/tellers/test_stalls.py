@@ -10,6 +10,7 @@ import trio
 import trio.testing
 
 from node.engine.home.keystore import NodeKeys
+from node.engine.tellers.stalls import StallWatch
 from node.testing import node_at, settled
 from tests.attacks.councils import found_with_members
 from tests.support.assemblies.assembly_evenings import describe_result
@@ -85,3 +86,14 @@ def test_stall_extends_a_ballot_only_if_it_has_cost_a_vote(
 ) -> None:
     story = (tmp_path / "home", begin, end, pressed, arrival, extensions)
     assert trio.run(hold_vote, *story, clock=trio.testing.MockClock()) == expected
+
+
+def test_council_listens_while_its_hosts_ticks_are_overdue_and_for_as_long_again() -> None:
+    now = 0
+    watch = StallWatch(lambda: 1000 * now, lambda *_: True, lambda _: None, lambda: None, lambda: now)
+    listening = []
+    for now in range(20):
+        if not 3 < now < 10:
+            watch.note_host_tick()
+        listening.append(watch.measure_listening())
+    assert listening == [0, 0, 0, 0, 0, 0, 5, 5, 5, 6, 7, 6, 5, 4, 3, 2, 1, 0, 0, 0]

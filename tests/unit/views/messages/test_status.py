@@ -163,6 +163,8 @@ VOTES: list[tuple[str, BallotAnswer, str, tuple[str, ...]]] = [
     ("crossed", make_ballot(**make_votes_field("crossed", **NO_STANDS, asked=True)), "You also answered on another device. For now, “No” counts. 17 of 24 have voted.", ("vote-again",)),
     ("lost", make_ballot(**make_votes_field("void", **NO_STANDS, why="device", proxy="Ben")), "Your “Yes” does not count: its device was removed. Ben voted “No” for you. That counts instead. 17 of 24 have voted.", ("change-vote",)),
     ("closed", make_ballot(state="closed"), "Voting is over. The result will be ready in a minute.", ()),
+    ("awaits-gate", make_ballot(state="closed", awaits_gate=True, waits_until=TONIGHT), "The count is waiting. Some phones may be cut off from the counting computer. It waits for their gate until 8 this evening at the latest. Then voting continues. Keep the page open on your phone.", ()),
+    ("awaits-communes", make_ballot(state="closed", waits_until=TONIGHT), "The count is waiting. Some communes may be cut off from the counting computer. It waits for them until 8 this evening at the latest.", ()),
     ("no-quorum", make_counted_ballot(outcome="no quorum", voted=9), "Only 9 of 24 voted, but at least 12 had to. Nothing was decided.", ("vote-anew",)),
     ("no-quorum", make_counted_ballot(outcome="no quorum", voted=0), "No one voted, but at least 12 had to. Nothing was decided.", ("vote-anew",)),
     ("lapsed", make_counted_ballot(outcome="lapsed"), "This vote has no result: each time it ended, too few of the counting computers were on and connected.", ("vote-anew",)),
