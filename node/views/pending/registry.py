@@ -49,6 +49,8 @@ class _CachedItems(NamedTuple):
     """
 
     size: int
+    lag: int
+    """How far this node's clock was ahead of most others, in minutes. That decides which votes are open."""
     since: int
     until: int
     open: tuple[PendingItem, ...]
@@ -163,7 +165,8 @@ def _load_items(service: CouncilSource, council: Council, zone: tzinfo | None) -
     # Items that were built for a delegate may quote logs that only she may read.
     key = (council.id, zone, language.code, language.is_precise, frozenset(service.councils))
     cached = by_key.get(key)
-    if cached is None or cached.size != size or not cached.since <= now < cached.until:
+    lag = round((now - service.earliest_clock()) / 60_000)
+    if cached is None or cached.size != size or cached.lag != lag or not cached.since <= now < cached.until:
         snapshot = CouncilSnapshot(service, council, zone)
         items = tuple(_collect(snapshot, "list_items"))
         fresh = list[tuple[int, int]]()
@@ -180,7 +183,17 @@ def _load_items(service: CouncilSource, council: Council, zone: tzinfo | None) -
             elif requests:
                 asking.append(index)
         cached = by_key[key] = _CachedItems(
-            size, snapshot.now, snapshot.valid_until, items, sorted(fresh), asking, dict(by_kind), dict(by_id), {}, {}
+            size,
+            lag,
+            snapshot.now,
+            snapshot.valid_until,
+            items,
+            sorted(fresh),
+            asking,
+            dict(by_kind),
+            dict(by_id),
+            {},
+            {},
         )
     return cached
 

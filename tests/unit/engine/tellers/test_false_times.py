@@ -59,6 +59,7 @@ def test_a_postdated_operation_after_a_start_costs_no_vote_and_no_ballot(tmp_pat
         await hall.stop()
         await room.run(2 * DAY, DAY)
         await hall.start()
+        room.visit(room.people[0])
         await room.run(600, 60)
         return room.result(short), room.result(ballot)
 

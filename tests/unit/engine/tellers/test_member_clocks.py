@@ -3,6 +3,9 @@
 import pytest
 
 from node.engine.tellers.member_clocks import MemberClocks
+from node.views.pending.registry import get_member_actions
+from protocol.ids import format_operation_id
+from tests.attacks.councils import membership
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.teller_rooms import DAY, HALL, HOUR, MINUTE, play
 
@@ -121,11 +124,18 @@ def test_wrong_phones_do_not_hold_a_count_for_ever(tmp_path, end):
     play(tmp_path, story)
 
 
-def test_a_held_teller_shows_the_members_time_and_correcting_its_clock_ends_the_hold(tmp_path):
+def test_members_can_vote_at_a_held_teller_and_correcting_its_clock_ends_the_hold(tmp_path):
     async def story(room):
-        hall, _ = await open_without_time_server(room)
+        hall, ballot = await open_without_time_server(room, 2 * DAY)
         await restart(hall, 3 * DAY)
+        about = (
+            hall.service.get_council(room.id),
+            format_operation_id(ballot.id),
+            membership(room.world, room.people[1]),
+        )
+        assert not get_member_actions(hall.service, *about)[0]
         room.visit(*room.people[:2])
+        assert get_member_actions(hall.service, *about)[0]
         assert "is 3 days ahead" in find_reason(room)
         assert hall.teller.is_waiting_for_administrator(room.id)
         assert hall.service.earliest_clock() == room.world.clock
