@@ -116,7 +116,8 @@ class StallWatch:
             return False
         if ballots and now < min(until, deadline + ATTENDANCE_PERIOD):
             return self._await_tick()
-        return True
+        # Votes may still be on their way. A secret ballot's close would attend, although it is over a minute late.
+        return not (now < until and ballot in ballots and ballot.current.number == 0)
 
     def _await_tick(self) -> bool | None:
         self.is_awaited = True
