@@ -1,6 +1,8 @@
 """The laws that a disturbed run has to keep, apart from the exceptions in `limits`.
 
 ends: the ballot has a result, or members are told that it has lapsed.
+prompt: it ends no later than `delays` allows.
+why: members are shown a reason for each extension, and for a lapse.
 late: no vote counts that was cast after the last deadline, beyond the allowed difference between clocks.
 confirmed: a confirmed vote that counts in the calm run also counts here.
 same: the result and the counted votes are those of the calm run.
@@ -15,11 +17,12 @@ from typing import NamedTuple
 
 from node.support.clock_limits import MAX_OFFSET_MS
 
+from .delays import find_allowed_delay
 from .limits import find_limit
 from .play import Diary, play
 from .story import MINUTE, SECOND, Act, Story
 
-LAWS = ("ends", "late", "confirmed", "same", "told")
+LAWS = ("ends", "prompt", "why", "late", "confirmed", "same", "told")
 
 
 class Verdict(NamedTuple):
@@ -33,10 +36,14 @@ class Verdict(NamedTuple):
 
 def check(story: Story) -> Verdict:
     diary = play(story)
-    if diary.has_failed and diary.outcome.result != "declined":
-        return Verdict("lapsed openly", diary)
-    if diary.outcome.result == "open":
+    if diary.outcome.result == "open" and not diary.has_failed:
         return Verdict("ends", diary)
+    if delay := _describe_excess_delay(diary):
+        return Verdict("prompt", diary, details=delay)
+    if not all(diary.reasons):
+        return Verdict("why", diary, details=str(diary.reasons))
+    if diary.has_failed and diary.outcome.result != "declined" and story.has_mishap:
+        return Verdict("lapsed openly", diary, details=diary.reasons[-1])
     limits = {act: limit for act in diary.acts if (limit := find_limit(diary, act))}
     late = [act for act in diary.counted - limits.keys() if diary.acts[act] > diary.deadlines[-1] + MAX_OFFSET_MS]
     if late:
@@ -50,6 +57,12 @@ def check(story: Story) -> Verdict:
             if _is_plausible(diary, excepted) and _compare(diary, excepted).name not in LAWS:
                 return Verdict("excepted", diary, frozenset(limits[act] for act in excepted))
     return verdict._replace(details=f"{verdict.details}; exceptions tried: {limits}")
+
+
+def _describe_excess_delay(diary: Diary) -> str:
+    allowed = find_allowed_delay(diary)
+    delay = diary.ended_at - diary.story.length
+    return "" if allowed is None or delay <= allowed else f"ended after {delay} ms, instead of {allowed}"
 
 
 def _is_timely(diary: Diary, act: Act) -> bool:
@@ -74,11 +87,13 @@ def _build_calm_story(diary: Diary, excepted: Collection[Act]) -> Story:
             acts.append((story.length + 5 * MINUTE + place * SECOND, act))
         else:
             acts.append((min(time, last_planned + place * SECOND // 2), act))
-    return Story(story.kind, tuple(acts))
+    return Story(story.kind, tuple(acts), days=story.days)
 
 
 def _compare(diary: Diary, excepted: Collection[Act]) -> Verdict:
     calm = play(_build_calm_story(diary, excepted))
+    if delay := _describe_excess_delay(calm):
+        return Verdict("prompt", diary, details=f"the calm run {delay}")
     expected = calm.outcome
     actual = diary.outcome
     details = f"{expected.result} became {actual.result}: {sorted(expected.counted ^ actual.counted)}"

@@ -7,9 +7,10 @@ from collections.abc import Callable, Collection
 
 from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
 
+from .delays import GATE_WAIT, is_settled
 from .play import EARLY_CLOCK, Absence, Diary
 from .scene import ADMINISTRATOR_DELAY
-from .story import COMMUNE, MINUTE, SECOND, Act
+from .story import BEGINNING, COMMUNE, DAY, MINUTE, SECOND, Act
 from .valley import COMMUNE_PLACE
 from .village import PHONE_RETRY
 
@@ -17,6 +18,8 @@ _TIME_SERVER_WAIT = 5 * MINUTE
 _WAIT_AFTER_CRASH = 10 * MINUTE
 _CHANGE_PERIOD = 10 * MINUTE
 _CLOCK_CHECK = 20 * SECOND
+_EXTENSIONS = 3
+"""How many an endorsement can get."""
 _DELIVERY = 2 * SECOND
 """The time in which working tellers receive an act, and record it in an epoch if it needs one."""
 
@@ -44,6 +47,8 @@ def _get_arrival(diary: Diary, act: Act, name: str, sent: int) -> int:
     reached = sent + _DELIVERY
     for absence in diary.absences:
         if absence.outage.how == "no gate" and (act.method, name) != ("vote_by_phone", diary.story.phones_at):
+            continue
+        if absence.outage.how == "clock at start":
             continue
         if absence.outage.name == name and absence.begin <= reached:
             reached = max(reached, _get_return(absence, act))
@@ -99,11 +104,91 @@ def _is_omitted_without_confirmer(diary: Diary, act: Act) -> bool:
     return diary.story.loses_confirmer and 0 < diary.deadlines[-1] - diary.acts[act] <= EARLY_CLOCK
 
 
+def _find_lost_gate(diary: Diary, act: Act) -> Absence | None:
+    """Return the loss of a sole teller's line or gate that held up a phone's vote from the first deadline on.
+
+    None at an assembly, where the teller waits only for minutes.
+    """
+    story = diary.story
+    is_gated = story.has_gate and (story.phones_at,) == story.counting_team and act.method == "vote_by_phone"
+    if not is_gated or "assembly" in story.kind:
+        return None
+    obstacles = [one for how in ("no line", "no gate") for one in _list_obstacles(diary, act, how, diary.deadlines[-1])]
+    return next((one for one in obstacles if one.begin < story.length), None)
+
+
+def _is_behind_gate_for_days(diary: Diary, act: Act) -> bool:
+    """Return whether the gate stayed away for the whole wait, and for the extension that followed."""
+    return _find_lost_gate(diary, act) is not None and diary.deadlines[-1] > diary.story.length + GATE_WAIT
+
+
+def _is_behind_gate_in_settled_vote(diary: Diary, act: Act) -> bool:
+    """Return whether the gate stayed away for the extension, and those who had not voted could change no outcome."""
+    absence = _find_lost_gate(diary, act)
+    return absence is not None and len(diary.deadlines) > 1 and is_settled(diary, absence.begin)
+
+
+def _is_behind_new_gate(diary: Diary, act: Act) -> bool:
+    """Return whether the gate stayed away for the extension, and the teller had known it too briefly to wait longer.
+
+    That is less than a day, and less than three quarters of the time until the first deadline.
+    """
+    story = diary.story
+    absence = _find_lost_gate(diary, act)
+    if absence is None or len(diary.deadlines) == 1:
+        return False
+    appointments = [at for at, team in story.changes if story.phones_at in team and not story.has_spares]
+    joined = BEGINNING if story.phones_at in story.get_team(BEGINNING) else min(appointments, default=BEGINNING)
+    since = max(story.gate_since, joined)
+    return absence.begin - since < min(DAY, 0.75 * (story.length - since))
+
+
+def _is_cut_off_in_settled_endorsement(diary: Diary, act: Act) -> bool:
+    """Return whether a sole teller had no line in an extension, and the silent communes could change no outcome.
+
+    It then counts at the last deadline, or sooner if a peer in its house answers.
+    """
+    story = diary.story
+    if story.kind != "endorsement" or len(story.counting_team) > 1 or len(diary.deadlines) == 1:
+        return False
+    is_last = len(diary.deadlines) > _EXTENSIONS
+    obstacles = _list_obstacles(diary, act, "no line", diary.deadlines[-1])
+    return (is_last or story.is_peer_in_house) and any(is_settled(diary, one.begin) for one in obstacles)
+
+
+def _list_wrong_clocks(diary: Diary) -> list[Absence]:
+    """Return the times in which the clock of a sole teller was wrong by a `step`."""
+    return [one for one in diary.absences if one.outage.step and (one.outage.name,) == diary.story.counting_team]
+
+
+def _is_late_at_clock_behind(diary: Diary, act: Act) -> bool:
+    """Return whether a late act was still timely by the clock of a sole teller."""
+    time = diary.acts[act]
+    return any(
+        one.begin <= time < one.end and time + one.outage.step < diary.deadlines[-1] <= time
+        for one in _list_wrong_clocks(diary)
+    )
+
+
+def _is_after_uncontradicted_end(diary: Diary, act: Act) -> bool:
+    """Return whether a sole teller started with its clock ahead, and counted before two phones had contradicted it.
+
+    It doubts a step of over a day by itself, unless a phone has the same wrong time.
+    """
+    wrong = {diary.story.wrong_phone[0]} if diary.story.wrong_phone else set()
+    for absence in _list_wrong_clocks(diary):
+        heard = {name for at, name in diary.clock_reports if absence.begin <= at < diary.ended_at}
+        is_trusted = absence.outage.how == "clock at start" and (absence.outage.step <= DAY or heard & wrong)
+        if is_trusted and len(heard - wrong) < 2 and diary.ended_at <= min(absence.end, diary.acts[act]):
+            return True
+    return False
+
+
 def _is_missed_in_only_extension(diary: Diary, act: Act) -> bool:
     """Return whether most of one or three tellers were absent from the act until the end of the only extension."""
     story = diary.story
     team = story.counting_team
-    if len(diary.deadlines) == 1 or len(team) == 4 or story.kind == "endorsement":
+    if len(diary.deadlines) == 1 or len(team) == 4 or story.kind == "endorsement" or _find_lost_gate(diary, act):
         return False
     absent = set(_list_absent(diary, act, team, _get_recording_time(diary, act)))
     if absent and story.wrong_clock is not None:
@@ -169,17 +254,6 @@ def _list_obstacles(diary: Diary, act: Act, how: str, deadline: int) -> list[Abs
     ]
 
 
-def _is_cut_off_in_extension(diary: Diary, act: Act) -> bool:
-    """Return whether an endorsement's sole teller had no line from an answer until the end of an extension.
-
-    It tests no peers then, since a commune that stays off could otherwise use up the further extensions.
-    """
-    story = diary.story
-    if story.kind != "endorsement" or len(story.counting_team) > 1 or len(diary.deadlines) == 1:
-        return False
-    return bool(_list_obstacles(diary, act, "no line", diary.deadlines[-1]))
-
-
 def _is_removal_out_of_reach(diary: Diary, act: Act) -> bool:
     """Return whether a removal was not in force at the first deadline, since the sole teller had no line."""
     story = diary.story
@@ -189,13 +263,17 @@ def _is_removal_out_of_reach(diary: Diary, act: Act) -> bool:
 
 
 def _is_cut_off_without_steady_peers(diary: Diary, act: Act) -> bool:
-    """Return whether a sole teller lacked its line or gate for a quarter of its time, so that neither was steady."""
+    """Return whether a sole teller lacked its line or gate for a quarter of its time, so that neither was steady.
+
+    A gate need not be steady if the missing voters could change the outcome.
+    """
     story = diary.story
     if len(story.counting_team) > 1 or len(diary.deadlines) > 1:
         return False
     (name,) = story.counting_team
     kinds = ("no line", "no gate")
-    if not any(_list_obstacles(diary, act, how, story.length) for how in kinds):
+    obstacles = [one for how in kinds for one in _list_obstacles(diary, act, how, story.length)]
+    if not obstacles or story.has_spares or (story.has_gate and not is_settled(diary, obstacles[0].begin)):
         return False
     breaks = [one for one in diary.absences if one.outage.name == name and one.outage.how in kinds]
     skew = story.skews.get(name, 0)
@@ -211,14 +289,6 @@ def _is_line_back_between_tries(diary: Diary, act: Act) -> bool:
     deadline = diary.deadlines[-1]
     skew = story.skews.get(story.phones_at, 0)
     return any(absence.end + skew < deadline for absence in _list_obstacles(diary, act, "no line", deadline))
-
-
-def _is_removal_in_stall(diary: Diary, act: Act) -> bool:
-    """Return whether a sole teller's stall held up a removal until the first deadline."""
-    story = diary.story
-    if act.method != "finish_removal" or len(story.counting_team) > 1:
-        return False
-    return bool(_list_obstacles(diary, act, "stall", story.length))
 
 
 def _is_stalled_among_several(diary: Diary, act: Act) -> bool:
@@ -243,16 +313,20 @@ LIMITS: dict[str, Callable[[Diary, Act], bool]] = {
     "phone at one of several tellers": _is_phone_beside_other_tellers,
     "liar, late teller and lost confirmer": _is_omitted_without_confirmer,
     "tellers miss the only extension": _is_missed_in_only_extension,
+    "gate is away for four days": _is_behind_gate_for_days,
+    "gate is away in a settled vote": _is_behind_gate_in_settled_vote,
+    "gate is new": _is_behind_new_gate,
+    "no line in a settled endorsement": _is_cut_off_in_settled_endorsement,
+    "clock is behind": _is_late_at_clock_behind,
+    "clock is ahead, and no two phones say so": _is_after_uncontradicted_end,
     "successors miss the extension": _is_unrecorded_by_successors,
     "commune's teller is absent": _is_unsigned_by_commune,
     "no clock battery and no time server": _is_late_at_unset_clock,
     "backdated secret vote": _is_backdated_secret_vote,
     "answer changed after an early end": _is_changed_after_early_end,
-    "no line at the end of an extension": _is_cut_off_in_extension,
     "removal while the line is broken": _is_removal_out_of_reach,
     "new teller without steady peers": _is_cut_off_without_steady_peers,
     "line returns after a phone's last try": _is_line_back_between_tries,
-    "removal during a stall": _is_removal_in_stall,
     "stall among several tellers": _is_stalled_among_several,
 }
 

@@ -6,14 +6,18 @@ from collections.abc import Callable
 
 import pytest
 
+from node.engine.p2p import steady_peers
 from node.engine.p2p.steady_peers import SteadyPeers
+from node.engine.tellers import member_clocks
 from node.engine.tellers.arrival_times import ArrivalTimes
+from node.engine.tellers.clock import Clock
 from node.engine.tellers.stalls import StallWatch
 from node.engine.tellers.teller import Teller
 from node.engine.tellers.teller_time import TellerTime
 from node.engine.tellers.unset_clock import UnsetClock
 from node.support.clock_limits import MAX_OFFSET_MS
-from protocol.council.teller_tasks.proposed_closes import CloseStatus
+from node.views.messages.ballots import ballot_status
+from protocol.council.teller_tasks.proposed_closes import CloseStatus, can_be_extended
 from protocol.council.teller_tasks.votes_in_time import VotesInTime
 
 Fault = Callable[[pytest.MonkeyPatch], None]
@@ -101,6 +105,56 @@ def take_the_gate_for_any_peer(patch: pytest.MonkeyPatch) -> None:
 
 def attend_without_a_line(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(SteadyPeers, "_list_expected", lambda *_: set())
+
+
+def count_an_extension_without_a_line(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(SteadyPeers, "_list_later_requirements", lambda *_: [])
+
+
+def reject_at_the_last_deadline(patch: pytest.MonkeyPatch) -> None:
+    """Test no peers where no extension can follow, so that missing answers reject an endorsement."""
+    patch.setattr(steady_peers, "needs_connection_test", lambda _, ballot, __: can_be_extended(ballot, ballot.current))
+
+
+def extend_without_awaiting_the_gate(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(steady_peers, "_LONG_GATE_WAIT_MS", 0)
+
+
+def forget_the_gate_in_a_restart(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(SteadyPeers, "_save_awaited_gates", lambda *_: None)
+
+
+def await_the_gate_in_a_settled_vote(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(SteadyPeers, "_is_undecided", lambda *_: True)
+
+
+def await_every_laptop(patch: pytest.MonkeyPatch) -> None:
+    _rewrite(patch, SteadyPeers, "_list_requirements", "math.ceil(len(steady) / 2)", "len(steady)")
+
+
+def watch_peers_only_once_appointed(patch: pytest.MonkeyPatch) -> None:
+    is_teller = "any(one.node == self._service.node for one in council.head.tellers)"
+    _rewrite(patch, SteadyPeers, "_record", "self._list_peers(council)", f"self._list_peers(council) if {is_teller}")
+
+
+def overlook_the_hosts_stalls(patch: pytest.MonkeyPatch) -> None:
+    _rewrite(patch, StallWatch, "_notice_stall", "self._host_ran_at", "math.inf")
+
+
+def trust_the_date_at_a_start(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(Clock, "find_unconfirmed_gap", lambda *_: None)
+
+
+def ignore_the_phones_clocks(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(member_clocks.MemberClocks, "note_time", lambda *_: None)
+
+
+def heed_a_single_phones_clock(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(member_clocks, "_MIN_MEMBERS", 1)
+
+
+def extend_without_a_reason(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(ballot_status, "describe_extension", lambda *_: "")
 
 
 def trust_an_unset_clock(patch: pytest.MonkeyPatch) -> None:

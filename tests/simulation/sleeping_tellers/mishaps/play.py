@@ -5,7 +5,13 @@ from functools import partial
 from types import SimpleNamespace
 from typing import NamedTuple
 
+from node.views.messages.ballots import ballot_status
+from node.views.messages.reader_context import Reader
+from node.views.queries.ballots.ballots import build_ballot_answer
 from node.views.queries.ballots.vote_fate import BallotFacts
+from node.views.schemas.ballots import BallotAnswer
+from protocol.council.voting.ballot import Ballot
+from protocol.log.operation import decode_envelope
 from tests.life.commune import MemoryService
 from tests.support.assemblies.assembly_evenings import describe_result
 
@@ -44,6 +50,9 @@ class Diary:
 
     deadlines: the first one, and those of the extensions, as members are shown them.
     counted, confirmed: the votes and communes' answers that count, and those for which a quorum signed receipts.
+    reasons: what members were shown as the reason for each extension, and for a lapse.
+    clock_reports: when a phone reported its clock to a teller, and whose it is.
+    ended_at: when the first computer had a result, or knew that there would be none.
     """
 
     story: Story
@@ -54,11 +63,14 @@ class Diary:
     confirmed: set[Act] = field(default_factory=set)
     has_failed: bool = False
     closed_early_at: int | None = None
+    reasons: list[str] = field(default_factory=list)
+    clock_reports: list[tuple[int, str]] = field(default_factory=list)
+    ended_at: int | None = None
     outcome: Outcome = field(init=False)
 
 
 def play(story: Story) -> Diary:
-    scene = Valley if story.kind in FEDERAL_KINDS else Village
+    scene = Valley if story.kind in FEDERAL_KINDS else partial(Village, days=story.days)
     with scene(story.kind, story.tellers) as net:
         return _Run(story, net).play()
 
@@ -69,6 +81,7 @@ class _Run:
         self._net = net
         self._diary = Diary(story)
         self._votes: dict[Act, bytes | None] = {}
+        self._explained = 0
 
     @property
     def _now(self) -> int:
@@ -83,14 +96,39 @@ class _Run:
             self._schedule(time, self._act, act)
         self._schedule_mishaps()
         net.open()
-        net.run_until(net.opens_at + max(time for time, _ in self._story.acts))
-        net.run(30 * DAY / SECOND, self._is_over)
+        net.run((self._story.length + 40 * DAY) / SECOND, self._is_over)
+        self._note_end()
+        net.run_until(max(net.now, net.opens_at + max(time for time, _ in self._story.acts)))
         self._read_outcome()
         return self._diary
 
     def _is_over(self) -> bool:
         ballot = self._net.council.box.ballots[self._net.id]
+        self._note_extension(ballot)
+        if self._net.ballot.final is not None:
+            self._note_end()
         return ballot.final is not None or bool(ballot.refused())
+
+    def _note_end(self) -> None:
+        if self._diary.ended_at is None:
+            self._diary.ended_at = self._now
+
+    def _note_extension(self, ballot: Ballot) -> None:
+        """Read the reason for an extension, once the previous deadline has really passed."""
+        now = self._net.now
+        if ballot.final is not None or ballot.current.number <= self._explained or now < ballot.attempts[-2].deadline:
+            return
+        self._explained = ballot.current.number
+        answer = self._read_ballot()
+        if not answer.all_answered:
+            self._diary.reasons.append(ballot_status.describe_extension(answer, Reader(now)))
+
+    def _build_service(self) -> MemoryService:
+        said = [decode_envelope(data) for data in self._net["hall"].log]
+        return MemoryService(SimpleNamespace(council=self._net.council, said=said, clock=self._net.now))
+
+    def _read_ballot(self) -> BallotAnswer:
+        return build_ballot_answer(self._build_service(), self._net.council, self._net.copies["hall"])
 
     def _schedule_mishaps(self) -> None:
         story = self._story
@@ -99,9 +137,19 @@ class _Run:
         net.skew_clocks(story.skews)
         if story.has_steady_peer:
             net.add_steady_peer(is_in_house=story.is_peer_in_house)
+        if story.is_hosted:
+            net.host_tellers()
         if story.has_gate:
-            net.add_gate()
+            self._schedule(story.gate_since, net.add_gate)
+        if story.laptop_off_at is not None:
+            self._schedule(story.laptop_off_at, net.switch_off_laptop)
+        if story.wrong_phone is not None:
+            net.skew_phone(*story.wrong_phone)
+        for time, names in story.visits:
+            self._schedule(time, net.visit, *names)
         for time, team in story.changes:
+            if story.has_spares:
+                net.add_spares(*team)
             self._schedule(time, net.change_tellers, *team)
         for time in story.backups:
             self._schedule(time, net.back_up)
@@ -125,7 +173,10 @@ class _Run:
         signed = [at for at, name, _ in net.trace if name == outage.name]
         forgets = outage.how == "restore" and any(at > net[outage.name].backed_up_at + MINUTE for at in signed)
         self._diary.absences.append(Absence(outage, self._now, end, forgets))
-        net.interrupt(outage.name, outage.how)
+        net.interrupt(outage.name, outage.how, outage.step)
+        for delay in outage.restarts:
+            if self._now + delay < end:
+                self._schedule(self._now + delay, net.restart, outage.name)
         self._schedule(end, net.resume, outage.name, outage.how, outage.sync_delay, outage.unset_for)
         for delay, act in outage.acts:
             if end + delay > self._story.length:
@@ -152,8 +203,7 @@ class _Run:
                 net.enter("hall", vote)
         for name in net.all:
             net.bring(name, "hall")
-        service = MemoryService(SimpleNamespace(council=net.council, said=[], clock=net.now))
-        facts = BallotFacts(service, net.council, ballot)
+        facts = BallotFacts(self._build_service(), net.council, ballot)
         told = {name: (answer.fate, answer.why) for name, answer in net.build_answers(facts).items() if answer}
         diary.outcome = Outcome(describe_result(net.council, net.id), net.list_counted(), told)
         last = ballot.current
@@ -162,8 +212,11 @@ class _Run:
         ]
         diary.closed_early_at = min(early, default=None)
         diary.has_failed = facts.has_lapsed
+        if diary.has_failed:
+            diary.reasons.append(ballot_status.describe_ballot_status(self._read_ballot(), Reader(net.now)).words)
         diary.deadlines = [attempt.deadline - net.opens_at for attempt in ballot.instances]
         if isinstance(net, Village):
+            diary.clock_reports = net.clock_reports
             diary.counted = {act for act, id in self._votes.items() if id in (facts.counted or ())}
             diary.confirmed = {act for act, id in self._votes.items() if len(ballot.seen.get(id, ())) >= facts.needed}
         else:

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from random import Random
 
+from .sole_teller_stories import draw_sole_tellers_story
 from .story import (
     ASSEMBLY_START,
     BEGINNING,
@@ -26,6 +27,8 @@ _CHOICES = ("yes", "no")
 
 def draw_story(seed: int) -> Story:
     chance = Random(seed)
+    if seed % 2:
+        return draw_sole_tellers_story(chance)
     (kind,) = chance.choices(list(_KIND_WEIGHTS), list(_KIND_WEIGHTS.values()))
     last = get_length(kind) - 20 * SECOND - chance.choice((0, get_length(kind) // 3))
     # Members act within ten minutes, so that no answer comes after an early end.

@@ -46,6 +46,14 @@ class Scene(NodeNetwork):
     def add_gate(self) -> None:
         self.gates = frozenset([_GATE])
 
+    def host_tellers(self) -> None:
+        for computer in self.list_nodes():
+            computer.is_hosted = True
+            self.restart(computer.name)
+
+    def switch_off_laptop(self) -> None:
+        self.unreachable |= self.steady_nodes
+
     def back_up(self) -> None:
         for computer in self.list_nodes():
             computer.back_up()
@@ -60,23 +68,38 @@ class Scene(NodeNetwork):
         self[name].ahead = self.skews.get(name, 0)
         self[name].has_time_server = abs(self[name].ahead) < MINUTE
 
-    def change_tellers(self, *names: str) -> None:
+    def add_spares(self, *names: str) -> None:
+        """Let computers follow the council, unless they do already."""
         for name in sorted(set(names) - self.all.keys()):
             self.tellers[name] = Teller(f"spare {name}")
             self.add(name, self.tellers[name], "hall").back_up()
             self._set_clock(name)
+
+    def change_tellers(self, *names: str) -> None:
+        self.add_spares(*names)
+        for name in names:
+            self[name].duty.record_connections()
         chosen = [self.tellers[name] for name in names]
         self.enact(new_tellers(self.council, *chosen, profile=_PROFILES[len(names)]).data())
         assert {one.key for one in self.council.head.tellers} == {one.key for one in chosen}
 
-    def interrupt(self, name: str, how: str) -> None:
+    def interrupt(self, name: str, how: str, step: int = 0) -> None:
         """Begin an `Outage`."""
         if how in _CLOCK_STEPS:
             self[name].has_time_server = False
-            self[name].ahead = _CLOCK_STEPS[how]
+            self[name].ahead = step or _CLOCK_STEPS[how]
+        elif how == "clock at start":
+            self[name].duty.suspend()
+            self[name].has_time_server = False
+            self[name].ahead = step
+            self[name].start()
         elif how == "stall":
             self.stalled.add(name)
-            self[name].duty.stalls.note_running()
+            self[name].duty.skip_ticks()
+        elif how == "host stall":
+            self.behind_stalled_host.add(name)
+            self[name].duty.skip_ticks()
+            self[name].duty.is_host_running = False
         elif how == "no line":
             self[name].side = 1 + list(self.all).index(name)
         elif how == "no gate":
@@ -88,14 +111,24 @@ class Scene(NodeNetwork):
             self._off_since[name] = self.now
         self.report_changes()
 
+    def restart(self, name: str) -> None:
+        self[name].duty.suspend()
+        self[name].start()
+
     def resume(self, name: str, how: str, sync_delay: int = 0, unset_for: int = 0) -> None:
         """End an `Outage`."""
-        if how in _CLOCK_STEPS:
+        if how.startswith("clock"):
             self._set_clock(name)
             self.schedule(self.now + ADMINISTRATOR_DELAY, partial(self._resume_if_stopped, name))
         elif how == "stall":
             self.stalled.remove(name)
             self[name].duty.stalls.tick()
+            self.delay_sync(name, sync_delay)
+        elif how == "host stall":
+            self.behind_stalled_host.remove(name)
+            self[name].duty.skip_ticks()
+            self[name].duty.stalls.note_host_tick()
+            self[name].duty.is_host_running = True
             self.delay_sync(name, sync_delay)
         elif how == "no line":
             self[name].side = 0

@@ -15,9 +15,23 @@ FEDERAL_KINDS = ("delegates", "endorsement")
 COMMUNE = "commune"
 """The name of the third commune's own teller, in an `Outage`."""
 
+Mishap = Literal[
+    "sleep",
+    "restart",
+    "crash",
+    "restore",
+    "clock ahead",
+    "clock behind",
+    "clock at start",
+    "stall",
+    "host stall",
+    "no line",
+    "no gate",
+]
 
-def get_length(kind: str) -> int:
-    return 4 * DAY if kind in FEDERAL_KINDS else 30 * MINUTE
+
+def get_length(kind: str, days: int = 0) -> int:
+    return days * DAY or (4 * DAY if kind in FEDERAL_KINDS else 30 * MINUTE)
 
 
 class Act(NamedTuple):
@@ -34,22 +48,27 @@ class Act(NamedTuple):
 class Outage:
     """A time in which one teller cannot work, or cannot be reached.
 
-    how: its computer is only off in the first four. `no gate` shuts out phones alone.
+    how: its computer is only off in the first four. `no gate` shuts out phones alone. In a `host stall`, the
+        teller runs, but its host passes nothing on.
     begin: for an outage in `then`, the time since the end of the previous one.
     end: the time since the deadline that applies when it begins.
     sync_delay: how long the first sync takes afterwards, or reading what has waited during a stall.
     unset_for: if the computer has no clock battery, how long after its start its clock is set.
     acts: what members do if the first deadline has passed without a result, each with its time since `end`.
+    step: how far the clock is ahead, or behind if negative. Only `clock at start` needs it.
+    restarts: when the node restarts during the outage, each as the time since `begin`.
     """
 
     name: str
-    how: Literal["sleep", "restart", "crash", "restore", "clock ahead", "clock behind", "stall", "no line", "no gate"]
+    how: Mishap
     begin: int
     end: int
     sync_delay: int = 0
     unset_for: int = 0
     acts: tuple[tuple[int, Act], ...] = ()
     then: "Outage | None" = None
+    step: int = 0
+    restarts: tuple[int, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -67,6 +86,13 @@ class Story:
     backups: when all tellers are backed up, other than at their first start.
     has_liar: whether the first proposer of four leaves out all that it can.
     loses_confirmer: whether the teller whose close the liar avoids goes off just before the deadline.
+    days: how long a commune's ballot lasts, if not half an hour.
+    gate_since: when the gate is first used.
+    has_spares: whether the computers of later tellers follow the council from the beginning.
+    is_hosted: whether the tellers run on a host.
+    visits: when members open a page, so that their phones report their clocks, and their names.
+    wrong_phone: a member whose phone's clock is ahead, and by how much.
+    laptop_off_at: when the steady peer, or one commune's computer, goes off for good.
     """
 
     kind: str
@@ -83,10 +109,22 @@ class Story:
     backups: tuple[int, ...] = ()
     has_liar: bool = False
     loses_confirmer: bool = False
+    days: int = 0
+    gate_since: int = BEGINNING
+    has_spares: bool = False
+    is_hosted: bool = False
+    visits: tuple[tuple[int, tuple[str, ...]], ...] = ()
+    wrong_phone: tuple[str, int] | None = None
+    laptop_off_at: int | None = None
 
     @property
     def length(self) -> int:
-        return get_length(self.kind)
+        return get_length(self.kind, self.days)
+
+    @property
+    def has_mishap(self) -> bool:
+        """Whether more goes wrong than one member's laptop or phone."""
+        return bool(self.outages or self.changes or self.skews or self.wrong_clock or self.has_liar)
 
     @property
     def settled_at(self) -> int:

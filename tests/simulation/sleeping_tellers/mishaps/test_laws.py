@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from . import planted_faults as faults
+from . import test_outages
 from .laws import check
 from .limits import LIMITS
 from .play import play
@@ -63,6 +64,7 @@ FAULTS = [
     (faults.attend_without_a_line, replace(PHONES, outages=(NO_LINE,)), "same"),
 ]
 EXCEPTIONS = {
+    **test_outages.EXCEPTIONS,
     "clocks differ": Story("plain", (*VOTES, LAST_VOTE), skews={"t0": 25 * SECOND}),
     "phone at one of several tellers": Story("plain", (*VOTES, LAST_VOTE), 4, outages=(SLEEP,), phones_at="t0"),
     "liar, late teller and lost confirmer": replace(LIAR, loses_confirmer=True),
@@ -85,17 +87,11 @@ EXCEPTIONS = {
     "backdated secret vote": Story(
         "secret", VOTES, outages=(replace(SLEEP, then=Outage("t0", "sleep", 2 * MINUTE, HOUR, acts=BACKDATED[:1])),)
     ),
-    "no line at the end of an extension": Story(
-        "endorsement",
-        ((DAY, Act("answer", (0, "yes"))), (4 * DAY - HOUR, Act("answer", (1, "yes")))),
-        outages=(Outage("t0", "no line", 4 * DAY - 2 * HOUR, 30 * HOUR),),
-    ),
     "removal while the line is broken": replace(PHONES, acts=(*VOTES, *REMOVAL), outages=(NO_LINE,)),
     "new teller without steady peers": replace(
         PHONES, changes=((-5 * MINUTE, ("t1",)),), outages=(Outage("t1", "no line", END // 2, HOUR),), phones_at="t1"
     ),
     "line returns after a phone's last try": replace(PHONES, outages=(replace(NO_LINE, end=-5 * SECOND),)),
-    "removal during a stall": Story("plain", (*VOTES, *REMOVAL), outages=(STALL,)),
     "stall among several tellers": Story("plain", (*VOTES, *REMOVAL), 3, outages=(STALL, replace(STALL, name="t1"))),
 }
 
@@ -148,6 +144,11 @@ def test_communes_answers_count_if_a_stall_leaves_no_time_to_report_them():
     answers = tuple((4 * DAY - 2 * MINUTE, Act("answer", (place, "yes"))) for place in range(4))
     stall = replace(STALL, begin=4 * DAY - 5 * MINUTE, end=SECOND)
     verdict = check(Story("endorsement", answers, outages=(stall,), skews={"t0": -3 * SECOND}))
+    assert verdict.name == "held", verdict.details
+
+
+def test_a_removal_applies_although_a_stall_holds_it_up():
+    verdict = check(Story("plain", (*VOTES, *REMOVAL), outages=(STALL,)))
     assert verdict.name == "held", verdict.details
 
 

@@ -76,6 +76,9 @@ class Valley(Scene, ValleyVote):
         self._commune.agree("hall", self.valley.below[place].people, self.build_decision(place, answer, self.id))
         self._watch_commune()
 
+    def switch_off_laptop(self) -> None:
+        self.unreachable.add(self.valley.below[-1].world.teller.node)
+
     def start_commune(self) -> None:
         """Give one commune a teller's node of its own, which is named `COMMUNE`."""
         self._commune = Scene(self.valley.below[COMMUNE_PLACE].world)
@@ -94,12 +97,12 @@ class Valley(Scene, ValleyVote):
         if world.council.head.number > carried:
             self.carry(COMMUNE_PLACE, "hall")
 
-    def interrupt(self, name: str, how: str) -> None:
+    def interrupt(self, name: str, how: str, step: int = 0) -> None:
         if name != COMMUNE:
-            super().interrupt(name, how)
+            super().interrupt(name, how, step)
             return
         self._advance_commune()
-        self._commune.interrupt("t0", how)
+        self._commune.interrupt("t0", how, step)
         if not self._commune["t0"].on:
             self.unreachable.add(self._commune["t0"].node)
 

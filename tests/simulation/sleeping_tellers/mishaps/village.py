@@ -46,12 +46,16 @@ def _found(tellers: int, is_secret: bool) -> tuple[World, dict[str, bytes]]:
 class Village(Scene, Vote):
     """The members in `NAMES`. A method that casts a vote returns its id."""
 
-    def __init__(self, kind: str, tellers: int) -> None:
+    def __init__(self, kind: str, tellers: int, days: int = 0) -> None:
         world, self._ids = _found(tellers, "secret" in kind)
         super().__init__(world, secret="secret" in kind)
         self.phones_at = "hall"
         self.waiting_votes: list[Envelope] = []
+        self.phone_skews: dict[str, int] = {}
+        self.clock_reports: list[tuple[int, str]] = []
         self._kind = kind
+        self._length = get_length(kind, days)
+        self._senders: dict[bytes, str] = {}
         self._revisions: dict[tuple[str, str], list[bytes]] = {}
         self._proxies: dict[str, tuple[str, bytes]] = {}
         self._labels: dict[bytes, str] = {}
@@ -82,7 +86,7 @@ class Village(Scene, Vote):
         self.run_until(self.opens_at)
         head = self.council.head
         kind = "ballot.open"
-        body = {"epoch": head.digest, "title": 0, "deadline": self.opens_at + get_length(self._kind)}
+        body = {"epoch": head.digest, "title": 0, "deadline": self.opens_at + self._length}
         body["question"] = {"rule": "majority-simple/1"}
         needs = []
         if self.secret:
@@ -126,17 +130,37 @@ class Village(Scene, Vote):
         return vote
 
     def vote_by_phone(self, name: str, choice: str) -> bytes:
-        """Vote with a phone that keeps trying to reach the computer `phones_at`."""
+        """Vote with a phone that keeps trying to reach the computer `phones_at`. It signs with that computer's time."""
+        if self._can_phones_send():
+            self["hall"].ahead = self[self.phones_at].ahead
         vote = self._sign(name, name, "ballot.cast", {"ballot": self.id, "choice": choice}, self.id, alone=True)
+        self["hall"].ahead = 0
+        self._senders[vote.operation.id] = name
         self.waiting_votes.append(vote)
         self._try_to_send(vote)
         return vote.operation.id
+
+    def skew_phone(self, name: str, ahead: int) -> None:
+        """Put the clock of a member's phone ahead. No time server tells the tellers that she is wrong."""
+        self.phone_skews[name] = ahead
+        for computer in self.list_nodes():
+            computer.has_time_server = False
+
+    def visit(self, *names: str) -> None:
+        """Let these members' phones report their clocks to the computer `phones_at`, if they reach it."""
+        if self.phones_at == "hall" or not self._can_phones_send():
+            return
+        computer = self[self.phones_at]
+        for name in names:
+            self.clock_reports.append((self.now - self.opens_at, name))
+            computer.duty.report_clock(self._ids[name], self.phone_skews.get(name, 0) - computer.ahead)
 
     def _can_phones_send(self) -> bool:
         if self.phones_at == "hall":
             return True
         computer = self[self.phones_at]
-        return computer.on and computer.reaches_gate and not computer.side and computer.name not in self.stalled
+        is_stalled = computer.name in self.stalled | self.behind_stalled_host
+        return computer.on and computer.reaches_gate and not computer.side and not is_stalled
 
     def _try_to_send(self, vote: Envelope) -> None:
         computer = self[self.phones_at]
@@ -144,6 +168,7 @@ class Village(Scene, Vote):
             return  # `resume` schedules the first try that can succeed.
         if self.id in computer.council:
             self.waiting_votes.remove(vote)
+            self.visit(self._senders[vote.operation.id])
             self.enter(computer.name, vote)
         else:
             self.schedule(self.now + PHONE_RETRY, partial(self._try_to_send, vote))
@@ -152,7 +177,7 @@ class Village(Scene, Vote):
         super().resume(name, how, sync_delay, unset_for)
         for vote in self.waiting_votes:
             pause = (vote.operation.time - self.now) % PHONE_RETRY
-            if how == "stall" and self.now - vote.operation.time < _PHONE_TIMEOUT:
+            if how.endswith("stall") and self.now - vote.operation.time < _PHONE_TIMEOUT:
                 pause = sync_delay  # Its first request is still open.
             self.schedule(self.now + pause, partial(self._try_to_send, vote))
 

@@ -23,6 +23,7 @@ class NodeComputer(Computer):
         super().__init__(name, teller.seed, keys=keys, node=teller.node)
         self.has_time_server = True
         self.reaches_gate = True
+        self.is_hosted = False
         self.backed_up_at = 0
         self._net = net
         self._disk = Disk()
@@ -33,7 +34,9 @@ class NodeComputer(Computer):
         store = self._disk.store
         clock = Clock(store, lambda: self._net.now + self.ahead, lambda: self._net.now, lambda: self.has_time_server)
         service = Service(self.council, self.node, clock, self._publish)
-        self.duty = Process(service, store, clock, self.seed, self.keys, lambda: self._net.now, **last_stop)
+        self.duty = Process(
+            service, store, clock, self.seed, self.keys, lambda: self._net.now, is_hosted=self.is_hosted, **last_stop
+        )
 
     def _stop(self) -> None:
         if self.duty is not None:

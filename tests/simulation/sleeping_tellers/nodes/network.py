@@ -25,6 +25,8 @@ class NodeNetwork(Computers):
         self.gates: frozenset[bytes] = frozenset()
         self.stalled: set[str] = set()
         """The computers whose nodes do nothing, although their clocks run on and their connections stay."""
+        self.behind_stalled_host: set[str] = set()
+        """The computers whose nodes run, but are handed no connections."""
         self._unsynced: set[str] = set()
         self._reported: dict[str, object] = {}
         self._events: list[tuple[int, int, Callable[[], object]]] = []
@@ -72,7 +74,8 @@ class NodeNetwork(Computers):
         self.schedule(self.now + delay, finish)
 
     def hear(self, one: str, other: str) -> bool:
-        return super().hear(one, other) and (self._unsynced | self.stalled).isdisjoint((one, other))
+        deaf = self._unsynced | self.stalled | self.behind_stalled_host
+        return super().hear(one, other) and deaf.isdisjoint((one, other))
 
     def report_changes(self) -> None:
         """Let the nodes notice which computers were switched on or off, were cut off, or had their clocks set."""
@@ -93,7 +96,9 @@ class NodeNetwork(Computers):
         peers = {*own.council.head.carriers(), *self.steady_nodes} - self.unreachable
         if own.side:
             peers &= self.nodes_in_house
-        offsets = {} if own.name in self._unsynced else dict.fromkeys(sorted(peers), -own.ahead)
+        offsets = (
+            {} if own.name in self._unsynced | self.behind_stalled_host else dict.fromkeys(sorted(peers), -own.ahead)
+        )
         for name, other in self.all.items():
             if other is not own and other.node and super().hear(own.name, name):
                 peers.add(other.node)

@@ -42,6 +42,7 @@ class Process:
     """A running node.
 
     read_time: returns the simulation's time.
+    is_hosted: whether it is the process of a hosted council, which has no steady peers.
     last_stop: `restored` or `cut_off`, as in `Teller`.
     """
 
@@ -53,6 +54,8 @@ class Process:
         seed: bytes,
         keys: KeyFile | None,
         read_time: Callable[[], int],
+        *,
+        is_hosted: bool,
         **last_stop: bool,
     ) -> None:
         (self._council,) = service.councils
@@ -60,6 +63,7 @@ class Process:
         self._store = store
         self._clock = clock
         self._read_time = read_time
+        self.is_host_running = is_hosted
         self._slept = 0
         self._asleep_since: int | None = None
         self._offsets: Mapping[bytes, int] = {}
@@ -78,6 +82,7 @@ class Process:
             faults=StrictFaults(),
             run_clock=lambda: self._read_run_clock() / 1000,
             asks_parents=False,
+            rests=is_hosted,
             **last_stop,
         )
         self.key = self.teller.key
@@ -97,7 +102,7 @@ class Process:
         self._nursery.tasks.clear()  # These loops watch for changes, which `connect` reports instead.
         self.stalls = StallWatch(
             clock,
-            self._steady_peers.check_connection,
+            self.teller.check_connection if is_hosted else self._steady_peers.check_connection,
             self.teller.received,
             self.teller.wake,
             lambda: self._read_run_clock() / 1000,
@@ -136,13 +141,27 @@ class Process:
         self._offsets = connections.offsets
         self._steady_peers.list_gates = lambda: connections.gates
         self._steady_peers.list_phone_gates = lambda: connections.gates
-        self._steady_peers._record()
+        self.record_connections()
         if self._read_run_clock() >= self._next_save:
             self._next_save = self._read_run_clock() + _SAVE_INTERVAL
             self._steady_peers.save()
         self._next_sync = 0
         self._idle_checks = [now + delay for delay in _IDLE_CHECKS]
         self.teller.wake()
+
+    def report_clock(self, member: bytes, offset: int) -> None:
+        """Report how far the clock of a member's phone is ahead."""
+        self.teller.handle_member_clock(self._council, member, self._clock() + offset)
+
+    def record_connections(self) -> None:
+        """Make up for the regular records, which the simulation skips while nothing changes."""
+        self._steady_peers._record()
+
+    def skip_ticks(self) -> None:
+        """Act as if all ticks had come, also those of a running host. To save time, only awaited ones are played."""
+        self.stalls.note_running()
+        if self.is_host_running:
+            self.stalls._host_ran_at = self._read_run_clock() / 1000
 
     def suspend(self) -> None:
         if self._asleep_since is None:
@@ -190,7 +209,7 @@ class Process:
         self._idle_checks = [at for at in self._idle_checks if at > now]
         self._results_at = [at for at in self._results_at if at > now]
         self._report_syncs()
-        self.stalls.note_running()  # To save time, ticks are skipped unless the teller waits for one.
+        self.skip_ticks()
         self.stalls.tick()
         timeout = self._main_loop.send(None)
         feed.has_news = False
