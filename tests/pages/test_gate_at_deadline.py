@@ -3,10 +3,12 @@
 import os
 import signal
 import time
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from playwright.sync_api import Browser, Page, expect
 
 from node.client import Client
 from node.client.cancellation import pace_attempts
@@ -14,18 +16,18 @@ from node.engine.home.config import load_config
 from node.views.schemas.ballots import BallotAnswer
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft
-from tests.pages.gateways import run_gateway_and_hall
-from tests.pages.halls import ADA, BEN, CLEO, RunningHall, run_adas_node
+from tests.pages.gateways import moot, run_gateway_and_hall
+from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.support.assemblies.assembly_pages import ROOF
 from tests.support.assemblies.small_assemblies import CYD, DAY, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import Person, World, wire
-from tests.support.harness.repetitions import covered_by
+from tests.support.harness.clocks import use_clock
 
 
 def allow_short_votes(world: World) -> None:
     charter = world.council.charter.data()
-    charter["durations"] = {**charter["durations"], "notice": 0, "extension": 75}
+    charter["durations"] = {**charter["durations"], "notice": 0}
     motion = world.move(ADA, {"kind": "charter", "charter": charter, "replaces": world.council.charter.digest()})
     world.assent(BEN, motion)
     world.assent(CLEO, motion)
@@ -40,39 +42,64 @@ def is_reachable(hall: RunningHall) -> bool:
     return True
 
 
-@covered_by(
-    "tests/unit/engine/tellers/test_phones_behind_a_gate.py::test_waiting_votes_count_if_the_gate_returns_near_the_end"
-)
-def test_second_computer_does_not_stand_in_for_a_silent_gate(tmp_path: Path) -> None:
-    with run_gateway_and_hall(tmp_path, past=allow_short_votes) as (gate, hall), run_adas_node(tmp_path / "ada", hall):
-        council = hall.world.council.id
-        name = format_operation_id(council)
+@pytest.mark.long
+def test_vote_waits_for_a_gate_that_is_away_for_thirty_hours(browser: Browser, tmp_path: Path) -> None:
+    with (
+        run_gateway_and_hall(tmp_path, past=allow_short_votes) as (gate, hall),
+        use_clock(hall.node.warm.clock) as clock,
+        Phones(browser, hall.url, copies=0) as far,
+        Phones(browser, f"http://localhost:{load_config(hall.node.home).settings.hall_port}", copies=0) as near,
+    ):
         client = Client(load_config(hall.node.home))
-        headers = {who.name: sign_in_headers(hall, who) for who in (ADA, BEN, CLEO)}
-        ballot = hall.asks("Sell the barn?", deadline=time.time_ns() // 1_000_000 + 20_000).rpartition("/")[2]
-        at = post_json(hall, f"/c/{name}/draft", {"needs": [ballot]}, **headers["Ada"]).json
-
-        def vote(who: Person, choice: str) -> None:
-            body = {"ballot": parse_operation_id(ballot), "revision": 0, "choice": choice}
-            deps = tuple(sorted(map(parse_operation_id, at["deps"])))
-            cast = Draft(council, who.device(), at["depth"], deps, time.time_ns() // 1_000_000, "ballot.cast", body, ())
-            send_request(hall, "POST", "/operations", cast.signed(who.device_seed()).encode(), **headers[who.name])
+        clock.pass_by(2 * 3600)  # The gate becomes steady.
+        assert any(is_reachable(hall) for _ in pace_attempts(time.monotonic() + 70))
+        address = hall.asks("Sell the barn?", deadline=time.time_ns() // 1_000_000 + 10 * MINUTE)
+        ballot = address.rpartition("/")[2]
 
         def read() -> BallotAnswer:
-            return client.get(f"/v1/councils/{name}/ballots/{ballot}", BallotAnswer)
+            return client.get(
+                f"/v1/councils/{format_operation_id(hall.world.council.id)}/ballots/{ballot}", BallotAnswer
+            )
 
-        vote(ADA, "yes")
+        def pass_time_until(poll: Callable[[], object]) -> object:
+            for _ in pace_attempts(time.monotonic() + 90):
+                if result := poll():
+                    return result
+                clock.pass_by(1)
+            raise AssertionError(read().words)
+
+        def vote(phone: Page, answer: str) -> None:
+            phone.get_by_text(answer, exact=True).click()
+            phone.get_by_role("button", name="Vote", exact=True).click()
+
+        ada = near.of(ADA)
+        ada.goto(address.replace(hall.url, near.url))
+        vote(ada, "Yes")
+        client.wait(None, lambda: read().voted or None, 60)
+        others = [far.of(BEN), far.of(CLEO)]
+        for phone in others:
+            phone.goto(address)
         os.kill(gate.pid, signal.SIGSTOP)
         try:
-            client.wait(None, lambda: read().missed or read().is_final or None, 120)
+            for phone in others:
+                vote(phone, "No")
+                expect(phone.locator("#kept")).to_be_visible()
+            deadline = read().deadline
+            clock.reach(deadline)
+            assert pass_time_until(lambda: read().waits_until or read().missed) == deadline + 3 * DAY
+            clock.pass_by(30 * 3600)
+            ada.reload()
+            expect(ada.get_by_text("It waits for their gate until")).to_be_visible()
+            assert "It waits for their gate until" in " ".join(moot(hall.node.home, "ballot", "show", ballot).split())
         finally:
             os.kill(gate.pid, signal.SIGCONT)
-        assert read().missed, read().words
-        assert any(is_reachable(hall) for _ in pace_attempts(time.monotonic() + 70))
-        vote(BEN, "no")
-        vote(CLEO, "no")
-        client.wait(None, lambda: read().is_final or None, 120)
+        assert any(read().voted == 3 for _ in pace_attempts(time.monotonic() + 120))
+        pass_time_until(lambda: read().missed)
+        expect(ada.get_by_text("so voting continues")).to_be_visible()
+        clock.reach(read().deadline)
+        pass_time_until(lambda: read().is_final)
         assert [one.cast.fate for one in read().votes] == ["counted"] * 3
+        assert not read().brief.adopted
 
 
 @pytest.mark.long

@@ -72,3 +72,7 @@ def test_secret_vote_waits_for_its_last_voter(voted: int) -> None:
     for who in us.people[:voted]:
         us.vote(ballot, who, "yes")
     assert can_missing_votes_decide(us.council, ballot, lambda _: 1) == (voted < 4)
+
+
+def test_no_one_is_missing_when_lots_are_drawn() -> None:
+    assert not Vote({"rule": "sortition/1", "options": ["Tea", "Coffee"]}, []).is_undecided()
