@@ -7,12 +7,13 @@ from collections.abc import Sequence
 
 from ...ids import Membership
 from ..core import CoreCouncil
+from ..federation.seat_votes import list_weighted_votes
 from ..operations.ballot_effects import read_effect
 from ..voting.ballot import Ballot
 from ..voting.decision_record import is_decision_adopted, read_decision
 from .early_close import meets_threshold
 
-__all__ = ["is_approval_split", "list_approvals_elsewhere"]
+__all__ = ["is_approval_split", "list_approvals_elsewhere", "was_approval_split"]
 
 
 def is_approval_split(council: CoreCouncil, ballot: Ballot) -> bool:
@@ -22,6 +23,24 @@ def is_approval_split(council: CoreCouncil, ballot: Ballot) -> bool:
         return False
     yes = ballot.standpoints.list_standing_yeses().keys() & ballot.roll.keys()
     return not meets_threshold(ballot, yes) and meets_threshold(ballot, yes | elsewhere)
+
+
+def was_approval_split(council: CoreCouncil, ballot: Ballot) -> bool:
+    """Return whether a split approval explains why a ballot lapsed, or else its latest extension.
+
+    This goes by the tellers' closes, so it stays true when a council answers again.
+    """
+    has_lapsed = ballot.final is not None and ballot.listed() is None
+    missed = [ballot.current] if has_lapsed else ballot.attempts[-2:-1]
+    if not missed or not (elsewhere := list_approvals_elsewhere(council, ballot)):
+        return False
+    listed = ballot.standpoints.named(id for close in missed[0].closes.values() for id in close.casts)
+    casts = ballot.choose(listed, ballot.roll, None)
+    silent = elsewhere - {Membership(cast.voter) for cast in casts}
+    yes = {Membership(cast.voter) for cast in casts if list_weighted_votes(cast, 1) == [(1, "yes")]}
+    # The tellers also reckon with the yeses that came too late for their closes.
+    known = ballot.standpoints.list_standing_yeses().keys() & ballot.roll.keys()
+    return bool(silent) and not meets_threshold(ballot, yes) and meets_threshold(ballot, yes | known | silent)
 
 
 def list_approvals_elsewhere(council: CoreCouncil, ballot: Ballot) -> set[Membership]:

@@ -63,7 +63,7 @@ from protocol.council.epoch_entry import EpochEntry
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Elect
 from protocol.council.operations.seats import ElectDelegates
-from protocol.council.teller_tasks.split_approvals import list_approvals_elsewhere
+from protocol.council.teller_tasks.split_approvals import was_approval_split
 from protocol.council.voting.ballot import Ballot, VerifiedDecision
 from protocol.council.voting.decision_record import get_required_result_by_heads, is_decision_adopted
 from protocol.ids import Membership, digest, format_did_key, format_operation_id
@@ -154,7 +154,7 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
     dropped = _list_dropped_options(council, ballot, fields)
     if outcome == "lapsed":
         headline = "There is no result: each time the vote ended, too few of the tellers were on."
-        if list_approvals_elsewhere(council, ballot):
+        if was_approval_split(council, ballot):
             headline = "There is no result: the question was opened twice, and approvals are not added up."
         figure = "lapsed"
         explanation = [f"After {ballot.current.number} extensions, the ballot ended without a result."]
@@ -376,7 +376,7 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         and epoch_effect is not None
         and epoch_effect[1]["kind"] == "decision",
         lacks_shares=ballot.charter.shares is not None and bool(data) and ballot.lacks_shares(certified),
-        split_approval=read_outcome(fields) == "lapsed" and bool(list_approvals_elsewhere(council, ballot)),
+        split_approval=read_outcome(fields) == "lapsed" and was_approval_split(council, ballot),
         drawn=ballot.drawn,
         waits=_will_wait(council, ballot)
         if epoch_effect is None

@@ -14,7 +14,7 @@ from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.epoch_entry import EpochEntry
 from protocol.council.federation.adopted_texts import EndorsementReply, EndorsementResult
-from protocol.council.teller_tasks.split_approvals import list_approvals_elsewhere
+from protocol.council.teller_tasks.split_approvals import was_approval_split
 from protocol.council.voting.ballot import Ballot
 
 Cause = Literal["seats", "tellers", "uncounted", "split"]
@@ -151,7 +151,7 @@ def find_void_cause(council: Council, ballot: Ballot) -> Cause | None:
             return "tellers"
     if any(map(ballot.effect, ballot.certified.values())):
         return None
-    return "split" if list_approvals_elsewhere(council, ballot) else "uncounted"
+    return "split" if was_approval_split(council, ballot) else "uncounted"
 
 
 def read_outcome_time(council: Council, ballot: Ballot) -> int:

@@ -17,7 +17,7 @@ from protocol.council.council import Council
 from protocol.council.membership.roll import Teller
 from protocol.council.teller_tasks.accepting_endorsements import compute_duplicate_wait
 from protocol.council.teller_tasks.ballots import MAX_MEMBER_BALLOTS
-from protocol.council.teller_tasks.split_approvals import list_approvals_elsewhere
+from protocol.council.teller_tasks.split_approvals import was_approval_split
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
 from protocol.time_units import DAY_MS
@@ -136,7 +136,7 @@ def _find_ballot_delay(
             for close in missed.closes.values()
             if is_punctual(missed, close) or was_online(ballot, missed, close)
         }
-        if done >= serving and list_approvals_elsewhere(council, ballot):
+        if done >= serving and was_approval_split(council, ballot):
             return None  # All were on. The ballot waits for councils to answer again.
         if done >= serving:
             done = {close.teller for close in missed.closes.values() if close.attended}

@@ -3,6 +3,7 @@
 import pytest
 
 from protocol.council.teller_tasks.next_action import TellerTasks
+from protocol.council.teller_tasks.split_approvals import was_approval_split
 from protocol.council.voting.decision_record import is_decision_adopted, read_decision
 from tests.support.councils.real_charters import DAY, HOUR, TimedWitness
 from tests.support.federations.endorsing_federations import found_commune, found_federation
@@ -40,6 +41,9 @@ class Valley:
         finals = (self.world.council.box.ballots[id].final for id in self.ballots)
         return [name_result(read_decision(final.record)) for final in finals if final is not None]
 
+    def is_split_blamed(self):
+        return was_approval_split(self.world.council, self.world.council.box.ballots[self.ballots[0]])
+
 
 def name_result(decision):
     if decision["outcome"] == "lapsed":
@@ -52,6 +56,7 @@ def test_approvals_in_two_ballots_are_neither_a_refusal_nor_added_up(case):
     valley = Valley(case)
     valley.answer((0, 0, "yes"), (1, 1, "yes"))
     assert set(valley.run_until(12)) == {"lapsed"}
+    assert valley.is_split_blamed()
 
 
 @EACH_CASE
@@ -60,6 +65,7 @@ def test_a_commune_that_answers_again_after_the_deadline_completes_the_approval(
     valley.answer((0, 0, "yes"), (1, 1, "yes"))
     assert valley.run_until(8.5) == []
     valley.answer((1, 0, "yes"))
+    assert valley.is_split_blamed()
     assert valley.run_until(12)[0] == "approved"
     assert not valley.world.council.head.referred
 
@@ -70,6 +76,21 @@ def test_a_true_refusal_is_not_delayed(case, answers):
     valley = Valley(case)
     valley.answer((0, 0, "yes"), *answers)
     assert valley.run_until(7.2)[0] == "refused"
+
+
+@pytest.mark.parametrize(
+    "answers",
+    [[(0, 0, "yes"), (0, 1, "yes")], [(0, 0, "no"), (1, 1, "yes")], [(0, 0, "yes"), (1, 1, "yes"), (1, 0, "no")]],
+    ids=["yes in both", "too few in all", "yes there and no here"],
+)
+def test_an_outage_is_not_put_down_to_a_duplicate(answers):
+    valley = Valley("one is declined")
+    valley.answer(*answers)
+    valley.run_until(6)
+    valley.world.clock = valley.start + 7 * DAY + 5 * HOUR  # The teller is off at the deadline.
+    valley.run_until(7.3)
+    assert valley.world.council.box.ballots[valley.ballots[0]].current.number == 1
+    assert not valley.is_split_blamed()
 
 
 def test_old_approvals_do_not_hold_up_the_next_ballot():

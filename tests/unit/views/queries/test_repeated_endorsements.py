@@ -123,6 +123,8 @@ async def test_a_commune_that_approved_in_a_duplicate_is_asked_again_and_no_tell
         status = describe_ballot_status(answer, Reader(world.clock, None, language)).words
         assert ("opened twice" in status) is (stage != "open")
         assert "counting computer" not in status
+        assert ("opened twice" in answer.words) is (stage != "open")
+        assert not answer.cut_off
 
 
 async def test_four_punctual_tellers_extend_a_split_approval_and_are_not_named_as_absent(tmp_path):
