@@ -111,11 +111,11 @@ class StallWatch:
             return False if now >= deadline + ATTENDANCE_PERIOD else self._await_tick()
         if not is_connected:
             return False
+        if ballots and now < min(until, deadline + ATTENDANCE_PERIOD):
+            return self._await_tick()  # Also after a held-up vote, since a removal may follow it.
         if any(self._has_held_up_vote(council, one) or self._has_held_up_report(council, one) for one in ballots):
             log.warning("This node was busy or frozen near the end of a vote, and an answer arrived too late.")
             return False
-        if ballots and now < min(until, deadline + ATTENDANCE_PERIOD):
-            return self._await_tick()
         # Votes may still be on their way. A secret ballot's close would attend, although it is over a minute late.
         return not (now < until and ballot in ballots and ballot.current.number == 0)
 

@@ -64,7 +64,7 @@ async def hold_vote(home: Path, begin: int, end: int, pressed: int, arrival: int
         clock.jump(end - begin)
         await run_until(arrival)
         await service.submit([sign(who, "no", deadline + 1000 * pressed) for who in people[3:7]])
-        await run_until(arrival + LENGTH + 10)
+        await run_until(arrival + LENGTH + 20)
         return describe_result(council, id), len(ballot.instances) - 1
 
 
