@@ -178,7 +178,8 @@ def _is_after_uncontradicted_end(diary: Diary, act: Act) -> bool:
     wrong = {diary.story.wrong_phone[0]} if diary.story.wrong_phone else set()
     for absence in _list_wrong_clocks(diary):
         heard = {name for at, name in diary.clock_reports if absence.begin <= at < diary.ended_at}
-        is_trusted = absence.outage.how == "clock at start" and (absence.outage.step <= DAY or heard & wrong)
+        has_started = absence.outage.how == "clock at start" or absence.outage.restarts
+        is_trusted = has_started and (absence.outage.step <= DAY or heard & wrong)
         if is_trusted and len(heard - wrong) < 2 and diary.ended_at <= min(absence.end, diary.acts[act]):
             return True
     return False
@@ -291,6 +292,14 @@ def _is_line_back_between_tries(diary: Diary, act: Act) -> bool:
     return any(absence.end + skew < deadline for absence in _list_obstacles(diary, act, "no line", deadline))
 
 
+def _is_revocation_missed_by_two(diary: Diary, act: Act) -> bool:
+    """Return whether two of three tellers missed a revocation and the deadline, and the count needed one of them."""
+    team = diary.story.counting_team
+    if act.method != "revoke" or len(team) != 3 or len(diary.deadlines) > 1:
+        return False
+    return len(_list_absent(diary, act, team, diary.acts[act])) == 2
+
+
 def _is_stalled_among_several(diary: Diary, act: Act) -> bool:
     """Return whether at least half of several tellers missed an act, one of them in a stall that ended in time to
     attend.
@@ -327,6 +336,7 @@ LIMITS: dict[str, Callable[[Diary, Act], bool]] = {
     "removal while the line is broken": _is_removal_out_of_reach,
     "new teller without steady peers": _is_cut_off_without_steady_peers,
     "line returns after a phone's last try": _is_line_back_between_tries,
+    "two of three tellers miss a revocation": _is_revocation_missed_by_two,
     "stall among several tellers": _is_stalled_among_several,
 }
 

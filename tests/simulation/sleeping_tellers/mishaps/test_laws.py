@@ -92,6 +92,13 @@ EXCEPTIONS = {
         PHONES, changes=((-5 * MINUTE, ("t1",)),), outages=(Outage("t1", "no line", END // 2, HOUR),), phones_at="t1"
     ),
     "line returns after a phone's last try": replace(PHONES, outages=(replace(NO_LINE, end=-5 * SECOND),)),
+    "two of three tellers miss a revocation": Story(
+        "plain",
+        (*VOTES, (END - 20 * SECOND, Act("revoke", ("Dov",)))),
+        3,
+        outages=(replace(SLEEP, how="clock behind", end=DAY), replace(SLEEP, name="t1")),
+        has_steady_peer=True,
+    ),
     "stall among several tellers": Story("plain", (*VOTES, *REMOVAL), 3, outages=(STALL, replace(STALL, name="t1"))),
 }
 
@@ -149,6 +156,13 @@ def test_communes_answers_count_if_a_stall_leaves_no_time_to_report_them():
 
 def test_a_removal_applies_although_a_stall_holds_it_up():
     verdict = check(Story("plain", (*VOTES, *REMOVAL), outages=(STALL,)))
+    assert verdict.name == "held", verdict.details
+
+
+def test_a_removal_applies_although_a_held_up_vote_is_read_first():
+    vote = (END - 20 * SECOND, Act("vote_by_phone", ("Ada", "no")))
+    stall = replace(STALL, begin=END - MINUTE)
+    verdict = check(Story("plain", (*VOTES, *REMOVAL, vote), outages=(stall,), phones_at="t0"))
     assert verdict.name == "held", verdict.details
 
 
