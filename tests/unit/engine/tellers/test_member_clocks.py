@@ -5,7 +5,7 @@ import pytest
 from node.engine.tellers.member_clocks import MemberClocks
 from node.views.pending.registry import get_member_actions
 from protocol.ids import format_operation_id
-from tests.attacks.councils import membership
+from tests.attacks.councils import leave, membership, revoke
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.teller_rooms import DAY, HALL, HOUR, MINUTE, play
 
@@ -120,6 +120,45 @@ def test_wrong_phones_do_not_hold_a_count_for_ever(tmp_path, end):
                 room.visit(*room.people[:2], skew=-YEAR_MS)
             await room.run(DAY, 12 * HOUR)
         assert room.result(ballot) == "adopted 3:0"
+
+    play(tmp_path, story)
+
+
+@pytest.mark.parametrize(("ahead", "phones"), [(11 * MINUTE, 0), (0, -11 * MINUTE), (0, -2 * HOUR)])
+def test_a_small_lead_only_holds_a_close_while_the_members_call_it_early(tmp_path, ahead, phones):
+    async def story(room):
+        hall, _ = await open_without_time_server(room)
+        await restart(hall, ahead)
+        room.visit(*room.people[:2], skew=1000 * phones)
+        assert "ahead of those of most members" in hall.teller.describe_clock_offset()
+        ballot = await room.open_ballot(2 * DAY)
+        assert ballot.accepted()
+        room.vote(ballot, "yes", *room.people[:2])
+        await room.run_until(ballot.body.deadline + 1000 * (-phones - MINUTE), DAY)
+        assert not ballot.instances[0].closes
+        assert "ahead of those of most members" in find_reason(room)
+        room.vote(ballot, "no", *room.people[2:])
+        await room.run(30 * HOUR, HOUR)
+        assert room.result(ballot) == "rejected 2:3"
+
+    play(tmp_path, story)
+
+
+@pytest.mark.parametrize("ahead", [5 * HOUR, 3 * DAY])
+@pytest.mark.parametrize("cancel", [leave, revoke])
+def test_a_departure_or_a_revocation_during_a_hold_is_as_timely_as_a_vote(tmp_path, ahead, cancel):
+    async def story(room):
+        hall, ballot = await open_without_time_server(room, 2 * DAY)
+        await restart(hall, ahead)
+        room.visit(*room.people)
+        await room.run(45 * HOUR, 15 * HOUR)
+        room.vote(ballot, "yes", *room.people[:3])
+        room.vote(ballot, "no", *room.people[3:])
+        room.world.clock += hall.skew  # Phones sign with the server's time.
+        cancel(room.world, room.people[2])
+        room.world.clock -= hall.skew
+        await room.run(16 * DAY, 12 * HOUR)
+        assert room.result(ballot) == "rejected 2:2"
 
     play(tmp_path, story)
 
