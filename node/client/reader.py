@@ -114,7 +114,8 @@ class Reader:
         later one can still take its place. A ballot is done when its result is final, for or against. A motion, a
         version of a text, a request to join or a departure is done when it is in force, after any endorsement. An
         equal decision counts for a motion. A recall also has to reach the common council. An answer to a vote from
-        further up is followed into the common council's ballots, and no further.
+        further up is followed into the common council's ballots, and no further. A node without that council's log
+        cannot tell whether an answer was counted, and refuses with `kind` once it hears of the outcome.
 
         Raise `Refused` if one has failed, with the rule `late`, `replaced`, `overridden`, `cancelled`, `rejected`,
         `not-endorsed`, `no-quorum`, `lapsed` or `without-effect`, or `kind` if there is nothing to wait for, as after a

@@ -10,7 +10,8 @@ from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
 from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer, build_proxy_answer, has_lost_mandate
 from node.views.queries.federation.answer_delivery import DeliveryState, find_delivery
-from node.views.queries.federation.councils_above import list_paths
+from node.views.queries.federation.councils_above import has_current_log, list_paths
+from node.views.queries.federation.outcomes_above import OutcomesAbove
 from node.views.queries.federation.seat_votes import find_delegate_key, is_against_instruction
 from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.log import ProgressAnswer
@@ -26,6 +27,11 @@ _CONFIRMED: Final = ProgressAnswer.done("Enough tellers have confirmed that they
 _LATE: Final = ProgressAnswer.failed("late", "This was not counted: too few tellers confirmed it on time.")
 _OMITTED: Final = replace(_LATE, words="The tellers confirmed this, but left it out.")
 _REPLACED: Final = ProgressAnswer.failed("replaced", "Another vote by the same voter has replaced this one.")
+_UNKNOWABLE: Final = ProgressAnswer.failed(
+    "kind",
+    "That vote has ended, so there is nothing to wait for. Only a node with the common council's current log can tell "
+    "whether this answer was counted.",
+)
 _DELIVERIES: Final[dict[DeliveryState, ProgressAnswer]] = {
     "no seat": ProgressAnswer.failed("without-effect", "That ballot does not take instructions from this council."),
     "invalid": ProgressAnswer.failed("without-effect", "This instruction is not a valid answer in that ballot."),
@@ -131,6 +137,9 @@ def build_instruction_progress(
     epoch, entry: the number of the epoch that decided it, and the entry in its record.
     """
     delivery = find_delivery(service, council, epoch, entry)
+    is_unseen = (delivery is None or delivery.state == "sent") and not has_current_log(service, entry["parent"])
+    if is_unseen and OutcomesAbove(service, council).find_final(entry["ballot"]) is not None:
+        return _UNKNOWABLE
     if delivery is None:
         return _follow_unreceived_answer(service, entry)
     if delivery.state != "void":

@@ -2,9 +2,12 @@
 
 import pytest
 
+from node.engine.councils.visitor_view import VisitorView
 from node.engine.home.keystore import NodeKeys
 from node.views.pending.unclear_assents import list_assent_notes
 from node.views.queries.ballots.vote_progress import build_instruction_progress
+from node.views.queries.federation.held_reports import save_report
+from node.views.queries.federation.report_exchange import write_report
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.network.councils import keys_of
@@ -88,3 +91,25 @@ async def test_an_answer_that_no_ballot_takes_fails_when_the_vote_above_ends(tmp
     assert (await look(tmp_path / "open", tower))[0] == "pending"
     tower.count(2)
     assert (await look(tmp_path / "counted", tower))[0] == "without-effect"
+
+
+@pytest.mark.parametrize("height", [2, 3])
+async def test_without_the_log_above_the_wait_ends_with_the_reported_outcome_and_claims_nothing(tmp_path, height):
+    tower = await ask(tmp_path, height)
+    tower.answer("no")
+    for place in range(1, height):
+        tower.count(place)
+    set_clocks(tower.tiers)
+    keys = NodeKeys(keys_of(tower.home.world.teller).host_seed, seed("teller", "elsewhere"))
+    async with open_pages(tmp_path / "teller", tower.home.world, keys=keys) as pages:
+        service = pages.node.service
+        await service.submit([wire(one) for tier in tower.tiers[1:] for one in tier.world.said])
+        report = write_report(VisitorView(service), service.get_council(tower.home.id), below=False)
+    async with open_pages(tmp_path / "laptop", tower.home.world, keys=keys) as pages:
+        service = pages.node.service
+        home = service.get_council(tower.home.id)
+        answer = [one for one in home.settled.values() if one[1]["kind"] == "instruct"][-1]
+        assert build_instruction_progress(service, home, *answer).state == "pending"
+        save_report(service, home, tower.home.world.teller.node, report, below=False)
+        progress = build_instruction_progress(service, home, *answer)
+        assert (progress.rule, "can tell whether" in progress.words) == ("kind", True)
