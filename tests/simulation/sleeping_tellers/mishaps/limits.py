@@ -279,7 +279,7 @@ def _is_cut_off_without_steady_peers(diary: Diary, act: Act) -> bool:
     breaks = [one for one in diary.absences if one.outage.name == name and one.outage.how in kinds]
     skew = story.skews.get(name, 0)
     missed = sum(max(0, min(one.end, story.length - skew) - one.begin) for one in breaks)
-    return 4 * missed > story.measure_time_in_office(name) - skew
+    return 4 * missed > min(story.measure_time_in_office(name), story.length - story.gate_since) - skew
 
 
 def _is_line_back_between_tries(diary: Diary, act: Act) -> bool:
