@@ -36,6 +36,7 @@ __all__ = [
     "InstructEntry",
     "JoinEntry",
     "LapseEntry",
+    "LeadEntry",
     "LeaveEntry",
     "MandateEntry",
     "OfficeEntry",
@@ -65,7 +66,7 @@ _KeyKind = Literal["enrol-device", "enrol-program", "revoke-device", "enrol-node
 _TextKind = Literal["adopt", "charter", "erase", "agenda"]
 _CommitteeKind = Literal["form", "reform", "dissolve", "overrule"]
 _SeatKind = Literal["seat", "carried", "suspend", "believe"]
-_ParentKind = Literal["join", "part", "mandate", "recall", "instruct", "hand-up", "resume"]
+_ParentKind = Literal["join", "part", "mandate", "recall", "instruct", "lead", "hand-up", "resume"]
 _WaitingKind = Literal["referred", "endorsed", "returned", "in-force", "ask", "answer", "stay", "stayed"]
 EntryKind = Literal[
     "decision", "lapse", _MemberKind, _KeyKind, _TextKind, _CommitteeKind, _SeatKind, _ParentKind, _WaitingKind
@@ -403,6 +404,15 @@ class InstructEntry(EntryCause):
 
 
 @final
+class LeadEntry(EntryCause):
+    """Most of those who answered the parent's `ballot` gave this `choice`. Without one, no answer leads any more."""
+
+    kind: Literal["lead"]
+    parent: bytes
+    choice: NotRequired[Any]
+
+
+@final
 class HandUpEntry(EntryCause):
     """A matter is handed to a parent, or taken back."""
 
@@ -528,6 +538,7 @@ _AnyEntry: TypeAlias = (
     | MandateEntry
     | RecallEntry
     | InstructEntry
+    | LeadEntry
     | HandUpEntry
     | ResumeEntry
     | ReferredEntry

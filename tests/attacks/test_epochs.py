@@ -345,7 +345,7 @@ def test_the_epoch_that_ends_a_tellers_term_is_kept() -> None:
 
 def add_rules_version(monkeypatch: pytest.MonkeyPatch) -> None:
     """Make this program know one more version of the council's rules, as a newer program would."""
-    monkeypatch.setattr(charters, "KNOWN_RULES", charters.KNOWN_RULES | {"folkmoot/9"})
+    monkeypatch.setattr(charters, "KNOWN_RULES", charters.KNOWN_RULES | {"folkmoot/99"})
 
 
 def test_unknown_rules_make_an_epoch_and_its_descendants_wait(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -354,11 +354,11 @@ def test_unknown_rules_make_an_epoch_and_its_descendants_wait(monkeypatch: pytes
     before = copy_council(world)
     effect = {
         "kind": "charter",
-        "charter": {**world.council.charter.data(), "rules": ["folkmoot/9"]},
+        "charter": {**world.council.charter.data(), "rules": ["folkmoot/99"]},
         "replaces": world.council.charter.digest(),
     }
     world.assent(ben, world.move(ada, effect))
-    with pytest.raises(UnknownRules, match="folkmoot/9"):
+    with pytest.raises(UnknownRules, match="folkmoot/99"):
         world.council.compose()
     add_rules_version(monkeypatch)
     assert world.epoch() is not None
@@ -368,14 +368,14 @@ def test_unknown_rules_make_an_epoch_and_its_descendants_wait(monkeypatch: pytes
     # The older program accepts the operations before the decision, and keeps the decision and all later ones waiting.
     outcomes = deliver(before, world.said[count:])
     first, *later = [outcomes[envelope.operation.id] for envelope in world.said[count + 2 :]]
-    assert first == WaitingOperation((), "folkmoot/9")
+    assert first == WaitingOperation((), "folkmoot/99")
     assert all(isinstance(outcome, WaitingOperation) and outcome.missing for outcome in later)
     assert after not in before
     assert before.head.number == world.council.head.number - 2
     snapshot = snapshot_log(before)
     # However often it is delivered, it keeps waiting, and nothing accumulates.
     for _ in range(3):
-        assert before.insert(world.said[count + 2]) == WaitingOperation((), "folkmoot/9")
+        assert before.insert(world.said[count + 2]) == WaitingOperation((), "folkmoot/99")
     assert snapshot_log(before) == snapshot
     # After an update of the program, it continues where it stopped.
     add_rules_version(monkeypatch)
@@ -392,7 +392,7 @@ def test_a_motion_for_unknown_rules_does_not_stop_a_council() -> None:
     world, (ada, _ben) = found_with_members("Ben")
     effect = {
         "kind": "charter",
-        "charter": {**world.council.charter.data(), "rules": ["folkmoot/9"]},
+        "charter": {**world.council.charter.data(), "rules": ["folkmoot/99"]},
         "replaces": world.council.charter.digest(),
     }
     world.move(ada, effect)  # One assent of two members is not enough.
@@ -404,9 +404,9 @@ def test_a_motion_for_unknown_rules_does_not_stop_a_council() -> None:
 def test_a_council_founded_with_unknown_rules_cannot_be_opened() -> None:
     world, _ = found_with_members()
     operation = world.said[0].operation
-    body = {**operation.body, "charter": {**operation.body["charter"], "rules": ["folkmoot/1", "folkmoot/9"]}}
+    body = {**operation.body, "charter": {**operation.body["charter"], "rules": ["folkmoot/1", "folkmoot/99"]}}
     draft = Draft(b"", operation.author, 0, (), 0, "council.found", body)
-    with pytest.raises(UnknownRules, match="folkmoot/9"):
+    with pytest.raises(UnknownRules, match="folkmoot/99"):
         Council.found(draft.signed(world.founder.device_seed()))
 
 

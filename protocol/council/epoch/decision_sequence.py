@@ -273,7 +273,7 @@ class DecisionSequence:
             elif isinstance(body, EffectVote):
                 self._motions.apply_effect_vote(fact.id, body, member)
             else:
-                self._motions.withdraw_assent(body.assent, member)
+                self._motions.withdraw_assent(body.assent, member, fact.id)
         elif self._draft.retractions.note(self._draft.state, fact):
             self._draft.passive.append(fact)
             if isinstance(body, Choose) and len(self._draft.state.members) == 1:

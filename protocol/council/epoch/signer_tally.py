@@ -11,13 +11,14 @@ from typing import Final
 from ...ids import Membership
 from ..federation.seats import absorb_carried_epochs
 from ..operations.kinds import Assent, Effect, Erasure, Invite, Move, Request, Uninvite, Withdraw, WithdrawProposal
+from .leading_answers import is_answer
 from .motions import count_assents
 from .state import BallotAcceptance, EffectVote, EpochState, GoverningOperation, Motion
 from .twins import compute_twin_key
 
 __all__ = ["SignerTally"]
 
-_NEVER_DECIDING: Final = (BallotAcceptance, EffectVote, Erasure, Invite, Request, Uninvite, Withdraw, WithdrawProposal)
+_NEVER_DECIDING: Final = (BallotAcceptance, EffectVote, Erasure, Invite, Request, Uninvite, WithdrawProposal)
 
 
 class SignerTally:
@@ -48,6 +49,8 @@ class SignerTally:
             self._add_signer(fact.id, fact.membership)
         elif isinstance(body, Assent):
             self._add_signer(body.motion, fact.membership)
+        elif isinstance(body, Withdraw):  # It can change a lead.
+            self.may_decide |= self._head.charter.behaviour.answers_lead
         else:
             self.may_decide |= type(body) not in _NEVER_DECIDING
 
@@ -59,4 +62,4 @@ class SignerTally:
         if key not in self._needed:  # Assents of absent members can only raise this number.
             self._needed[key] = count_assents(self._head, Motion(motion, self._head.number, effect, {})).needed
         self._signers[key].add(member)
-        self.may_decide = len(self._signers[key]) >= self._needed[key]
+        self.may_decide = len(self._signers[key]) >= self._needed[key] or is_answer(self._head, effect)

@@ -552,7 +552,7 @@ def test_a_charter_with_unknown_rules_waits_with_all_later_decisions(
     street: V3World, monkeypatch: pytest.MonkeyPatch, by_vote: bool
 ) -> None:
     world = street.world
-    effect = charter_change(world, rules=["folkmoot/3", "folkmoot/9"])
+    effect = charter_change(world, rules=["folkmoot/3", "folkmoot/99"])
     if by_vote:
         ballot = street.vote(effect)
         street.say(ballot, *["yes"] * 5)
@@ -561,7 +561,7 @@ def test_a_charter_with_unknown_rules_waits_with_all_later_decisions(
     else:
         decide(world, street.people, effect)
     motion = street.decide(3, cashier_effect(street, "Ben"))
-    with pytest.raises(UnknownRules, match="folkmoot/9"):
+    with pytest.raises(UnknownRules, match="folkmoot/99"):
         world.council.compose()
     assert motion not in world.council.pending().motions  # It comes after the change to unknown rules.
     add_rules_version(monkeypatch)

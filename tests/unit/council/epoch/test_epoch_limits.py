@@ -45,10 +45,10 @@ def test_unknown_rules_do_not_prevent_reading() -> None:
     It becomes effective with the third one. The program can still show the council.
     """
     street = found_forming_council()
-    street.decide(2, charter_change(street.world, rules=["folkmoot/3", "folkmoot/9"]))
+    street.decide(2, charter_change(street.world, rules=["folkmoot/3", "folkmoot/99"]))
     admit_third_member(street)
     assert street.world.council.digest()
-    with pytest.raises(UnknownRules, match="folkmoot/9"):
+    with pytest.raises(UnknownRules, match="folkmoot/99"):
         street.world.council.compose()
 
 

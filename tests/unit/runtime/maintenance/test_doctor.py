@@ -396,24 +396,24 @@ def test_doctor_reports_unknown_rules_of_a_council(tmp_path: Path, monkeypatch: 
     Otherwise it would silently receive nothing new.
     """
     world = World()
-    charter = {**world.council.charter.data(), "rules": ["folkmoot/9"]}
+    charter = {**world.council.charter.data(), "rules": ["folkmoot/99"]}
     world.move(world.founder, {"kind": "charter", "charter": charter, "replaces": world.council.charter.digest()})
     with monkeypatch.context() as newer:
-        newer.setattr(charters, "KNOWN_RULES", charters.KNOWN_RULES | {"folkmoot/9"})
+        newer.setattr(charters, "KNOWN_RULES", charters.KNOWN_RULES | {"folkmoot/99"})
         assert world.epoch() is not None
     home = Home(tmp_path / "home")
     give_keys(home.config, NodeKeys(world.founder.node_seed, bytes(32)))
     with run_in_thread(home.path):
         for envelope in world.said:
             home.client().send("/v1/operations", envelope.encode(), Outcome)
-        assert "does not support (folkmoot/9)" in run_checks(home)["rules"][0][1]
+        assert "does not support (folkmoot/99)" in run_checks(home)["rules"][0][1]
         assert "Install the latest version of Folkmoot" in home.moot("council", "show").out
 
 
 @pytest.mark.slow
 def test_doctor_reports_unknown_rules_to_a_teller(tmp_path: Path) -> None:
     world = World()
-    charter = {**world.council.charter.data(), "rules": ["folkmoot/9"]}
+    charter = {**world.council.charter.data(), "rules": ["folkmoot/99"]}
     world.move(world.founder, {"kind": "charter", "charter": charter, "replaces": world.council.charter.digest()})
     home = Home(tmp_path / "home")
     give_keys(home.config, NodeKeys(seed("node", world.teller.name), world.teller.seed))

@@ -1,0 +1,167 @@
+"""Record which answer to a ballot above is in the lead, as long as the council has decided nothing (7.13).
+
+An answer is an assent to an instruction that gives the whole vote to one choice. Its motion is counted like any other.
+A lead is no decision: it needs no permit, ends no assent, and only parents under rules that know it read it.
+"""
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable
+from dataclasses import replace
+from heapq import heappop, heappush
+from typing import Final
+
+from ...codec import encode
+from ...ids import Membership
+from ...light_client.instruction import apply_lead
+from ..epoch_entry import LeadEntry
+from ..operations.seats import Instruct
+from .draft import EpochDraft
+from .effect_subjects import list_subjects
+from .record import EpochState, Motion
+from .rival_decisions import RivalDecisions
+
+__all__ = ["LeadingAnswers", "count_fewest_answers", "is_answer"]
+
+_FEWEST_ANSWERS: Final = 3
+_FEWEST_PART: Final = 6
+_ABSTENTION: Final = encode("abstain")
+
+_Answer = tuple[bytes, bytes]
+"""The ids of an assent and of its motion."""
+_Answers = dict[tuple[Membership, bytes, bytes], list[_Answer]]
+"""(member, device, encoded choice) -> a heap of such answers to one question. Ended ones are dropped when seen."""
+
+
+def is_answer(state: EpochState, effect: object) -> bool:
+    """Return whether assents to an effect can form a lead. They only do where no council has a seat."""
+    if not isinstance(effect, Instruct) or not state.charter.behaviour.answers_lead:
+        return False
+    return len(effect.split) == 1 and effect.split[0][0] == effect.split[0][1]
+
+
+def count_fewest_answers(state: EpochState) -> int:
+    """Return how many members must give the same answer before it leads."""
+    present = sum(not member.absent for member in state.list_voters().values())
+    return max(_FEWEST_ANSWERS, -(-present // _FEWEST_PART))
+
+
+class LeadingAnswers:
+    """Counts the answers among the open `motions`.
+
+    end_assents: ends these assents to the motion with this id.
+    """
+
+    def __init__(
+        self,
+        draft: EpochDraft,
+        motions: dict[bytes, Motion],
+        rivals: RivalDecisions,
+        end_assents: Callable[[bytes, Iterable[bytes]], None],
+    ) -> None:
+        self._draft = draft
+        self._motions = motions
+        self._rivals = rivals
+        self._end_assents = end_assents
+        self._questions: defaultdict[tuple[bytes, bytes], _Answers] = defaultdict(dict)
+        self._aging: defaultdict[tuple[bytes, bytes], dict[int, set[bytes]]] = defaultdict(dict)  # Motions by `after`.
+        for motion in motions.values():
+            if is_answer(draft.previous, motion.effect):
+                for assent in motion.assents:
+                    self._index(motion, assent)
+
+    def add(self, motion: Motion, assent: bytes) -> None:
+        """Note a new answer, which `motion` already lists. It ends the member's earlier answers with other choices."""
+        member, device, choice = self._index(motion, assent)
+        if self._draft.state.seats:
+            return
+        effect = motion.get_effect(Instruct)
+        for (who, other_device, other_choice), heap in self._list_standing(effect).items():
+            if who == member and other_choice != choice:
+                for id, other in filter(self._is_standing, heap):
+                    if other_device == device or self._draft.order.knows(assent, id):
+                        self._end_assents(other, [id])
+        now = self._draft.forgotten_count + len(self._draft.turns)
+        aging = self._aging[effect.parent, effect.ballot]
+        for after in aging.keys() - {now}:  # Rival answers grow old together.
+            for id in filter(self._motions.__contains__, aging.pop(after)):
+                if after >= self._draft.find_first_young():
+                    self._motions[id] = replace(self._motions[id], after=now)
+                    aging.setdefault(now, set()).add(id)
+
+    def recount(self, effect: Instruct, cause: bytes) -> None:
+        """Record a change of the lead on the question that `effect` answers.
+
+        cause: the id of the answer or withdrawal that was just processed.
+        """
+        if not self._can_lead(effect):
+            return
+        draft = self._draft
+        choice, supporters = self._find_lead(effect)
+        last = draft.state.leads.get((effect.parent, effect.ballot))
+        if choice == (None if last is None else encode(last.choices[0])):
+            return
+        entry: LeadEntry = {"kind": "lead", "parent": effect.parent, "ballot": effect.ballot, "reason": cause}
+        if supporters:
+            answers = sorted(supporters.values())
+            entry["choice"] = self._motions[answers[0][1]].get_effect(Instruct).split[0][2]
+            entry["assents"] = [assent for assent, _ in answers]
+        draft.state = replace(draft.state, leads=apply_lead(draft.state.leads, draft.number, dict(entry)))
+        draft.decision_count += 1
+        draft.record_decision(entry, cause)
+
+    def list_opponents(self, effect: Instruct) -> set[Membership]:
+        """Return the members who give the leading answer, unless that is what `effect` instructs."""
+        if not self._can_lead(effect):
+            return set()
+        choice, supporters = self._find_lead(effect)
+        is_same = is_answer(self._draft.state, effect) and encode(effect.split[0][2]) == choice
+        return set() if is_same else set(supporters)
+
+    def _can_lead(self, effect: Instruct) -> bool:
+        state = self._draft.state
+        is_open = effect.parent in state.parents and not list_subjects(effect) & self._rivals.settled.keys()
+        # Delegates must not outvote the councils that send them.
+        return self._draft.rules.answers_lead and is_open and not state.seats and not state.forming
+
+    def _find_lead(self, effect: Instruct) -> tuple[bytes | None, dict[Membership, _Answer]]:
+        """Return the encoded choice that leads, or None, and the lowest answer of each of its supporters."""
+        state = self._draft.state
+        voters = state.list_voters()
+        given: defaultdict[Membership, dict[bytes, _Answer]] = defaultdict(dict)
+        for (member, device, choice), heap in self._list_standing(effect).items():
+            if member in voters and device in voters[member].devices:
+                given[member][choice] = min(heap[0], given[member].get(choice, heap[0]))
+        groups: defaultdict[bytes, dict[Membership, _Answer]] = defaultdict(dict)
+        for member, own in given.items():
+            if len(own) == 1:  # Someone whose devices disagree has no answer until she answers again.
+                ((choice, answer),) = own.items()
+                groups[choice][member] = answer
+        first, *others = sorted(groups, key=lambda choice: -len(groups[choice])) or [b""]
+        size = len(groups[first])
+        if size < count_fewest_answers(state) or (others and len(groups[others[0]]) == size):
+            return None, {}
+        counted = size + sum(len(groups[choice]) for choice in others if choice != _ABSTENTION)
+        is_enough = 2 * size > counted and state.charter.thresholds["adoption"].met(size, counted)
+        return (first, groups[first]) if is_enough else (None, {})
+
+    def _index(self, motion: Motion, assent: bytes) -> tuple[Membership, bytes, bytes]:
+        effect = motion.get_effect(Instruct)
+        key = (*motion.assents[assent], encode(effect.split[0][2]))
+        heappush(self._questions[effect.parent, effect.ballot].setdefault(key, []), (assent, motion.id))
+        self._aging[effect.parent, effect.ballot].setdefault(motion.after, set()).add(motion.id)
+        return key
+
+    def _list_standing(self, effect: Instruct) -> _Answers:
+        """Return the answers to the question of `effect`. The first of each heap has not ended."""
+        answers = self._questions[effect.parent, effect.ballot]
+        for key, heap in list(answers.items()):
+            while heap and not self._is_standing(heap[0]):
+                heappop(heap)
+            if not heap:
+                del answers[key]
+        return answers
+
+    def _is_standing(self, answer: _Answer) -> bool:
+        assent, motion = answer[0], self._motions.get(answer[1])
+        is_young = motion is not None and motion.after >= self._draft.find_first_young()
+        return motion is not None and is_young and assent in motion.assents and assent not in motion.withdrawn
