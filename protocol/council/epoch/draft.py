@@ -137,7 +137,7 @@ class EpochDraft:
     def is_finished(self) -> bool:
         """Return whether this epoch takes no more decisions, because it is full or the rules have changed."""
         has_other_rules = self.state.charter.behaviour != self.rules or not self.rules.decisions_in_sequence
-        return self.decision_count == MAX_EPOCH_DECISIONS or self.size >= MAX_EFFECTS or has_other_rules
+        return self.decision_count >= MAX_EPOCH_DECISIONS or self.size >= MAX_EFFECTS or has_other_rules
 
     def is_author_on_roll(self, fact: GoverningOperation) -> bool:
         """Return whether an operation's author and device still belong to the council."""

@@ -5,7 +5,7 @@ A lead is no decision: it needs no permit, ends no assent, and only parents unde
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from heapq import heappop, heappush
 from typing import Final
@@ -16,7 +16,7 @@ from ...light_client.instruction import apply_lead
 from ..epoch_entry import LeadEntry
 from ..operations.seats import Instruct
 from .draft import EpochDraft
-from .effect_subjects import list_subjects
+from .effect_subjects import encode_normalized_effect, list_subjects
 from .record import EpochState, Motion
 from .rival_decisions import RivalDecisions
 
@@ -48,6 +48,7 @@ def count_fewest_answers(state: EpochState) -> int:
 class LeadingAnswers:
     """Counts the answers among the open `motions`.
 
+    refused: its keys are the members who voted against an effect, each with that effect. The caller changes it.
     end_assents: ends these assents to the motion with this id.
     """
 
@@ -56,11 +57,13 @@ class LeadingAnswers:
         draft: EpochDraft,
         motions: dict[bytes, Motion],
         rivals: RivalDecisions,
+        refused: Mapping[tuple[Membership, bytes], bytes],
         end_assents: Callable[[bytes, Iterable[bytes]], None],
     ) -> None:
         self._draft = draft
         self._motions = motions
         self._rivals = rivals
+        self._refused = refused
         self._end_assents = end_assents
         self._questions: defaultdict[tuple[bytes, bytes], _Answers] = defaultdict(dict)
         self._aging: defaultdict[tuple[bytes, bytes], dict[int, set[bytes]]] = defaultdict(dict)  # Motions by `after`.
@@ -88,14 +91,15 @@ class LeadingAnswers:
                     self._motions[id] = replace(self._motions[id], after=now)
                     aging.setdefault(now, set()).add(id)
 
-    def recount(self, effect: Instruct, cause: bytes) -> None:
-        """Record a change of the lead on the question that `effect` answers.
+    def recount(self, effect: object, cause: bytes) -> None:
+        """Record a change of the lead on the question that `effect` answers, if it is an answer.
 
-        cause: the id of the answer or withdrawal that was just processed.
+        cause: the id of the answer, withdrawal, vote or certificate that was just processed.
         """
-        if not self._can_lead(effect):
-            return
         draft = self._draft
+        if not is_answer(draft.state, effect):
+            return
+        assert isinstance(effect, Instruct)
         choice, supporters = self._find_lead(effect)
         last = draft.state.leads.get((effect.parent, effect.ballot))
         if choice == (None if last is None else encode(last.choices[0])):
@@ -111,8 +115,6 @@ class LeadingAnswers:
 
     def list_opponents(self, effect: Instruct) -> set[Membership]:
         """Return the members who give the leading answer, unless that is what `effect` instructs."""
-        if not self._can_lead(effect):
-            return set()
         choice, supporters = self._find_lead(effect)
         is_same = is_answer(self._draft.state, effect) and encode(effect.split[0][2]) == choice
         return set() if is_same else set(supporters)
@@ -120,11 +122,14 @@ class LeadingAnswers:
     def _can_lead(self, effect: Instruct) -> bool:
         state = self._draft.state
         is_open = effect.parent in state.parents and not list_subjects(effect) & self._rivals.settled.keys()
-        # Delegates must not outvote the councils that send them.
-        return self._draft.rules.answers_lead and is_open and not state.seats and not state.forming
+        # Delegates must not outvote the councils that send them, nor one class of members another.
+        is_by_heads = not state.seats and state.charter.ballots.classes is None
+        return self._draft.rules.answers_lead and is_open and is_by_heads and not state.forming
 
     def _find_lead(self, effect: Instruct) -> tuple[bytes | None, dict[Membership, _Answer]]:
         """Return the encoded choice that leads, or None, and the lowest answer of each of its supporters."""
+        if not self._can_lead(effect):
+            return None, {}
         state = self._draft.state
         voters = state.list_voters()
         given: defaultdict[Membership, dict[bytes, _Answer]] = defaultdict(dict)
@@ -133,16 +138,23 @@ class LeadingAnswers:
                 given[member][choice] = min(heap[0], given[member].get(choice, heap[0]))
         groups: defaultdict[bytes, dict[Membership, _Answer]] = defaultdict(dict)
         for member, own in given.items():
-            if len(own) == 1:  # Someone whose devices disagree has no answer until she answers again.
+            # Someone whose devices disagree has no answer until she answers again.
+            if len(own) == 1 and _ABSTENTION not in own:
                 ((choice, answer),) = own.items()
                 groups[choice][member] = answer
-        first, *others = sorted(groups, key=lambda choice: -len(groups[choice])) or [b""]
+        first = max(groups, key=lambda choice: len(groups[choice]), default=b"")
         size = len(groups[first])
-        if size < count_fewest_answers(state) or (others and len(groups[others[0]]) == size):
+        if size < count_fewest_answers(state):
             return None, {}
-        counted = size + sum(len(groups[choice]) for choice in others if choice != _ABSTENTION)
+        counted = len(self._list_refusing(groups[first], voters).union(*groups.values()))
         is_enough = 2 * size > counted and state.charter.thresholds["adoption"].met(size, counted)
         return (first, groups[first]) if is_enough else (None, {})
+
+    def _list_refusing(self, supporters: dict[Membership, _Answer], voters: Iterable[Membership]) -> set[Membership]:
+        """Return those who voted, in a ballot of this council, against giving the answer of `supporters`."""
+        effect = self._motions[min(supporters.values())[1]].get_effect(Instruct)
+        encoded = encode_normalized_effect(Instruct(effect.parent, effect.ballot, [(1, 1, effect.split[0][2])]))
+        return {member for member in voters if (member, encoded) in self._refused}
 
     def _index(self, motion: Motion, assent: bytes) -> tuple[Membership, bytes, bytes]:
         effect = motion.get_effect(Instruct)

@@ -18,7 +18,7 @@ from .twins import compute_twin_key
 
 __all__ = ["SignerTally"]
 
-_NEVER_DECIDING: Final = (BallotAcceptance, EffectVote, Erasure, Invite, Request, Uninvite, WithdrawProposal)
+_NEVER_DECIDING: Final = (BallotAcceptance, Erasure, Invite, Request, Uninvite, WithdrawProposal)
 
 
 class SignerTally:
@@ -51,6 +51,8 @@ class SignerTally:
             self._add_signer(body.motion, fact.membership)
         elif isinstance(body, Withdraw):  # It can change a lead.
             self.may_decide |= self._head.charter.behaviour.answers_lead
+        elif isinstance(body, EffectVote):
+            self.may_decide |= is_answer(self._head, body.effect)
         else:
             self.may_decide |= type(body) not in _NEVER_DECIDING
 
