@@ -32,7 +32,7 @@ def found_commune(name, size, rules=LEAD_RULES, **terms):
 
 def federate(*below, rules=LEAD_RULES, **terms):
     """Found a federation whose four founders are enough to propose anything to up to three councils."""
-    thresholds = dict.fromkeys(("adoption", "charter", "removal", "tellers"), ["more_than", 1, 2])
+    thresholds = {key: ["more_than", 1, 2] for key in ("adoption", "charter", "removal", "tellers")}
     with default_rules(rules):
         return found_federation(*below, thresholds=thresholds, **terms)
 
