@@ -135,9 +135,14 @@ class TellerTask(ABC, Generic[E]):
         (outcome,) = await self._service.submit([draft.signed(self._seed).encode()])
         return outcome
 
-    async def _sign_opening(self, council: Council, heads: Heads, body: OpenBallot, texts: Sequence[str]) -> Outcome:
-        """Sign and submit a `ballot.open`, and then those of its attachments (`texts`) that do not fit into it."""
-        contents = tuple(Content(token_bytes(16), text.encode()) for text in texts)
+    async def _sign_opening(
+        self, council: Council, heads: Heads, body: OpenBallot, texts: Sequence[str], marks: Sequence[Content] = ()
+    ) -> Outcome:
+        """Sign and submit a `ballot.open`, and then those of its attachments that do not fit into it.
+
+        marks: the attachments that follow `texts`, and keep their own salt.
+        """
+        contents = (*(Content(token_bytes(16), text.encode()) for text in texts), *marks)
         draft = self._build_draft(council, heads, "ballot.open", body, contents)
         operation = draft.signed(self._seed).operation
         inline = select_inline_contents(contents)

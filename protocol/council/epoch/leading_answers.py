@@ -20,7 +20,7 @@ from .effect_subjects import encode_normalized_effect, list_subjects
 from .record import EpochState, Motion
 from .rival_decisions import RivalDecisions
 
-__all__ = ["LeadingAnswers", "count_fewest_answers", "is_answer"]
+__all__ = ["LeadingAnswers", "can_have_leads", "count_fewest_answers", "is_answer"]
 
 _FEWEST_ANSWERS: Final = 3
 _FEWEST_PART: Final = 6
@@ -37,6 +37,13 @@ def is_answer(state: EpochState, effect: object) -> bool:
     if not isinstance(effect, Instruct) or not state.charter.behaviour.answers_lead:
         return False
     return len(effect.split) == 1 and effect.split[0][0] == effect.split[0][1]
+
+
+def can_have_leads(state: EpochState) -> bool:
+    """Return whether an answer can lead in a council, on a question that it has not decided."""
+    # Delegates must not outvote the councils that send them, nor one class of members another.
+    is_by_heads = not state.seats and state.charter.ballots.classes is None
+    return state.charter.behaviour.answers_lead and is_by_heads and not state.forming
 
 
 def count_fewest_answers(state: EpochState) -> int:
@@ -122,9 +129,7 @@ class LeadingAnswers:
     def _can_lead(self, effect: Instruct) -> bool:
         state = self._draft.state
         is_open = effect.parent in state.parents and not list_subjects(effect) & self._rivals.settled.keys()
-        # Delegates must not outvote the councils that send them, nor one class of members another.
-        is_by_heads = not state.seats and state.charter.ballots.classes is None
-        return self._draft.rules.answers_lead and is_open and is_by_heads and not state.forming
+        return self._draft.rules.answers_lead and is_open and can_have_leads(state)
 
     def _find_lead(self, effect: Instruct) -> tuple[bytes | None, dict[Membership, _Answer]]:
         """Return the encoded choice that leads, or None, and the lowest answer of each of its supporters."""

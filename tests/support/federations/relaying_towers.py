@@ -9,6 +9,7 @@ import trio.testing
 from msgspec import to_builtins
 
 from node.engine.councils.council_service import CouncilService
+from node.engine.councils.relayed_leads import LEAD_MARK
 from node.engine.federation.endorsement_ballots import EndorsementBallots
 from node.engine.storage.store import Store
 from node.engine.tellers.relayed_questions import check_relay
@@ -74,15 +75,15 @@ class AskingTower:
             if keep:
                 self._accept(place, service.find_envelope(relay.council, relay.id))
             contents = (service.find_attachment(relay.council, relay.id, index) for index in (0, 1))
-            return tuple(one.data.decode() for one in contents if one)
+            return tuple(one.data.decode() for one in contents if one not in (None, LEAD_MARK))
 
-    def forge(self, place, *words, **changes):
-        """Let a sole teller relay the question with any title, text and other fields. Return the ballot."""
+    def forge(self, place, *words, marks=(), **changes):
+        """Let a sole teller relay the question with any title, text, marks and other fields. Return the ballot."""
         tier, effect = self.tiers[place], Instruct(self.tiers[place + 1].id, self.ballots[place + 1])
         body = {"epoch": tier.world.council.head.digest, "question": to_builtins(tier.question()), "title": 0}
         body |= {"deadline": self.start + 5 * place * DAY, "endorses": self.subject, "effect": effect.data()}
         body |= changes | ({"text": 1} if words[1:] else {})
-        contents = tuple(map(attachment, words))
+        contents = (*map(attachment, words), *marks)
         self._accept(place, tier.world.draft(tier.world.teller.seed, "ballot.open", body, contents=contents))
         return self.get_ballot(place)
 

@@ -1,0 +1,35 @@
+"""Tell whether a lead counts in an endorsement at every tier up to the council that asks.
+
+A commune may have no log above its parent's. So a relay has a mark if leads count in it and in all ballots above it.
+The teller who opens it sets the mark, and the others compare that with the tier above, as they do with its words.
+"""
+
+from typing import Final
+
+from node.engine.councils.relayed_words import is_relay, list_relayed_ballots
+from node.engine.councils.visitor_view import CouncilSource
+from protocol.council.charter import Charter
+from protocol.council.voting.ballot import Ballot
+from protocol.log.operation import Content
+
+LEAD_MARK: Final = Content(bytes(16), b"Leading answers count at every tier above.")
+"""A relay's last attachment. Its salt is fixed, so the signed header shows it, even before it arrives or if erased."""
+
+
+def has_lead_mark(service: CouncilSource, relay: Ballot) -> bool:
+    """Return whether a relay claims that leads count in all ballots above it."""
+    envelope = service.find_envelope(relay.council, relay.id)
+    return envelope is not None and LEAD_MARK.reference() in envelope.operation.contents
+
+
+def do_leads_reach_top(service: CouncilSource, ballot: Ballot) -> bool:
+    """Return whether leads count in a ballot, and in all that it relays. Beyond the logs here, a mark decides."""
+    chain = list_relayed_ballots(service.councils, ballot)
+    if not all(one.standpoints.counts_leads for one in chain):
+        return False
+    return not is_relay(chain[-1]) or has_lead_mark(service, chain[-1])
+
+
+def needs_lead_mark(service: CouncilSource, charter: Charter, relayed: Ballot) -> bool:
+    """Return whether a relay under `charter` has to have the mark. relayed: the ballot that it answers."""
+    return charter.behaviour.leads_count and do_leads_reach_top(service, relayed)
