@@ -116,6 +116,10 @@ def reject_at_the_last_deadline(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(steady_peers, "needs_connection_test", lambda _, ballot, __: can_be_extended(ballot, ballot.current))
 
 
+def end_early_without_a_line(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(SteadyPeers, "_get_line_start", lambda peers, _: peers._started_at)
+
+
 def extend_without_awaiting_the_gate(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(steady_peers, "_LONG_GATE_WAIT_MS", 0)
 

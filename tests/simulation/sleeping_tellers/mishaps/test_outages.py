@@ -45,6 +45,12 @@ HOURS_AHEAD = replace(
     DAYS_AHEAD, outages=(Outage("t0", "clock at start", HOUR, -2 * HOUR, step=20 * HOUR),), visits=((DAY, NAMES[:2]),)
 )
 ENDLESS_CUT = replace(NO_LINE, outages=(replace(NO_LINE.outages[0], end=9 * DAY),))
+ALL_AGREE = tuple((4 * DAY - HOUR, Act("answer", (place, "yes"))) for place in range(4))
+CHANGED_ANSWER = Story(
+    "endorsement",
+    (*ALL_AGREE, (4 * DAY - 57 * MINUTE, Act("answer", (3, "no")))),
+    outages=(Outage("t0", "no line", 4 * DAY - 58 * MINUTE, -20 * MINUTE),),
+)
 SHORT_VOTE = replace(NO_GATE, acts=cast_by_phone("yes yes yes no", "no no no", 20 * MINUTE), days=0)
 SHORT_CUT = replace(GATE_AWAY, begin=10 * MINUTE)
 NEW_TELLER = replace(
@@ -59,6 +65,7 @@ WRONG_PHONE = Story("plain", cast_by_phone("yes"), phones_at="t0", wrong_phone=(
 FAULTS = [
     (faults.count_an_extension_without_a_line, NO_LINE, "adopted 4:0 4:0", "same"),
     (faults.reject_at_the_last_deadline, ENDLESS_CUT, "lapsed", "same"),
+    (faults.end_early_without_a_line, CHANGED_ANSWER, "adopted 3:1 3:1", "same"),
     (faults.extend_without_awaiting_the_gate, NO_GATE, "rejected 3:4", "same"),
     (faults.forget_the_gate_in_a_restart, RESTART, "rejected 3:4", "same"),
     (faults.watch_peers_only_once_appointed, replace(NEW_TELLER, has_spares=True), "rejected 3:4", "same"),
