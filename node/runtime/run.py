@@ -180,7 +180,8 @@ async def open_node(
             orphans = OrphanSubmitter(service, config.home, intervals.every, faults)
             protocols = PeerProtocols(state, host, connections, carriers.epochs, clock, chance, intervals)
             teller = state.teller
-            check_peers = teller.check_connection if rests else protocols.steady_peers.check_connection
+            steady_peers = protocols.steady_peers
+            check_peers = steady_peers.check_hosted_connection if rests else steady_peers.check_connection
             node = Node(
                 config,
                 keys,
@@ -196,7 +197,7 @@ async def open_node(
                 state.arrival_counts,
                 clock(),
                 protocols.address_book,
-                protocols.steady_peers,
+                steady_peers,
                 StallWatch(service.clock, check_peers, teller.received, teller.wake),
             )
             if passive:

@@ -10,8 +10,10 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
+import trio
 
 from node.client.cancellation import pace_attempts
+from node.engine.transport import HostSettings, open_host
 from node.runtime.hosting.wake_record import WakeRecord, load_wake_record
 from node.testing import node_at
 from protocol.council.voting.ballot import Ballot
@@ -56,6 +58,39 @@ async def test_a_vote_ends_in_time_though_its_room_was_killed(
         assert village_clock.wait_for(lambda: find_sleep(host, MILL)).count is None
     (instance,) = load_ballot(host.path / "rooms" / MILL, world, ballot).instances
     assert instance.agreement.decided is not None
+
+
+@pytest.mark.long
+@pytest.mark.trio
+@pytest.mark.parametrize("has_visitor", [False, True])
+async def test_a_room_extends_a_vote_if_its_host_is_cut_off(
+    tmp_path: Path, warm_moot: PreloadedMoot, village_clock: Clock, has_visitor: bool
+) -> None:
+    host = HostHome(tmp_path / "host")
+    ends = int(time.time() * 1000) + DAY
+    world, ballot = make_voting_council(ADA, ends)
+    await host_council(host, MILL, world, 2)
+
+    async def let_host_tick() -> None:
+        until = village_clock.current_time() + 5
+        await trio.to_thread.run_sync(village_clock.wait_for, lambda: village_clock.current_time() > until or None)
+
+    with host.running(warm_moot):
+        status = host.moot("node", "status", "--json").json
+        address = f"{status['addresses'][0]}/p2p/{status['peer']}"
+        async with open_host(HostSettings(b"a" * 32)) as one, open_host(HostSettings(b"b" * 32)) as other:
+            await one.dial(address)
+            await other.dial(address)
+            await let_host_tick()
+            village_clock.pass_by(13 * 3600)
+            await let_host_tick()
+        await let_host_tick()
+        if has_visitor:
+            assert host.phone(MILL, ADA).sign_in() == 200
+        village_clock.reach(ends - 60_000)
+        village_clock.wait_for(lambda: village_clock.wall() // 1_000_000 > ends or None)
+        village_clock.wait_for(lambda: find_sleep(host, MILL))
+    assert len(load_ballot(host.path / "rooms" / MILL, world, ballot).instances) == (1 if has_visitor else 2)
 
 
 @pytest.mark.long

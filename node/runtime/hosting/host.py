@@ -48,6 +48,7 @@ def prepare_hosting(config: Config) -> Callable[[Node], Rooms]:
 
         def build_start_page(rooms: Rooms) -> StartPage:
             rooms.rescue_megabytes = settings.rescue_megabytes
+            rooms.outages.list_peers = node.host.list_connected_peers
             certificate = RoomCertificate(config.home / CERTIFICATE_FOLDER)
             administration = HostAdministration(node, rooms, certificate)
             application = build_host_application(

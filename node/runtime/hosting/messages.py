@@ -11,6 +11,7 @@ CreateRoom, RemoveRoom ...  ->
 gateway                         room
 a connection                ->  with the client token and the bytes that were read already
 `TICK`                      ->  every second, so that the room notices a stall of the gateway
+`CUT_OFF_TICK`              ->  in its place, while the server seems to have no connection
 `REST`                      ->  end if there is nothing to do
 `GIVE_WAY`                  ->  ask to be deleted if there is at most one member
                             <-  RoomState, RestRequest, RemovalRequest
@@ -33,6 +34,8 @@ REST: Final = b"rest"
 
 TICK: Final = b"tick"
 """The message which shows that the process that accepts the phones' connections is running."""
+CUT_OFF_TICK: Final = b"tick, cut off"
+"""Like `TICK`, while `OutageWatch` finds that phones cannot reach the server."""
 GIVE_WAY: Final = b"give way"
 """The message that asks a hosted council to request its own deletion if it has at most one member."""
 
@@ -55,6 +58,7 @@ class StartRoom(Message, frozen=True):
     was_founded, council: as in the host's list, with which the process finds out whether the council is lost.
     is_clock_confirmed: whether the administrator has recently confirmed the clock, which overrules members' clocks.
     listening: for how many more seconds the host may hand over connections that a stall has held up.
+    is_cut_off: whether the host's ticks are `CUT_OFF_TICK` at present.
     """
 
     label: str
@@ -68,6 +72,7 @@ class StartRoom(Message, frozen=True):
     council: str = ""
     is_clock_confirmed: bool = False
     listening: float = 0.0
+    is_cut_off: bool = False
 
 
 class CreateRoom(Message, frozen=True):

@@ -30,6 +30,7 @@ from node.runtime.gateway.tls_client_hello import ClientHelloParser
 from node.runtime.hosting.counting_duty import CountingDuty
 from node.runtime.hosting.lost_rooms import LOST_EXIT_CODE
 from node.runtime.hosting.messages import (
+    CUT_OFF_TICK,
     GIVE_WAY,
     MAX_MESSAGE_BYTES,
     REST,
@@ -91,8 +92,8 @@ class HostChannel(trio.abc.Listener[PhoneConnection]):
         self._channel = channel
         self.accept_node: Callable[[trio.SocketStream, str], None] = lambda stream, _: stream.socket.close()
         """Takes over the connection of another node, with its client token."""
-        self.note_tick: Callable[[], None] = lambda: None
-        """Called for each `TICK`."""
+        self.note_tick: Callable[[bool], None] = lambda _: None
+        """Called for each tick, with whether the host is cut off."""
         self.phones = 0
         """The number of connections that the host has passed on so far."""
         self.last_connection = -math.inf
@@ -121,8 +122,8 @@ class HostChannel(trio.abc.Listener[PhoneConnection]):
             if not data:
                 self.end()
                 await trio.sleep_forever()
-            if data == TICK:
-                self.note_tick()
+            if data in (TICK, CUT_OFF_TICK):
+                self.note_tick(data == CUT_OFF_TICK)
             elif not files:
                 self.is_memory_short |= data == REST
                 self.gives_way |= data == GIVE_WAY
@@ -257,8 +258,8 @@ async def _run(
             trio.open_nursery() as nursery,
         ):
             _confirm_home(node, start)
-            phones.note_tick = node.stalls.note_host_tick
-            node.stalls.note_host_tick()
+            phones.note_tick = partial(_note_tick, node)
+            phones.note_tick(start.is_cut_off)
             if start.listening:
                 node.stalls.listen(start.listening)
             if outgoing is not None:
@@ -294,6 +295,11 @@ async def _run(
             record = tasks.plan(exchange.plan(node.service.clock()))
             nursery.cancel_scope.cancel()
     return record
+
+
+def _note_tick(node: Node, is_cut_off: bool) -> None:
+    node.stalls.note_host_tick()
+    node.steady_peers.is_host_cut_off = is_cut_off
 
 
 def _accept_node(

@@ -20,6 +20,7 @@ from node.errors import Refused
 from node.runtime.hosting.free_memory import measure_free_memory
 from node.runtime.hosting.health import FULL_DISK
 from node.runtime.hosting.messages import (
+    CUT_OFF_TICK,
     GIVE_WAY,
     MAX_MESSAGE_BYTES,
     REST,
@@ -42,6 +43,7 @@ from node.runtime.hosting.messages import (
     StartRoom,
     create_socket_pair,
 )
+from node.runtime.hosting.outage_watch import OutageWatch
 from node.runtime.hosting.outgoing_connections import LocalHostAddress
 from node.runtime.hosting.room_registry import RegisteredRoom, RoomRegistry
 from node.runtime.hosting.start_page import StartPage
@@ -148,6 +150,7 @@ class Rooms:
 
         If a council is deleted without having moved, it is called with no nodes.
         """
+        self.outages: Final = OutageWatch()
         launcher.setblocking(False)
         self._launcher = launcher
         self._home = home
@@ -268,6 +271,7 @@ class Rooms:
         token: the phone's client token (a text that stands for its IP address).
         received: the bytes that were already read from its connection.
         """
+        self.outages.note_contact()
         label = self._find_label(name)
         for _ in range(_MAX_ATTEMPTS):
             room = None if label in self._lost else await self._wake(label)
@@ -438,6 +442,7 @@ class Rooms:
                 record.council,
                 self._start_page.administration.is_clock_confirmed(),
                 self._measure_listening(),
+                self.outages.is_cut_off(),
             )
             await self._send(start, theirs)
         self._tasks.start_isolated(self._follow_room, label, room)
@@ -473,9 +478,11 @@ class Rooms:
     async def _send_ticks(self) -> None:
         while True:
             await trio.sleep(TICK_SECONDS)
+            self.outages.tick()
+            tick = CUT_OFF_TICK if self.outages.is_cut_off() else TICK
             for room in self._awake.values():
                 with contextlib.suppress(OSError):  # The process has just ended, or is stalled itself.
-                    room.line.send(TICK)
+                    room.line.send(tick)
 
     async def _wake_in_time(self) -> None:
         """Keep starting hosted councils when they have work to do, even if no one opens their pages.

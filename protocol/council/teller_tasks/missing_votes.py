@@ -18,7 +18,7 @@ from ..voting.decision_record import encode_decision_record, find_due_effect, is
 from .early_close import meets_threshold
 from .proposed_closes import allows_late_attendance, can_be_extended
 
-__all__ = ["can_missing_votes_decide", "needs_connection_test"]
+__all__ = ["can_missing_votes_decide", "can_missing_votes_decide_extension", "needs_connection_test"]
 
 
 def needs_connection_test(council: CoreCouncil, ballot: Ballot, received: Callable[[bytes], int | None]) -> bool:
@@ -59,6 +59,11 @@ def can_missing_votes_decide(council: CoreCouncil, ballot: Ballot, received: Cal
     present = _predict_outcome(ballot, casts)
     additions = ([CastVote(b"", voter, b"", 0, 0, answer) for voter in missing] for answer in rule.answers)
     return any(_predict_outcome(ballot, [*casts, *added]) != present for added in additions)
+
+
+def can_missing_votes_decide_extension(council: CoreCouncil, ballot: Ballot) -> bool:
+    """Like `can_missing_votes_decide`, but for an extension, in which the votes that came late will count too."""
+    return can_missing_votes_decide(council, ballot, lambda _: ballot.current.deadline - 1)
 
 
 def _list_timely(council: CoreCouncil, ballot: Ballot, received: Callable[[bytes], int | None]) -> Set[bytes]:

@@ -130,6 +130,7 @@ def forget_the_gate_in_a_restart(patch: pytest.MonkeyPatch) -> None:
 
 def await_the_gate_in_a_settled_vote(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(SteadyPeers, "_is_undecided", lambda *_: True)
+    patch.setattr(steady_peers, "can_missing_votes_decide_extension", lambda *_: True)
 
 
 def await_every_laptop(patch: pytest.MonkeyPatch) -> None:

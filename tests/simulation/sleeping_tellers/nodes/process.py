@@ -102,7 +102,7 @@ class Process:
         self._nursery.tasks.clear()  # These loops watch for changes, which `connect` reports instead.
         self.stalls = StallWatch(
             clock,
-            self.teller.check_connection if is_hosted else self._steady_peers.check_connection,
+            self._steady_peers.check_hosted_connection if is_hosted else self._steady_peers.check_connection,
             self.teller.received,
             self.teller.wake,
             lambda: self._read_run_clock() / 1000,
