@@ -32,6 +32,7 @@ from ..operations.kinds import (
     Withdraw,
     WithdrawProposal,
 )
+from ..operations.seats import Instruct
 from .agenda_effects import apply_notice
 from .agenda_state import AgendaNotice
 from .certificates import apply_certificate
@@ -40,6 +41,7 @@ from .decision_history import DecisionHistory
 from .door import permit_chosen_applicant
 from .draft import MAX_EFFECTS, EpochDraft
 from .effects import apply_permitted
+from .leading_answers import AnswerCount
 from .motions import MotionCount
 from .open_motions import OpenMotions
 from .own_acts import apply_own_act
@@ -176,6 +178,10 @@ class DecisionSequence:
     def count(self, motion: Motion) -> tuple[Sequence[Motion], MotionCount]:
         """Return the motions whose assents count for `motion`, and their count, as `OpenMotions.count` does."""
         return self._motions.count(motion)
+
+    def count_answers(self, parent: bytes, ballot: bytes) -> AnswerCount:
+        """Count the members' answers to a parent's ballot, including those that no epoch has absorbed."""
+        return self._motions.answers.count(Instruct(parent, ballot, []))
 
     def ended(self, motion: Motion, assent: bytes) -> tuple[Literal["decided", "voted"], bytes] | None:
         """Return why an assent no longer counts although it was not withdrawn, as `OpenMotions.ended` does."""

@@ -6,7 +6,7 @@ A lead is no decision: it needs no permit, ends no assent, and only parents unde
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from heapq import heappop, heappush
 from typing import Final
 
@@ -20,7 +20,7 @@ from .effect_subjects import encode_normalized_effect, list_subjects
 from .record import EpochState, Motion
 from .rival_decisions import RivalDecisions
 
-__all__ = ["LeadingAnswers", "can_have_leads", "count_fewest_answers", "is_answer"]
+__all__ = ["AnswerCount", "LeadingAnswers", "can_have_leads", "count_fewest_answers", "is_answer"]
 
 _FEWEST_ANSWERS: Final = 3
 _FEWEST_PART: Final = 6
@@ -30,6 +30,20 @@ _Answer = tuple[bytes, bytes]
 """The ids of an assent and of its motion."""
 _Answers = dict[tuple[Membership, bytes, bytes], list[_Answer]]
 """(member, device, encoded choice) -> a heap of such answers to one question. Ended ones are dropped when seen."""
+
+
+@dataclass(frozen=True, slots=True)
+class AnswerCount:
+    """The members' answers to one question, as the next count finds them.
+
+    groups: each encoded choice, including `abstain` -> its supporters -> the ids of her lowest assent and its motion.
+    sides: how many take a side. Those who voted against the best supported answer are among them.
+    lead: the encoded choice that leads, or None.
+    """
+
+    groups: Mapping[bytes, Mapping[Membership, _Answer]]
+    sides: int
+    lead: bytes | None
 
 
 def is_answer(state: EpochState, effect: object) -> bool:
@@ -126,34 +140,41 @@ class LeadingAnswers:
         is_same = is_answer(self._draft.state, effect) and encode(effect.split[0][2]) == choice
         return set() if is_same else set(supporters)
 
-    def _can_lead(self, effect: Instruct) -> bool:
-        state = self._draft.state
-        is_open = effect.parent in state.parents and not list_subjects(effect) & self._rivals.settled.keys()
-        return self._draft.rules.answers_lead and is_open and can_have_leads(state)
-
-    def _find_lead(self, effect: Instruct) -> tuple[bytes | None, dict[Membership, _Answer]]:
-        """Return the encoded choice that leads, or None, and the lowest answer of each of its supporters."""
-        if not self._can_lead(effect):
-            return None, {}
+    def count(self, effect: Instruct) -> AnswerCount:
+        """Count the answers to the question of `effect`. This records nothing."""
         state = self._draft.state
         voters = state.list_voters()
         given: defaultdict[Membership, dict[bytes, _Answer]] = defaultdict(dict)
         for (member, device, choice), heap in self._list_standing(effect).items():
             if member in voters and device in voters[member].devices:
                 given[member][choice] = min(heap[0], given[member].get(choice, heap[0]))
-        groups: defaultdict[bytes, dict[Membership, _Answer]] = defaultdict(dict)
+        groups: dict[bytes, dict[Membership, _Answer]] = {}
         for member, own in given.items():
             # Someone whose devices disagree has no answer until she answers again.
-            if len(own) == 1 and _ABSTENTION not in own:
+            if len(own) == 1:
                 ((choice, answer),) = own.items()
-                groups[choice][member] = answer
-        first = max(groups, key=lambda choice: len(groups[choice]), default=b"")
-        size = len(groups[first])
-        if size < count_fewest_answers(state):
-            return None, {}
-        counted = len(self._list_refusing(groups[first], voters).union(*groups.values()))
+                groups.setdefault(choice, {})[member] = answer
+        sides = {choice: group for choice, group in groups.items() if choice != _ABSTENTION}
+        if not sides:
+            return AnswerCount(groups, 0, None)
+        first = max(sides, key=lambda choice: len(sides[choice]))
+        size = len(sides[first])
+        counted = len(self._list_refusing(sides[first], voters).union(*sides.values()))
         is_enough = 2 * size > counted and state.charter.thresholds["adoption"].met(size, counted)
-        return (first, groups[first]) if is_enough else (None, {})
+        leads = is_enough and size >= count_fewest_answers(state) and self._can_lead(effect)
+        return AnswerCount(groups, counted, first if leads else None)
+
+    def _can_lead(self, effect: Instruct) -> bool:
+        state = self._draft.state
+        is_open = effect.parent in state.parents and not list_subjects(effect) & self._rivals.settled.keys()
+        return self._draft.rules.answers_lead and is_open and can_have_leads(state)
+
+    def _find_lead(self, effect: Instruct) -> tuple[bytes | None, Mapping[Membership, _Answer]]:
+        """Return the encoded choice that leads, or None, and the lowest answer of each of its supporters."""
+        if not self._can_lead(effect):
+            return None, {}
+        count = self.count(effect)
+        return count.lead, {} if count.lead is None else count.groups[count.lead]
 
     def _list_refusing(self, supporters: dict[Membership, _Answer], voters: Iterable[Membership]) -> set[Membership]:
         """Return those who voted, in a ballot of this council, against giving the answer of `supporters`."""

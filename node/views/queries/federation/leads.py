@@ -1,0 +1,137 @@
+"""The query for how a commune's answers to a ballot above stand. Pages, commands and messages all ask here.
+
+The numbers are those of the protocol's own count (leading_answers.py).
+"""
+
+from typing import Any, Final
+
+from msgspec.structs import replace
+
+from node.engine.councils.history_index import list_entries
+from node.engine.councils.passed_questions import REPORT_MARGIN_MS
+from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.lead_conditions import find_lead_ballot, get_lead_question
+from node.formats.parsing.ballot_question import format_threshold
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
+from node.views.messages.federation.instructed_answers import describe_instructed_answer
+from node.views.messages.federation.leads import describe_standing
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.federation.instructions import own_instruction
+from node.views.schemas.leads import AnswerStanding, GivenAnswer
+from protocol.codec import decode, encode
+from protocol.council.council import Council
+from protocol.council.epoch.leading_answers import count_fewest_answers
+from protocol.council.voting.ballot import Ballot
+from protocol.light_client.instruction import Instruction, apply_lead
+from protocol.tellers.ballot_question import check_choice
+
+_LEAD_MARGIN_MS: Final = REPORT_MARGIN_MS
+"""The time in which the tellers record a lead, and it reaches the ballot."""
+
+
+def build_answer_standing(service: CouncilSource, home: Council, ballot: Ballot) -> AnswerStanding | None:
+    """Return how the answers of `home` stand. None under older rules, or if its members include delegates.
+
+    ballot: as for `find_lead_ballot`. For a vote that tellers pass down, any of their ballots on its answers will do.
+    """
+    if not home.charter.behaviour.answers_lead or home.head.seats:
+        return None
+    counting = find_lead_ballot(service, home, ballot)
+    ballot = counting or ballot
+    parent = service.councils[ballot.council]
+    names = PeopleNames(service, parent)
+    key = parent.id, get_lead_question(ballot)
+    progress = find_standing(service, parent, ballot)
+    count = home.count_answers(*key)
+    given = {
+        choice: _build_given(names, ballot, decode(choice, len(choice)), len(supporters))
+        for choice, supporters in count.groups.items()
+    }
+    decision = own_instruction(home, *key)
+    recorded = _find_lead(home, ballot, is_over=not progress.takes_votes)
+    lead = None
+    lead_sides = None
+    if recorded is not None and recorded == home.head.leads.get(key) and encode(recorded.choices[0]) == count.lead:
+        lead = given[count.lead]
+        lead_sides = count.sides
+    elif recorded is not None:
+        lead = _build_recorded(names, home, ballot, recorded)
+    standing = AnswerStanding(
+        decision=None if decision is None else _describe_decision(names, ballot, decision),
+        lead=lead,
+        lead_sides=lead_sides,
+        answers=sorted(given.values(), key=lambda one: (-one.count, one.words)),
+        sides=count.sides,
+        is_waiting=progress.takes_votes and _is_waiting(home, key),
+        minimum=count_fewest_answers(home.coming()),
+        threshold=_format_higher_threshold(home),
+        deadline=compute_lead_deadline(progress.end, service.clock()) if progress.takes_votes else None,
+        counts=counting is not None or (lead is not None and not progress.takes_votes),
+    )
+    if not standing.counts:
+        return standing
+    due = None if count.lead is None else given[count.lead]
+    return replace(standing, summary=describe_standing(standing, due, names.language))
+
+
+def compute_lead_deadline(end: int, now: int) -> int:
+    """Return the deadline that members see where a lead counts. Latecomers can try until the ballot's `end` (ms)."""
+    early = end - _LEAD_MARGIN_MS
+    return early if now < early else end
+
+
+def _find_lead(home: Council, ballot: Ballot, *, is_over: bool) -> Instruction | None:
+    """Return the recorded lead or, once voting is over, the one that the ballot has received."""
+    key = ballot.council, get_lead_question(ballot)
+    if not is_over:
+        return home.head.leads.get(key)
+    seats = {seat for seat, member in ballot.roll.items() if member.seat and member.person == home.id}
+    received = [one.point for seat, one in ballot.obedience().items() if seat in seats and one.point.is_lead]
+    numbers = {point.instruction.number for point in received if point.instruction is not None}
+    # The ballot may have converted the answer to a yes or no, so the choice is read from the commune's own log.
+    entry = _find_entry(home, key, min(numbers)) if numbers else None
+    return None if entry is None else apply_lead({}, min(numbers), entry).get(key)
+
+
+def _find_entry(home: Council, key: tuple[bytes, bytes], number: int) -> dict[str, Any] | None:
+    """Return the last `lead` entry on a question in the epoch `number`. None if this log does not have it."""
+    entries = (dict(entry) for at, entry in reversed(list_entries(home, "lead")) if at == number)
+    return next((entry for entry in entries if (entry["parent"], entry["ballot"]) == key), None)
+
+
+def _build_recorded(names: PeopleNames, home: Council, ballot: Ballot, lead: Instruction) -> GivenAnswer:
+    entry = _find_entry(home, (ballot.council, get_lead_question(ballot)), lead.number)
+    assert entry is not None
+    return _build_given(names, ballot, lead.choices[0], len(entry["assents"]))
+
+
+def _build_given(names: PeopleNames, ballot: Ballot, choice: Any, count: int) -> GivenAnswer:
+    language = names.language
+    if get_lead_question(ballot) != ballot.id:
+        if isinstance(choice, str) and choice in ANSWER_LABELS:
+            return GivenAnswer(choice, language.gettext(ANSWER_LABELS[choice]), count)
+    elif check_choice(ballot.body.question, choice) is None:
+        return GivenAnswer(choice, format_choice(build_shown_question(names, ballot), choice, language), count)
+    return GivenAnswer(None, language.gettext("an answer that is not on the list"), count)
+
+
+def _describe_decision(names: PeopleNames, ballot: Ballot, decision: Instruction) -> str:
+    if decision.word is not None:
+        return _build_given(names, ballot, decision.word, 0).words
+    return describe_instructed_answer(names, build_shown_question(names, ballot), decision)
+
+
+def _is_waiting(home: Council, key: tuple[bytes, bytes]) -> bool:
+    """Return whether the next epoch makes a decision on a question, or has another lead than the latest."""
+    entries = (entry for entry in home.coming_effects() if entry["kind"] == "instruct")
+    if any((entry["parent"], entry["ballot"]) == key for entry in entries):
+        return True
+    leads = (state.leads.get(key) for state in (home.head, home.coming()))
+    return len({None if lead is None else encode(lead.choices[0]) for lead in leads}) > 1
+
+
+def _format_higher_threshold(home: Council) -> str | None:
+    threshold = home.charter.thresholds["adoption"]
+    return format_threshold([threshold.sort, threshold.a, threshold.b]) if 2 * threshold.a > threshold.b else None
