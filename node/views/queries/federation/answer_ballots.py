@@ -4,6 +4,7 @@ from collections.abc import Sequence
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.councils.voters_decide import has_low_quorum
+from node.engine.federation.lead_conditions import does_lead_count
 from node.views.messages.federation.answer_title import (
     compute_answer_deadline,
     find_answered_question,
@@ -35,8 +36,9 @@ def find_uncounted_ballot(service: CouncilSource, council: Council, above: Ballo
 
 
 def needs_answer_ballot(service: CouncilSource, council: Council, above: Ballot, running: Sequence[Ballot]) -> bool:
-    """Return whether the next yes or no opens a ballot. One among `running` that ends too late does not
-    prevent that.
+    """Return whether the next yes or no opens a ballot. It never does where the leading answer counts.
+
+    One among `running` that ends too late does not prevent that.
     """
     end = compute_answer_deadline(above)
     return (
@@ -45,6 +47,7 @@ def needs_answer_ballot(service: CouncilSource, council: Council, above: Ballot,
         and end - service.clock() > council.charter.durations.notice * 1000
         and all(one.body.deadline > end for one in running)
         and own_instruction(council, above.council, above.id) is None
+        and not does_lead_count(service, council, above)
     )
 
 

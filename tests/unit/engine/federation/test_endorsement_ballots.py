@@ -19,6 +19,7 @@ from protocol.council.rules import NEWEST_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.ballot import Ballot
 from tests.support.councils.small_councils import Person, Teller, World, wire
+from tests.support.federations import leads
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.federations.endorsing_federations import TieredWorld, found_commune, found_federation
 from tests.support.federations.federations import VALLEY, build_mandate, found_test_commune
@@ -283,3 +284,20 @@ async def test_a_parents_duplicate_from_a_later_epoch_is_not_passed_down(tmp_pat
     with open_service(tmp_path, valley.world.teller, valley.world, region.world) as service:
         ballots = await open_endorsement_ballots(service, valley.world.teller, valley.world, region.world)
         assert [one.body.effect["ballot"] for one in ballots if one.council == valley.id] == [first]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("subject", "count"), [("charter", 2), ("text", 1)])
+async def test_a_member_can_ask_again_after_a_lead_that_does_not_count(tmp_path, subject, count):
+    valley = leads.federate(leads.found_commune("Cedar", 7))
+    region = leads.federate(valley, name="The region")
+    worlds = valley.world, region.world
+    change = region.build_charter_change(purpose="To share")
+    asked = region.adopt()[1] if subject == "text" else region.decide(change)["charter"]
+    question = region.ask(asked, deadline=max(one.clock for one in worlds) + WEEK * 1000)
+    effect = {"kind": "instruct", "parent": region.id, "ballot": question}
+    assert leads.hear_answers(valley, valley.ask(asked, effect=effect), [3]) == "lead"
+    with open_service(tmp_path, valley.world.teller, *worlds) as service:
+        assert len(await open_endorsement_ballots(service, valley.world.teller, *worlds)) == 1
+        valley.ask(asked, who=VALLEY[0].device_seed(), effect=effect)
+        assert len(await open_endorsement_ballots(service, valley.world.teller, *worlds)) == count
