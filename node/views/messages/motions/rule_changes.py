@@ -76,6 +76,18 @@ _BEHAVIOUR_TEXTS: Final[tuple[tuple[Callable[[Rules], bool], str], ...]] = (
         ),
     ),
     (
+        lambda rules: rules.answers_lead,
+        gettext_noop(
+            "In a commune, those who answer a federation’s question can decide our vote there. It takes a sixth of us and at least three, who are more than half of those who take a side. The federation needs these rules too."
+        ),
+    ),
+    (
+        lambda rules: rules.leads_count,
+        gettext_noop(
+            "In a federation, a commune’s leading answer counts as its vote, unless it has decided another. That does not apply to changes of the federation’s members, rules or counting computers."
+        ),
+    ),
+    (
         lambda rules: rules.answers_follow_question,
         gettext_noop(
             "Every commune needs the latest version of Folkmoot on its computers, but keeps its own rules. With an older version, it still decides its own matters, but cannot take part in the federation until it updates."

@@ -4,7 +4,7 @@ import json
 import re
 import subprocess
 from functools import cache
-from itertools import combinations
+from itertools import combinations, pairwise
 
 import pytest
 from msgspec import inspect
@@ -19,6 +19,7 @@ from node.views.messages.motions.charter_sentences import (
     word_changes,
     word_charter,
 )
+from node.views.messages.motions.rule_changes import list_new_behaviours
 from node.web.static_files import load_static_text
 from protocol.council.charter import (
     ASSEMBLY_RULES,
@@ -31,6 +32,7 @@ from protocol.council.charter import (
     Charter,
     parse_charter,
 )
+from protocol.council.rules import RULES_BY_VERSION
 from protocol.errors import Malformed
 from protocol.ids import format_operation_id
 from tests.support.councils.real_charters import Street, build_setup_charter
@@ -120,6 +122,11 @@ def list_used(value):
             yield from list_used(getattr(value, name))
     for item in value if isinstance(value, list) else ():
         yield from list_used(item)
+
+
+def test_every_version_from_the_seventh_says_what_it_changes():
+    for old, new in pairwise(list(RULES_BY_VERSION)[5:]):
+        assert list_new_behaviours([old], [new]), new
 
 
 def test_the_samples_use_every_field_of_the_protocol():
