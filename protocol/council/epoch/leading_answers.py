@@ -13,6 +13,7 @@ from typing import Final
 from ...codec import encode
 from ...ids import Membership
 from ...light_client.instruction import apply_lead
+from ..charter import Charter
 from ..epoch_entry import LeadEntry
 from ..operations.seats import Instruct
 from .draft import EpochDraft
@@ -88,10 +89,7 @@ class LeadingAnswers:
         self._end_assents = end_assents
         self._questions: defaultdict[tuple[bytes, bytes], _Answers] = defaultdict(dict)
         self._aging: defaultdict[tuple[bytes, bytes], dict[int, set[bytes]]] = defaultdict(dict)  # Motions by `after`.
-        for motion in motions.values():
-            if is_answer(draft.previous, motion.effect):
-                for assent in motion.assents:
-                    self._index(motion, assent)
+        self._indexed_under: Charter | None = None
 
     def add(self, motion: Motion, assent: bytes) -> None:
         """Note a new answer, which `motion` already lists. It ends the member's earlier answers with other choices."""
@@ -182,6 +180,19 @@ class LeadingAnswers:
         encoded = encode_normalized_effect(Instruct(effect.parent, effect.ballot, [(1, 1, effect.split[0][2])]))
         return {member for member in voters if (member, encoded) in self._refused}
 
+    def _update_index(self) -> None:
+        """List all answers anew under another charter, which can make motions young again that were too old."""
+        charter = self._draft.state.charter
+        if charter is self._indexed_under:
+            return
+        self._indexed_under = charter
+        self._questions.clear()
+        self._aging.clear()
+        for motion in self._motions.values():
+            if is_answer(self._draft.state, motion.effect):
+                for assent in motion.assents:
+                    self._index(motion, assent)
+
     def _index(self, motion: Motion, assent: bytes) -> tuple[Membership, bytes, bytes]:
         effect = motion.get_effect(Instruct)
         key = (*motion.assents[assent], encode(effect.split[0][2]))
@@ -191,6 +202,7 @@ class LeadingAnswers:
 
     def _list_standing(self, effect: Instruct) -> _Answers:
         """Return the answers to the question of `effect`. The first of each heap has not ended."""
+        self._update_index()
         answers = self._questions[effect.parent, effect.ballot]
         for key, heap in list(answers.items()):
             while heap and not self._is_standing(heap[0]):
