@@ -79,6 +79,7 @@ def list_questions() -> list[Question]:
         *_ask_about_files("trace", 15, _load_vector("traces"), "traces", "data"),
         *_ask_about_files("trace", 15, _load_vector("traces-door"), "traces", "data"),
         *_ask_about_files("trace", 15, _load_vector("traces-answers"), "traces", "data"),
+        *_ask_about_files("trace", 15, _load_vector("traces-leads"), "traces", "data"),
         *_ask_about_files("trace", 15, _load_vector("traces-door-edges"), "traces", "data"),
         *_ask_about_files("trace", 15, _load_vector("traces-door-forged"), "traces", "data"),
         *_ask_about_secret_ballots(_load_vector("secret")),

@@ -80,6 +80,7 @@ from tests.vectors.foundings import foundings_vector
 from tests.vectors.frames import frames_vector
 from tests.vectors.idea_questions import ideas_history, surveys_history
 from tests.vectors.kind_fields import add_new_kinds
+from tests.vectors.lead_traces import lead_traces_vector
 from tests.vectors.lists import lists_history
 from tests.vectors.meetings import meetings_history
 from tests.vectors.member_classes import member_classes_history
@@ -528,7 +529,7 @@ def build_files() -> dict[str, str]:
         "council-ballot-rules": ballot_rules_vector, "council-secret-rules": secret_rules_vector, "council-epoch-rules": epoch_rules_vector, "council-order-rules": order_rules_vector, "council-group": group_rules_vector,
         "shapes-draft": draft_bodies_vector, "shapes-resume": resume_bodies_vector, "shapes-pass": pass_bodies_vector, "shapes-plan": plan_bodies_vector, "federation-passes": passes_vector, "shapes-convene": convene_bodies_vector, "shapes-assembly": assembly_bodies_vector, "charter-assembly": assembly_charters, "certificates-assembly": assembly_certificates,
         "certificates-door": door_certificates_vector, "certificates-door-forged": forged_certificates_vector, "traces-door": door_traces_vector, "traces-door-forged": forged_traces_vector,
-        "certificates-door-assembly": door_assemblies_vector, "certificates-door-edges": recount_edges_vector, "traces-door-edges": trace_edges_vector, "traces-answers": answer_traces_vector,
+        "certificates-door-assembly": door_assemblies_vector, "certificates-door-edges": recount_edges_vector, "traces-door-edges": trace_edges_vector, "traces-answers": answer_traces_vector, "traces-leads": lead_traces_vector,
     }  # fmt: skip
     vectors = {name: make() for name, make in (builders | RULE_COUNCILS).items()} | history_vectors()
     vectors |= build_convened_vectors()
@@ -561,6 +562,7 @@ def _build_selected_files(prefixes: tuple[str, ...]) -> dict[str, str]:
         "traces-door-edges": trace_edges_vector,
         "traces-door-forged": forged_traces_vector,
         "traces-answers": answer_traces_vector,
+        "traces-leads": lead_traces_vector,
         **RULE_COUNCILS,
     }
     files = {f"{name}.json": _to_json(make()) for name, make in builders.items() if name.startswith(prefixes)}

@@ -23,6 +23,22 @@ from tests.vectors.door_rules import (
 )
 from tests.vectors.door_terms import door_motions_vector, door_tellers_vector
 from tests.vectors.federation_rules import parent_rules_vector, seat_rules_vector
+from tests.vectors.lead_parents import (
+    leads_endorsements_vector,
+    leads_older_parent_vector,
+    leads_relays_vector,
+    leads_seats_vector,
+)
+from tests.vectors.lead_rules import (
+    leads_age_vector,
+    leads_ballots_vector,
+    leads_charter_vector,
+    leads_minimum_vector,
+    leads_older_vector,
+    leads_room_vector,
+    leads_secret_vector,
+    leads_vector,
+)
 from tests.vectors.limits import (
     full_epoch_v1_vector,
     full_epoch_v3_vector,
@@ -104,6 +120,18 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-answers-tellers": answers_tellers_vector,
     "rules-rescues": rescues_vector,
     "rules-rescues-charter": rescues_charter_vector,
+    "rules-leads": leads_vector,
+    "rules-leads-age": leads_age_vector,
+    "rules-leads-ballots": leads_ballots_vector,
+    "rules-leads-charter": leads_charter_vector,
+    "rules-leads-endorsements": leads_endorsements_vector,
+    "rules-leads-minimum": leads_minimum_vector,
+    "rules-leads-older": leads_older_vector,
+    "rules-leads-older-parent": leads_older_parent_vector,
+    "rules-leads-relays": leads_relays_vector,
+    "rules-leads-room": leads_room_vector,
+    "rules-leads-seats": leads_seats_vector,
+    "rules-leads-secret": leads_secret_vector,
     "limits-members": large_council_vector,
     "limits-promise": uncounted_ballot_vector,
     "limits-room": full_epoch_v1_vector,

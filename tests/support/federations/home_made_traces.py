@@ -23,11 +23,12 @@ _SEAT = seed("seat")
 _QUESTION = seed("question")
 
 
-def build_home_made_trace(edit=lambda name, value: value, *, by_delegate=False, by_answer=False):
+def build_home_made_trace(edit=lambda name, value: value, *, by_delegate=False, by_answer=False, by_lead=None):
     """Return a valid trace through two councils, the lower of which has replaced its teller.
 
     edit: gets the name and value of each part before it is hashed or signed, and returns the value to use.
     by_answer: whether the ballot is on giving the answer no to a question from above, which the lower council gave too.
+    by_lead: if the ballot counted a lead for no, a function that takes that entry and returns the last epoch's effects.
     """
     parent, parents_founding = _found(seed("parent"), lambda name, value: value)
     child, founding = _found(seed("child"), edit)
@@ -46,7 +47,10 @@ def build_home_made_trace(edit=lambda name, value: value, *, by_delegate=False, 
     effect = _build_mandate(child, parent) if by_delegate else _build_instruction(parent, ballot)
     if by_answer:
         effect |= {"ballot": _QUESTION, "split": [[1, 1, "no"]]}
-    third = encode(_build_epoch(child, 3, digest(second), roll, [edit("effect", {**effect, "assents": [cast]})]))
+    if by_lead:
+        effect = {"kind": "lead", "parent": parent, "ballot": effect["ballot"], "choice": "no"}
+    effect = edit("effect", {**effect, "assents": [cast]})
+    third = encode(_build_epoch(child, 3, digest(second), roll, by_lead(effect) if by_lead else [effect]))
     epochs = [
         [first, encode(edit("signatures", _sign_as_teller(EPOCH_DOMAIN, epoch_message(digest(first), 0)))), None],
         [second, encode({"round": 0, "signatures": [[STRANGER.device(), replacement]]}), roll],
@@ -54,6 +58,8 @@ def build_home_made_trace(edit=lambda name, value: value, *, by_delegate=False, 
     ]
 
     standpoint = [_SEAT, digest(third), _QUESTION] if by_answer else [_SEAT, digest(third)]
+    if by_lead:
+        standpoint = [_SEAT, digest(third), _QUESTION if by_answer else b"", "lead"]
     counted = edit("counted", [[cast, _SEAT, 0] if by_delegate else [digest(encode(standpoint)), _SEAT, 3]])
     record = encode(edit("decision", _build_decision(parent, ballot, counted)))
     signatures = encode(_sign_as_teller(DECISION_DOMAIN, decision_message(record, 0)))
