@@ -405,7 +405,10 @@ class InstructEntry(EntryCause):
 
 @final
 class LeadEntry(EntryCause):
-    """Most of those who answered the parent's `ballot` gave this `choice`. Without one, no answer leads any more."""
+    """This `choice` leads on the parent's `ballot`. Without one, no answer leads any more.
+
+    With a `record`, it is the yes of a relay that needed the leads of member councils.
+    """
 
     kind: Literal["lead"]
     parent: bytes

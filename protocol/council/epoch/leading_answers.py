@@ -1,6 +1,7 @@
 """Record which answer to a ballot above is in the lead, as long as the council has decided nothing (7.13).
 
 An answer is an assent to an instruction that gives the whole vote to one choice. Its motion is counted like any other.
+A choice leads if enough members give it, and they are more than half of those who take a side.
 A lead is no decision: it needs no permit, ends no assent, and only parents under rules that know it read it.
 """
 
@@ -8,27 +9,32 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from heapq import heappop, heappush
-from typing import Final
+from typing import Final, TypeGuard
 
 from ...codec import encode
 from ...ids import Membership
 from ...light_client.instruction import apply_lead
 from ..charter import Charter
-from ..epoch_entry import LeadEntry
+from ..epoch_entry import EpochEntry, LeadEntry
 from ..operations.seats import Instruct
 from .draft import EpochDraft
 from .effect_subjects import encode_normalized_effect, list_subjects
 from .record import EpochState, Motion
 from .rival_decisions import RivalDecisions
 
-__all__ = ["AnswerCount", "LeadingAnswers", "can_have_leads", "count_fewest_answers", "is_answer"]
+__all__ = ["AnswerCount", "LeadingAnswers", "can_have_leads", "count_fewest_answers", "is_answer", "is_lead_of_members"]
 
 _FEWEST_ANSWERS: Final = 3
 _FEWEST_PART: Final = 6
+"""A lead needs one in so many of the voters who are not away."""
 _ABSTENTION: Final = encode("abstain")
 
+_Question = tuple[bytes, bytes]
+"""The ids of a parent and of its ballot."""
 _Answer = tuple[bytes, bytes]
 """The ids of an assent and of its motion."""
+_Supporters = dict[Membership, _Answer]
+"""The members who give one choice, each with her lowest answer."""
 _Answers = dict[tuple[Membership, bytes, bytes], list[_Answer]]
 """(member, device, encoded choice) -> a heap of such answers to one question. Ended ones are dropped when seen."""
 
@@ -37,18 +43,18 @@ _Answers = dict[tuple[Membership, bytes, bytes], list[_Answer]]
 class AnswerCount:
     """The members' answers to one question, as the next count finds them.
 
-    groups: each encoded choice, including `abstain` -> its supporters -> the ids of her lowest assent and its motion.
+    groups: each encoded choice, including `abstain` -> a supporter -> the ids of her lowest assent and its motion.
     sides: how many take a side. Those who voted against the best supported answer are among them.
     lead: the encoded choice that leads, or None.
     """
 
-    groups: Mapping[bytes, Mapping[Membership, _Answer]]
+    groups: Mapping[bytes, _Supporters]
     sides: int
     lead: bytes | None
 
 
-def is_answer(state: EpochState, effect: object) -> bool:
-    """Return whether assents to an effect can form a lead. They only do where no council has a seat."""
+def is_answer(state: EpochState, effect: object) -> TypeGuard[Instruct]:
+    """Return whether an effect gives the council's whole vote above to one choice, under rules that record leads."""
     if not isinstance(effect, Instruct) or not state.charter.behaviour.answers_lead:
         return False
     return len(effect.split) == 1 and effect.split[0][0] == effect.split[0][1]
@@ -59,6 +65,11 @@ def can_have_leads(state: EpochState) -> bool:
     # Delegates must not outvote the councils that send them, nor one class of members another.
     is_by_heads = not state.seats and state.charter.ballots.classes is None
     return state.charter.behaviour.answers_lead and is_by_heads and not state.forming
+
+
+def is_lead_of_members(entry: EpochEntry) -> bool:
+    """Return whether an entry begins or ends a lead among the members' answers. A relay's `lead` does neither."""
+    return entry["kind"] == "lead" and "record" not in entry
 
 
 def count_fewest_answers(state: EpochState) -> int:
@@ -87,24 +98,38 @@ class LeadingAnswers:
         self._rivals = rivals
         self._refused = refused
         self._end_assents = end_assents
-        self._questions: defaultdict[tuple[bytes, bytes], _Answers] = defaultdict(dict)
-        self._aging: defaultdict[tuple[bytes, bytes], dict[int, set[bytes]]] = defaultdict(dict)  # Motions by `after`.
+        self._questions: defaultdict[_Question, _Answers] = defaultdict(dict)
+        self._aging: defaultdict[_Question, dict[int, set[bytes]]] = defaultdict(dict)  # Motions by `after`.
         self._indexed_under: Charter | None = None
 
     def add(self, motion: Motion, assent: bytes) -> None:
-        """Note a new answer, which `motion` already lists. It ends the member's earlier answers with other choices."""
-        member, device, choice = self._index(motion, assent)
-        if self._draft.state.seats:
-            return
+        """Note a new answer, which `motion` already lists.
+
+        Unless the council has seats, it ends the member's earlier answers with other choices, and makes the question's
+        motions young again.
+        """
+        self._index(motion, assent)
+        if not self._draft.state.seats:
+            self._end_earlier_answers(motion, assent)
+            self._renew_motions(motion.get_effect(Instruct))
+
+    def _end_earlier_answers(self, motion: Motion, assent: bytes) -> None:
+        """End a member's answers with other choices, if the device of `assent` signed them, or they are in its past."""
+        member, device = motion.assents[assent]
         effect = motion.get_effect(Instruct)
-        for (who, other_device, other_choice), heap in self._list_standing(effect).items():
-            if who == member and other_choice != choice:
-                for id, other in filter(self._is_standing, heap):
-                    if other_device == device or self._draft.order.knows(assent, id):
-                        self._end_assents(other, [id])
+        choice = _encode_choice(effect)
+        for (other_member, other_device, other_choice), heap in self._list_standing(effect).items():
+            if other_member != member or other_choice == choice:
+                continue
+            for other_assent, other_motion in filter(self._is_standing, heap):
+                if other_device == device or self._draft.order.knows(assent, other_assent):
+                    self._end_assents(other_motion, [other_assent])
+
+    def _renew_motions(self, effect: Instruct) -> None:
+        """Make the young motions on a question as young as a new one, so that rival answers grow old together."""
         now = self._draft.forgotten_count + len(self._draft.turns)
         aging = self._aging[effect.parent, effect.ballot]
-        for after in aging.keys() - {now}:  # Rival answers grow old together.
+        for after in aging.keys() - {now}:
             for id in filter(self._motions.__contains__, aging.pop(after)):
                 if after >= self._draft.find_first_young():
                     self._motions[id] = replace(self._motions[id], after=now)
@@ -118,16 +143,15 @@ class LeadingAnswers:
         draft = self._draft
         if not is_answer(draft.state, effect):
             return
-        assert isinstance(effect, Instruct)
         choice, supporters = self._find_lead(effect)
-        last = draft.state.leads.get((effect.parent, effect.ballot))
-        if choice == (None if last is None else encode(last.choices[0])):
+        recorded = draft.state.leads.get((effect.parent, effect.ballot))
+        recorded_choice = None if recorded is None else encode(recorded.choices[0])
+        if choice == recorded_choice:
             return
         entry: LeadEntry = {"kind": "lead", "parent": effect.parent, "ballot": effect.ballot, "reason": cause}
         if supporters:
-            answers = sorted(supporters.values())
-            entry["choice"] = self._motions[answers[0][1]].get_effect(Instruct).split[0][2]
-            entry["assents"] = [assent for assent, _ in answers]
+            entry["choice"] = self._get_effect(supporters).split[0][2]
+            entry["assents"] = sorted(assent for assent, _ in supporters.values())
         draft.state = replace(draft.state, leads=apply_lead(draft.state.leads, draft.number, dict(entry)))
         draft.decision_count += 1
         draft.record_decision(entry, cause)
@@ -135,50 +159,55 @@ class LeadingAnswers:
     def list_opponents(self, effect: Instruct) -> set[Membership]:
         """Return the members who give the leading answer, unless that is what `effect` instructs."""
         choice, supporters = self._find_lead(effect)
-        is_same = is_answer(self._draft.state, effect) and encode(effect.split[0][2]) == choice
+        is_same = is_answer(self._draft.state, effect) and _encode_choice(effect) == choice
         return set() if is_same else set(supporters)
 
     def count(self, effect: Instruct) -> AnswerCount:
         """Count the answers to the question of `effect`. This records nothing."""
         state = self._draft.state
-        voters = state.list_voters()
-        given: defaultdict[Membership, dict[bytes, _Answer]] = defaultdict(dict)
-        for (member, device, choice), heap in self._list_standing(effect).items():
-            if member in voters and device in voters[member].devices:
-                given[member][choice] = min(heap[0], given[member].get(choice, heap[0]))
-        groups: dict[bytes, dict[Membership, _Answer]] = {}
-        for member, own in given.items():
-            # Someone whose devices disagree has no answer until she answers again.
-            if len(own) == 1:
-                ((choice, answer),) = own.items()
-                groups.setdefault(choice, {})[member] = answer
+        groups = self._group_answers(effect)
         sides = {choice: group for choice, group in groups.items() if choice != _ABSTENTION}
         if not sides:
             return AnswerCount(groups, 0, None)
         first = max(sides, key=lambda choice: len(sides[choice]))
         size = len(sides[first])
-        counted = len(self._list_refusing(sides[first], voters).union(*sides.values()))
-        is_enough = 2 * size > counted and state.charter.thresholds["adoption"].met(size, counted)
-        leads = is_enough and size >= count_fewest_answers(state) and self._can_lead(effect)
-        return AnswerCount(groups, counted, first if leads else None)
+        taking_sides = len(self._list_refusing(sides[first]).union(*sides.values()))
+        is_enough = 2 * size > taking_sides and state.charter.thresholds["adoption"].met(size, taking_sides)
+        is_leading = is_enough and size >= count_fewest_answers(state) and self._can_lead(effect)
+        return AnswerCount(groups, taking_sides, first if is_leading else None)
+
+    def _group_answers(self, effect: Instruct) -> dict[bytes, _Supporters]:
+        """Map each encoded choice that voters give to the question of `effect` to its supporters."""
+        voters = self._draft.state.list_voters()
+        given: defaultdict[Membership, dict[bytes, _Answer]] = defaultdict(dict)
+        for (member, device, choice), heap in self._list_standing(effect).items():
+            if member in voters and device in voters[member].devices:
+                given[member][choice] = min(heap[0], given[member].get(choice, heap[0]))
+        groups: dict[bytes, _Supporters] = {}
+        for member, own in given.items():
+            # Someone whose devices disagree has no answer until she answers again.
+            if len(own) == 1:
+                ((choice, answer),) = own.items()
+                groups.setdefault(choice, {})[member] = answer
+        return groups
 
     def _can_lead(self, effect: Instruct) -> bool:
         state = self._draft.state
         is_open = effect.parent in state.parents and not list_subjects(effect) & self._rivals.settled.keys()
         return self._draft.rules.answers_lead and is_open and can_have_leads(state)
 
-    def _find_lead(self, effect: Instruct) -> tuple[bytes | None, Mapping[Membership, _Answer]]:
-        """Return the encoded choice that leads, or None, and the lowest answer of each of its supporters."""
-        if not self._can_lead(effect):
-            return None, {}
+    def _find_lead(self, effect: Instruct) -> tuple[bytes | None, _Supporters]:
+        """Return the encoded choice that leads on the question of `effect`, or None, and its supporters."""
         count = self.count(effect)
-        return count.lead, {} if count.lead is None else count.groups[count.lead]
+        if count.lead is None:
+            return None, {}
+        return count.lead, count.groups[count.lead]
 
-    def _list_refusing(self, supporters: dict[Membership, _Answer], voters: Iterable[Membership]) -> set[Membership]:
-        """Return those who voted, in a ballot of this council, against giving the answer of `supporters`."""
-        effect = self._motions[min(supporters.values())[1]].get_effect(Instruct)
+    def _list_refusing(self, supporters: _Supporters) -> set[Membership]:
+        """Return the voters who voted, in a ballot of this council, against giving the answer of `supporters`."""
+        effect = self._get_effect(supporters)
         encoded = encode_normalized_effect(Instruct(effect.parent, effect.ballot, [(1, 1, effect.split[0][2])]))
-        return {member for member in voters if (member, encoded) in self._refused}
+        return {member for member in self._draft.state.list_voters() if (member, encoded) in self._refused}
 
     def _update_index(self) -> None:
         """List all answers anew under another charter, which can make motions young again that were too old."""
@@ -193,12 +222,15 @@ class LeadingAnswers:
                 for assent in motion.assents:
                     self._index(motion, assent)
 
-    def _index(self, motion: Motion, assent: bytes) -> tuple[Membership, bytes, bytes]:
+    def _get_effect(self, supporters: _Supporters) -> Instruct:
+        _, motion = min(supporters.values())
+        return self._motions[motion].get_effect(Instruct)
+
+    def _index(self, motion: Motion, assent: bytes) -> None:
         effect = motion.get_effect(Instruct)
-        key = (*motion.assents[assent], encode(effect.split[0][2]))
+        key = (*motion.assents[assent], _encode_choice(effect))
         heappush(self._questions[effect.parent, effect.ballot].setdefault(key, []), (assent, motion.id))
         self._aging[effect.parent, effect.ballot].setdefault(motion.after, set()).add(motion.id)
-        return key
 
     def _list_standing(self, effect: Instruct) -> _Answers:
         """Return the answers to the question of `effect`. The first of each heap has not ended."""
@@ -212,6 +244,12 @@ class LeadingAnswers:
         return answers
 
     def _is_standing(self, answer: _Answer) -> bool:
-        assent, motion = answer[0], self._motions.get(answer[1])
-        is_young = motion is not None and motion.after >= self._draft.find_first_young()
-        return motion is not None and is_young and assent in motion.assents and assent not in motion.withdrawn
+        assent, id = answer
+        motion = self._motions.get(id)
+        if motion is None or motion.after < self._draft.find_first_young():
+            return False
+        return assent in motion.assents and assent not in motion.withdrawn
+
+
+def _encode_choice(answer: Instruct) -> bytes:
+    return encode(answer.split[0][2])

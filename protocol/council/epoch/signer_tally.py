@@ -2,6 +2,7 @@
 
 Until the first decision, the roll and the charter are those of that epoch. So while every motion has fewer signers than
 it needs there, no order decides anything. Signers are only ever added, so concurrent operations cost nothing extra.
+Whatever could change a lead counts as a possible decision.
 """
 
 from collections import defaultdict

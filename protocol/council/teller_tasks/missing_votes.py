@@ -15,7 +15,7 @@ from ..core import CoreCouncil
 from ..federation.seat_votes import list_weighted_votes
 from ..voting.ballot import Ballot
 from ..voting.decision_record import encode_decision_record, find_due_effect, is_decision_adopted, read_decision
-from .early_close import meets_threshold
+from ..voting.endorsement import meets_threshold
 from .proposed_closes import allows_late_attendance, can_be_extended
 
 __all__ = ["can_missing_votes_decide", "can_missing_votes_decide_extension", "needs_connection_test"]
@@ -39,26 +39,27 @@ def can_missing_votes_decide(council: CoreCouncil, ballot: Ballot, received: Cal
 
     Only endorsements and open questions, such as yes or no, are tried out. Otherwise one missing voter is enough: a
     teller must not show how secret or hidden votes stand, and an election has too many possible votes. The same goes
-    after a change of who may vote. That someone might change her vote is not considered.
+    after a change of who may vote. That someone might change her vote is not considered. A council whose vote is only a
+    lead counts as missing, since its other members can still change or end that.
 
     received: returns when an operation reached the teller, ms.
     """
     if ballot.drawn:
         return False
     listed = ballot.standpoints.named(_list_timely(council, ballot, received))
-    casts = ballot.choose(listed, ballot.roll, None)
-    missing = ballot.roll.keys() - {Membership(cast.voter) for cast in casts}
+    firm = [cast for cast in ballot.choose(listed, ballot.roll, None) if not ballot.standpoints.is_lead(cast.id)]
+    missing = ballot.roll.keys() - {Membership(cast.voter) for cast in firm}
     if ballot.endorsing:
-        yes = {Membership(cast.voter) for cast in casts if list_weighted_votes(cast, 1) == [(1, "yes")]}
+        yes = {Membership(cast.voter) for cast in firm if list_weighted_votes(cast, 1) == [(1, "yes")]}
         return meets_threshold(ballot, yes) != meets_threshold(ballot, yes | missing)
     rule = find_rule(ballot.body.question.rule)
     assert isinstance(rule, CountingRule), "the tellers have accepted the ballot"
     if not missing or ballot.secret or ballot.body.hidden or not rule.answers or _has_other_voters(council, ballot):
         return bool(missing)
     # Every condition of these rules is a threshold, so the extremes are those in which all give the same answer.
-    present = _predict_outcome(ballot, casts)
+    present = _predict_outcome(ballot, firm)
     additions = ([CastVote(b"", voter, b"", 0, 0, answer) for voter in missing] for answer in rule.answers)
-    return any(_predict_outcome(ballot, [*casts, *added]) != present for added in additions)
+    return any(_predict_outcome(ballot, [*firm, *added]) != present for added in additions)
 
 
 def can_missing_votes_decide_extension(council: CoreCouncil, ballot: Ballot) -> bool:

@@ -6,12 +6,13 @@ They are never added up, since whoever reports a council's answers could then ch
 from collections.abc import Sequence
 
 from ...ids import Membership
+from ...light_client.instruction import Instruction
 from ..core import CoreCouncil
 from ..federation.seat_votes import list_weighted_votes
 from ..operations.ballot_effects import read_effect
 from ..voting.ballot import Ballot
 from ..voting.decision_record import is_decision_adopted, read_decision
-from .early_close import meets_threshold
+from ..voting.endorsement import meets_threshold
 
 __all__ = ["is_approval_split", "list_approvals_elsewhere", "was_approval_split"]
 
@@ -68,6 +69,13 @@ def _is_duplicate(council: CoreCouncil, ballot: Ballot, other: Ballot) -> bool:
 
 
 def _has_only_yeses(council: CoreCouncil, seat: Membership, ballots: Sequence[Ballot]) -> bool:
-    instructions = council.head.seats[seat].instructions
-    answers = (instructions.get((council.id, one.id)) for one in ballots)
+    answers = (_find_answer(council, seat, one) for one in ballots)
     return {answer.word for answer in answers if answer is not None} == {"yes"}
+
+
+def _find_answer(council: CoreCouncil, seat: Membership, ballot: Ballot) -> Instruction | None:
+    """Return a seat's instruction for a ballot, or else its lead if leads count there."""
+    link = council.head.seats[seat]
+    key = council.id, ballot.id
+    lead = link.leads.get(key) if ballot.standpoints.counts_leads else None
+    return link.instructions.get(key, lead)

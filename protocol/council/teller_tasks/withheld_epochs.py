@@ -25,7 +25,8 @@ def is_withheld(council: CoreCouncil, record: ComposedEpoch) -> bool:
     return any(
         _is_takeover(council, ballots[effect["ballot"]], effect["reason"])
         for effect in record.effects
-        if "record" in effect and effect["kind"] not in ("lapse", "instruct", "lead")  # These name another ballot.
+        if "record" in effect
+        and effect["kind"] not in ("lapse", "instruct", "lead")  # The last two name a ballot above.
     )
 
 

@@ -1,0 +1,138 @@
+"""A lead depends neither on the order in which answers arrive, nor on which teller is silent."""
+
+from collections import Counter
+from random import Random
+
+import pytest
+
+from tests.attacks.councils import copy_council
+from tests.support.councils.four_tellers import HALLS, Network
+from tests.support.councils.restored_councils import back_up, build_resume
+from tests.support.federations.leads import LEAD_RULES, Cedar
+from tests.support.harness.repetitions import repetitions
+from tests.vectors.council_histories import run_tellers
+
+
+def press(us, place, choice, **more):
+    effect = us.build_answer(choice)
+    motion = next((one.id for one in us.council.pending().motions.values() if one.effect.data() == effect), None)
+    person = us.people[place]
+    return us.world.move(person, effect, **more) if motion is None else us.world.assent(person, motion)
+
+
+@pytest.mark.parametrize("number", repetitions(range(12), quick=2, long=2))
+def test_members_who_are_apart_and_change_their_minds_end_up_with_their_lead(number):
+    us = Cedar(18)
+    dice = Random(number)
+    seen = [tuple(us.council.heads())]
+    last = {}
+    latest = {}
+    for step in range(45):
+        place = dice.randrange(9) if step < 42 else step - 42
+        deps = tuple(sorted({*dice.choice(seen), *last.get(place, ())}))
+        if step < 42 and place in latest and dice.random() < 0.25:
+            answer, _ = latest.pop(place)
+            signed = us.world.say(us.people[place], "motion.withdraw", {"assent": answer}, (answer,))
+        else:
+            choice = dice.choice(["yes", "no", "abstain"]) if step < 42 else "no"
+            signed = us.world.move(us.people[place], us.build_answer(choice), deps=deps)
+            latest[place] = signed, choice
+        last[place] = (signed,)
+        seen.append(tuple(us.council.heads()))
+        unabsorbed = us.council.fold.unabsorbed.method
+        preview = list(unabsorbed.effects())
+        may_be_due = unabsorbed.may_be_due()
+        if dice.random() < 0.3:
+            record = us.world.epoch()
+            assert preview == ([] if record is None else list(record.effects))
+            assert may_be_due or record is None
+    counts = Counter(choice for _, choice in latest.values())
+    for place in range(9, 9 + max(0, max(counts["yes"], counts["abstain"]) - counts["no"] + 1)):
+        press(us, place, "no")
+    us.world.epoch()
+    first, *others = us.world.said
+    copy = copy_council(us.world, [first, *sorted(others, key=lambda one: (one.operation.depth, dice.random()))])
+    assert copy.head.digest == us.council.head.digest
+    assert us.count("yes") == "no"
+
+
+def test_one_member_who_keeps_changing_her_mind_makes_few_epochs():
+    us = Cedar(18)
+    us.answer(range(3), "yes")
+    us.answer(range(3, 6), "no")
+    first = us.council.head.number
+    began = us.world.clock
+    for number in range(100):
+        press(us, 6, ("yes", "no")[number % 2])
+        run_tellers(us.world, us.home.tellers, 1)
+    run_tellers(us.world, us.home.tellers, 61)
+    assert us.council.head.number - first <= (us.world.clock - began) // 60_000 + 1
+    assert us.count("yes") == "no"
+
+
+@pytest.mark.parametrize("silent", repetitions(range(4), quick=1, long=1))
+def test_three_of_four_tellers_record_each_lead(silent):
+    us = Cedar(12)
+    keys = [one.keys(us.council.id) for one in HALLS]
+    us.home.decide({"kind": "tellers", "profile": "4", "tellers": keys, "replaces": us.council.head.tellers_digest()})
+    us.world.tellers = HALLS
+    network = Network(us.world, HALLS[silent].key)
+    for places, choice in ((range(3), "yes"), (range(3, 7), "no")):
+        for place in places:
+            network.send(press(us, place, choice))
+        network.run(90_000, lambda: False)
+    us.home.tellers = []
+    assert us.count("yes") == "no"
+
+
+def test_a_motion_that_was_made_old_does_not_take_the_answers_with_it():
+    us = Cedar(12, durations={"motion_epochs": 3})
+
+    def decide_something_else():
+        us.home.decide({"kind": "office", "office": f"cook {us.council.head.number}", "members": [us.council.id]})
+
+    press(us, 0, "no")
+    decide_something_else()
+    decide_something_else()
+    for place in range(1, 5):
+        press(us, place, "no")
+    decide_something_else()
+    us.answer(range(5, 8), "yes")
+    assert us.count("yes") == "no"
+
+
+def test_after_a_restore_the_answers_of_the_restored_commune_count():
+    us = Cedar(12)
+    us.answer(range(2), "no")
+    backup = back_up(us.world)
+    us.answer(range(2, 6), "yes")
+    us.report()
+    us.world = us.home.world = backup
+    us.council = backup.council
+    us.home.tellers = []
+    us.answer([6], "no")
+    us.home.decide(build_resume(us.top, us.valley.seats[0]))
+    assert us.count("yes") == "no"
+
+
+@pytest.mark.slow
+def test_a_flood_of_changed_answers_does_not_hold_up_other_decisions():
+    us = Cedar(18)
+    us.answer(range(3), "yes")
+    us.answer(range(3, 6), "no")
+    for number in range(600):
+        press(us, 6, ("yes", "no")[number % 2])
+    motion = us.world.move(us.people[0], {"kind": "office", "office": "cook", "members": [us.council.id]})
+    for person in us.people[1:10]:
+        us.world.assent(person, motion)
+    run_tellers(us.world, us.home.tellers, 90)
+    assert "cook" in us.council.head.offices
+    assert us.count("yes") == "no"
+
+
+def test_answers_from_before_the_upgrade_count_with_the_next_one():
+    us = Cedar(12, rules="folkmoot/7")
+    us.answer(range(4), "no")
+    us.home.decide(us.home.build_charter_change(rules=[LEAD_RULES], purpose="Gardens"))
+    us.answer([4], "yes")
+    assert us.count("yes") == "no"
