@@ -133,3 +133,42 @@ def test_page_reads_an_answer_like_the_library_whatever_was_signed(tmp_path):
             assert f"the commune was counted with: {vote.title()}." in report, edit
             votes.add(vote)
     assert votes == {"yes", "no"}
+
+
+def test_page_calls_no_lead_a_decision(tmp_path):
+    vector = json.loads((Path(tests.vectors.__file__).parent / "traces-leads.json").read_text())
+    reports = [report for _, report in check_cases(tmp_path, vector["traces"])]
+    for report in reports:
+        assert "That is no decision" in report
+        assert "when it began to lead" in report
+        assert "The commune decided" not in report
+        assert "Members who agreed" not in report
+    relayed, direct, _, converted, _ = reports
+    assert "“Land” counted it as this federation’s vote: Yes." in relayed
+    assert "“Valley” counted it as the commune’s vote: Yes." in relayed
+    assert "began to lead: 3." in relayed
+    assert "read the warnings below" not in relayed
+    assert "ends with the answer of one of these members" in relayed
+    assert "counted it as the commune’s vote: No." in direct
+    assert "this answer led in the commune: No." in converted
+    assert "the commune was counted with: Yes." in converted
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("by_answer", [False, True])
+def test_page_reads_a_lead_like_the_library_whatever_was_signed(tmp_path, by_answer):
+    parts = {}
+    build_home_made_trace(parts.setdefault, by_answer=by_answer, by_lead=lambda lead: [lead])
+    lead = parts["effect"]
+    variants = [*list_variants(lead), lead | {"kind": "instruct"}, lead | {"choice": "yes"}]
+    cases = [*([one] for one in variants), *([lead, one] for one in variants)]
+    files = [build_home_made_trace(by_answer=by_answer, by_lead=lambda _, case=case: case) for case in cases]
+    votes = set()
+    for case, data, report in zip(cases, files, check_files(tmp_path, files), strict=True):
+        vote = verify_trace(read_trace(data)).steps[1].word.parts[0][1] if is_valid(data) else None
+        # Only the page refuses a choice that the ballot does not offer.
+        assert is_report(report) is (vote in ("yes", "no")), case
+        if is_report(report):
+            assert f": {vote.title()}.\nMembers who gave this answer" in report, case
+            votes.add(vote)
+    assert votes == {"yes", "no"}

@@ -15,6 +15,7 @@ from protocol.ids import digest
 from protocol.keys import DECISION_DOMAIN, REVOCATION_DOMAIN, sign
 from protocol.log.operation import Content, decode_envelope
 from tests.support.councils.small_councils import Person, Teller
+from tests.support.federations.leads import found_commune
 from tests.support.pages.phone_copies import PhoneFailure, run_phones
 from tests.support.pages.rescues import enrol_device
 from tests.support.pages.saved_copies import BEN, CLEO, build_council, move_text, pack_copy, read_copy
@@ -38,6 +39,14 @@ def world():
 
 def warns(report, words):
     return VALID not in report["plain"] and any(words in warning for warning in report["warning"])
+
+
+def read_vector_copy(phone, name):
+    """Return a council's test vector, and the report about a copy of it."""
+    vector = json.loads((Path(__file__).parents[2] / "vectors" / f"{name}.json").read_text())
+    envelopes = [decode_envelope(bytes.fromhex(step["envelope"])) for step in vector["steps"]]
+    kept = {one.operation.id: one for one in envelopes if one.operation.id.hex() in vector["kept"]}
+    return vector, read_copy(phone, pack_copy(list(kept.values())))
 
 
 def forge_epoch(world, edit, teller=None):
@@ -201,9 +210,58 @@ def test_vote_that_the_teller_left_out_is_named(phone, monkeypatch):
     "name", ["ballots", "assembly", "committees", "group", "here", "programs", "shares", "turnover"]
 )
 def test_honest_histories_cause_no_warning(phone, name):
-    vector = json.loads((Path(__file__).parents[2] / "vectors" / f"council-{name}.json").read_text())
-    envelopes = [decode_envelope(bytes.fromhex(step["envelope"])) for step in vector["steps"]]
-    kept = {one.operation.id: one for one in envelopes if one.operation.id.hex() in vector["kept"]}
-    report = read_copy(phone, pack_copy(list(kept.values())))
+    vector, report = read_vector_copy(phone, f"council-{name}")
     assert (report["warning"], len(report["Earlier codes"])) == ([], vector["epochs"][-1]["number"])
     assert ("replaced its counting computers" in str(report)) is (name == "turnover")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["leads", "leads-age", "leads-ballots", "leads-older", "leads-secret"])
+def test_honest_leads_cause_no_warning_and_are_not_listed_as_decisions(phone, name):
+    vector, report = read_vector_copy(phone, f"rules-{name}")
+    entries = [entry for epoch in vector["epochs"] for entry in epoch["effects"]]
+    assert report["warning"] == []
+    leads = [line for line in report["Answers that led"] if line.startswith("This answer led: ")]
+    assert len(leads) == sum("choice" in entry for entry in entries) > 0
+    decided = [line for line in report["Other decisions"] if line.startswith("Answer ")]
+    assert len(decided) == sum(entry["kind"] == "instruct" for entry in entries)
+    assert (ADDED_UP in report["Results of votes"]) is (name in {"leads-ballots", "leads-older"})
+
+
+@pytest.mark.slow
+def test_lead_of_a_relay_is_backed_by_its_result(phone):
+    _, report = read_vector_copy(phone, "rules-leads-relays")
+    assert report["Answers that led"][0].startswith("This answer led: Answer “Yes” to")
+    assert "does not show that members agreed" not in str(report["Answers that led"])
+
+
+@pytest.mark.parametrize("forgery", [None, "choice", "ballot", "parent", "no assents", "repeated", "opponent", "part"])
+def test_lead_that_a_teller_invents_is_reported(phone, forgery):
+    commune = found_commune("Cedar", 7)
+    world = commune.world
+    commune.decide({"kind": "join", "parent": bytes(32)})
+
+    def move(place, share):
+        effect = {"kind": "instruct", "parent": bytes(32), "ballot": bytes(32), "split": [share]}
+        return world.move(commune.people[place], effect)
+
+    opponent = move(3, [1, 1, "no"])
+    part = move(4, [1, 2, "yes"])
+    answers = [move(place, [1, 1, "yes"]) for place in range(3)]
+    epoch = world.council.compose()
+    record = decode(epoch.data, 1 << 20)
+    (lead,) = record["effects"]
+    lead |= {
+        "choice": {"choice": "no"},
+        "ballot": {"ballot": world.council.id},
+        "parent": {"parent": world.council.id},
+        "repeated": {"assents": [*answers, answers[0]]},
+        "opponent": {"assents": [*answers, opponent]},
+        "part": {"assents": [*answers, part]},
+    }.get(forgery, {})
+    if forgery == "no assents":
+        del lead["assents"]
+    signed = world.teller.seal(world.council, replace(epoch, data=encode(record)))
+    report = read_copy(phone, pack_copy([*world.said, signed]))
+    assert warns(report, "does not show that members agreed") is (forgery is not None)
+    assert forgery or report["Answers that led"][2].startswith("Gave this answer (3 of 7): ")

@@ -224,22 +224,32 @@ export class Report {
     return this.formatList(choice.map(name)) || this.say("abstain");
   }
 
+  // Return the sentence about how the council of a step was counted in the step above.
+  describeSeat({ seat, vote }, above) {
+    const parts = seat.split.map(([a, b, choice]) => this.describeChoice(choice, above) + (a === b ? "" : ` (${a}/${b})`));
+    const words = { council: quote(above.name), choice: this.formatList(parts) };
+    if (seat.answer !== undefined) {
+      const answer = ANSWERS.includes(seat.answer) ? this.say(seat.answer) : quote(seat.answer);
+      return this.say(seat.isLead ? "converted" : "answered", { ...words, answer });
+    }
+    if (seat.isLead) return this.say(vote ? "relayed" : "led", words);
+    return this.say(seat.isByDelegate ? "delegate" : "seat", words);
+  }
+
   *describeTrace({ steps, own }) {
-    for (const [index, { name, vote, seat, voices, isReplaced }] of steps.entries()) {
+    for (const [index, step] of steps.entries()) {
+      const { name, vote, seat, voices, isReplaced } = step;
       const above = steps[index - 1];
       if (index) yield ["heading", name];
-      if (seat) {
-        const parts = seat.split.map(([a, b, choice]) => this.describeChoice(choice, above) + (a === b ? "" : ` (${a}/${b})`));
-        const words = { council: quote(above.name), choice: this.formatList(parts) };
-        if (seat.answer === undefined) yield ["plain", this.say(seat.isByDelegate ? "delegate" : "seat", words)];
-        else yield ["plain", this.say("answered", { ...words, answer: ANSWERS.includes(seat.answer) ? this.say(seat.answer) : quote(seat.answer) })];
-        if (!seat.isBound) yield ["warning", this.say("unbound", { council: quote(above.name) })];
-      }
+      if (seat) yield ["plain", this.describeSeat(step, above)];
+      if (seat && !seat.isBound) yield ["warning", this.say("unbound", { council: quote(above.name) })];
       if (vote) yield* [[index ? "text" : "title", vote.title ?? this.say("missing")], ...this.describeVote(vote, index > 0)];
-      else yield ["result", this.say("assents", { number: voices.length })];
+      else yield ["result", this.say(seat.isLead ? "supporters" : "assents", { number: voices.length })];
       if (isReplaced) yield ["warning", this.say("ousted", { council: quote(name) })];
     }
-    if (own) yield ["plain", this.say("own", { choice: this.describeChoice(own.choice, steps.at(-1)) })];
+    const last = steps.at(-1);
+    if (own && !last.vote && last.seat.isLead) yield ["plain", this.say("supporter")];
+    else if (own) yield ["plain", this.say("own", { choice: this.describeChoice(own.choice, last) })];
   }
 
   listTraceLimits(steps, isOwn) {

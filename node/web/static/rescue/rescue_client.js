@@ -274,7 +274,7 @@ export class RescueClient {
   async #findNewestDecision() {
     for (let epoch = this.chain.state.epoch; epoch.number; epoch = await this.#findEpoch(epoch.number - 1)) {
       const operation = this.followed.get(epoch.operation) ?? (await this.copy.findOperations([epoch.operation]))[0];
-      const decision = decode(readPart(operation, operation.body.record)).effects.findLast(({ kind, assents, record }) => kind !== "lapse" && (assents || record));
+      const decision = decode(readPart(operation, operation.body.record)).effects.findLast(({ kind, assents, record }) => kind !== "lapse" && kind !== "lead" && (assents || record));
       const subject = [decision?.version, decision?.ballot].find(isId);
       if (decision) return { time: Number(operation.time), title: subject ? await findText(this.copy, hex(subject), "title") : null };
     }

@@ -17,6 +17,7 @@ const isSubset = (copy, part, whole) => toPeople(copy, part).every((item) => isA
 
 // Return whether an epoch's effect can follow from the one that members were asked about (docs/protocol.md, 7.10).
 async function followsFrom(copy, effect, asked) {
+  if (effect.kind === "lead") return isAnsweredBy(effect, asked);
   const isPartOf = (name) => !asked[name] || isSubset(copy, effect[name], asked[name]);
   return effect.kind === asked.kind && COPIED_FIELDS.every((name) => !(name in asked && name in effect) || isSubset(copy, [effect[name]], [asked[name]]))
     && ["members", "shares", "delegates"].every(isPartOf)
@@ -24,6 +25,16 @@ async function followsFrom(copy, effect, asked) {
     && (!asked.request || isSame(effect.membership, asked.request))
     && (!asked.charter || isSame(effect.charter, await digestOf(asked.charter)));
 }
+
+// Return whether a lead has the question of an instruction, and the choice to which that gives the whole vote (7.13).
+function isAnsweredBy({ parent, ballot, choice }, asked) {
+  const [share, ...others] = asked.split ?? [];
+  const isWhole = Boolean(share) && !others.length && share[0] === share[1];
+  return asked.kind === "instruct" && isWhole && isSame([asked.parent, asked.ballot, share[2]], [parent, ballot, choice]);
+}
+
+// A relay names its question, and leaves the answer to the councils below (15.6).
+const isRelayedBy = ({ parent, ballot, choice }, { effect, endorses }) => Boolean(endorses) && isSame([effect.parent, effect.ballot, "yes"], [parent, ballot, choice]);
 
 async function checkAssents(copy, effect, rows) {
   const agreed = new Set(), withdrew = new Set(), onRoll = new Set(rows.map(([id]) => hex(id)));
@@ -41,6 +52,7 @@ async function checkAssents(copy, effect, rows) {
 
 async function checkBallot(copy, effect, holders) {
   const result = copy.results.get(hex(effect.record)), asked = result.opening.body.effect;
+  if (effect.kind === "lead") return { result, isBacked: isAdopted(result) && isRelayedBy(effect, result.opening.body) };
   if (!asked.candidates) return { result, asked, isBacked: isAdopted(result) && (await followsFrom(copy, effect, asked)) };
   // At an assembly, an election also keeps earlier holders of the office.
   const winners = result.record.result.elected.map((option) => asked.candidates[option]);
@@ -59,18 +71,25 @@ function checkDecision(copy, effect, epoch, holders = []) {
   return isChosen && chooser ? { asked: { kind: "admit", request: effect.membership }, agreed: [chooser], isBacked: true } : null;
 }
 
-// Return the decisions, the oldest first, as {effect, epoch, isBacked}. They also have the effect that was `asked`, and
-// a `result` or the members who `agreed` and `withdrew`, as far as the copy shows these.
+// Return whether members must have signed for an effect. The end of a lead claims nothing.
+function needsBacking({ kind, assents, choice }) {
+  if (kind === "lead") return choice !== undefined;
+  return DECIDED_KINDS.includes(kind) || (Boolean(assents) && kind !== "lapse");
+}
+
+// Return the decisions and leads, the oldest first, as {effect, epoch, isBacked}. They also have the effect that was
+// `asked`, and a `result` or the members who `agreed` and `withdrew`, as far as the copy shows these.
 export async function checkDecisions(copy) {
   const decisions = [], offices = new Map(), used = new Set();
   for (const epoch of copy.epochs) {
     for (const effect of epoch.effects) {
-      if (!DECIDED_KINDS.includes(effect.kind) && (!effect.assents || effect.kind === "lapse")) continue;
+      if (!needsBacking(effect)) continue;
       // Old agreements must not bring back what was replaced since.
       const reasons = (effect.assents ?? (effect.record ? [effect.record] : [])).map(hex), isRepeated = reasons.some((id) => used.has(id));
       const backing = isRepeated ? null : await orNull(() => checkDecision(copy, effect, epoch, offices.get(effect.office)));
       decisions.push({ effect, epoch, ...backing });
-      for (const id of reasons) used.add(id);
+      // The answers behind a lead can lead again, and make a decision.
+      if (effect.kind !== "lead" || !effect.assents) for (const id of reasons) used.add(id);
       if (effect.kind === "office") offices.set(effect.office, effect.members);
     }
   }

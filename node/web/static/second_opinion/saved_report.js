@@ -39,6 +39,7 @@ const LIMITS = [
   gettext("Whether enough members agreed, and the council’s other rules, such as deadlines and who may do what."),
   gettext("Secret votes, lots, and how the winner follows from the votes, except in majority votes."),
 ];
+const isLead = ({ effect }) => effect.kind === "lead";
 const fold = (title, items, describe) => ["fold", `${title} (${items.length})`, async function* () {
   for (const item of [...items].reverse()) yield* describe(item);
 }];
@@ -95,6 +96,17 @@ class CopyReport {
     yield* this.describeBacking(decision);
   }
 
+  async *describeLead({ effect: { parent, ballot, choice }, epoch, isBacked, agreed, withdrew, result }) {
+    const what = await formatEffect(this.copy, { kind: "instruct", parent, ballot, split: [[1, 1, choice]] });
+    yield ["entry", gettext("This answer led: %(what)s", { what })];
+    yield ["note", formatTime(this.copy.operations.get(epoch.operation))];
+    if (!isBacked) yield ["warning", UNBACKED];
+    const all = this.copy.epochs[epoch.number - 1].rows.length;
+    if (agreed?.length) yield ["plain", gettext("Gave this answer (%(number)s of %(all)s): %(names)s.", { number: agreed.length, all, names: this.listNames(agreed) })];
+    if (withdrew?.length) yield ["plain", gettext("Also withdrew it, before or afterwards: %(names)s.", { names: this.listNames(withdrew) })];
+    if (result) yield* this.describeCount(result);
+  }
+
   async *describeText(decision) {
     yield ["entry", await readTitle(this.copy, decision.effect.version)];
     yield* this.describeBacking(decision);
@@ -109,7 +121,7 @@ class CopyReport {
     yield ["warning", gettext("This page could not confirm the following. Tell the others before you act on it.")];
     yield ["list", "", async function* () {
       for (const vote of votes) yield* this.describeVote(vote);
-      for (const decision of unbacked) yield* this.describeDecision(decision);
+      for (const decision of unbacked) yield* isLead(decision) ? this.describeLead(decision) : this.describeDecision(decision);
     }.bind(this)];
   }
 
@@ -122,7 +134,12 @@ class CopyReport {
     yield ["heading", gettext("Decided")];
     yield fold(gettext("Texts in force"), [...texts.values()], (text) => this.describeText(text));
     yield fold(gettext("Results of votes"), [...copy.results.values()], (result) => this.describeVote(result));
-    yield fold(gettext("Other decisions"), copy.decisions.filter((decision) => !isText(decision)), (decision) => this.describeDecision(decision));
+    yield fold(gettext("Other decisions"), copy.decisions.filter((decision) => !isText(decision) && !isLead(decision)), (decision) => this.describeDecision(decision));
+    const leads = copy.decisions.filter(isLead);
+    if (!leads.length) return;
+    yield ["heading", gettext("Not decided")];
+    yield ["plain", gettext("An answer that leads can count as the council’s vote in its federation. It is no decision, and may have stopped leading since.")];
+    yield fold(gettext("Answers that led"), leads, (lead) => this.describeLead(lead));
   }
 }
 
