@@ -13,9 +13,11 @@ import { isTicked, roundOf } from "./convened.mjs";
 import { answerOf } from "./endorsing.mjs";
 import { fraction, sum, times, written } from "./fraction.mjs";
 import { protects, sharesOf, votersOf } from "./holdings.mjs";
+import { instructionOf } from "./instructions.mjs";
 import { DOMAINS, verify } from "./keys.mjs";
 import { Electorate } from "./persons.mjs";
 import { isChoice, isDrawn, isQuestion, tally } from "./questions.mjs";
+import { choiceOf, isWhole } from "./leads.mjs";
 import { lotSeed } from "./lots.mjs";
 import { choose, isCounted } from "./rules.mjs";
 import { rollDigest } from "./state.mjs";
@@ -65,6 +67,7 @@ export class Ballot {
     this.here = isPrompt(charter) ? new Electorate(persons, epoch.number, members, roll, committee === null && charter.shares !== 0) : null;
     if (body.call !== undefined) this.meet();
     this.votes = null; // a SecretVotes if the ballot is secret
+    this.takesLeads = false;
     this.early = new Set(); // the opener's requests to end the ballot once everyone has voted
     this.casts = new Map(); // id -> { id, voter, revision, time, choice }; in a hidden ballot, choice is the commitment
     this.opened = new Map();
@@ -154,13 +157,26 @@ export class Ballot {
 
   /** Record a seat's standpoint, as given by an epoch of the seat's council (chapter 15.4). */
   tell(id, seat, link, epoch, devices) {
-    const { effect } = this.body;
-    const readsAnswers = isEighth(this.charter) && !this.endorses && effect?.kind === "instruct";
-    const answer = readsAnswers ? link.instructions.get(`${this.council} ${hex(effect.ballot)}`) : undefined;
-    const instruction = isAnswer(answer) ? voteOf(answer, effect) : link.instructions.get(`${this.council} ${this.id}`);
-    const standpoint = hex(hash(encode([unhex(seat), link.digest, ...(isAnswer(answer) ? [effect.ballot] : [])])));
+    const { instruction, source } = this.findInstruction(link);
+    const standpoint = hex(hash(encode([unhex(seat), link.digest, ...source])));
     this.told.set(id, standpoint);
     this.standpoints.set(standpoint, { id: standpoint, seat, link, epoch, devices, instruction });
+  }
+
+  /** Return the instruction that a member council has for this ballot, if any, and what its source adds to the standpoint's id. */
+  findInstruction({ instructions, leads }) {
+    const { effect, question } = this.body;
+    const readsAnswers = isEighth(this.charter) && !this.endorses && effect?.kind === "instruct";
+    const asked = `${this.council} ${readsAnswers ? hex(effect.ballot) : this.id}`;
+    const answer = instructions.get(asked)?.effect;
+    if (readsAnswers && isAnswer(answer)) return { instruction: voteOf(answer, effect), source: [effect.ballot] };
+    const own = { instruction: instructions.get(`${this.council} ${this.id}`)?.effect, source: [] };
+    const isInstructed = this.endorses ? isWhole(own.instruction) && own.instruction.alone !== true : own.instruction !== undefined;
+    if (isInstructed || !this.takesLeads || !leads.has(asked)) return own;
+    const lead = { ...instructionOf(leads.get(asked).effect), isLead: true };
+    if (readsAnswers && !(isAnswer(lead) && effect.split?.some(([, , choice]) => typeof choice === "string"))) return own;
+    const instruction = readsAnswers ? voteOf(lead, effect) : lead;
+    return isChoice(question, choiceOf(instruction)) ? { instruction, source: [readsAnswers ? effect.ballot : Buffer.alloc(0), "lead"] } : own;
   }
 
   // --- casts ----------------------------------------------------------------------------------------
@@ -321,7 +337,7 @@ export class Ballot {
       const { question, deadline } = this.body;
       const mandate = link.mandates.get(this.council) ?? null;
       const delegateDevice = mandate !== null && BigInt(mandate.until) >= BigInt(deadline) ? hex(mandate.delegates[0].device) : null;
-      const { split = [], allowed = [], why = "" } = instruction ?? {};
+      const { split = [], allowed = [], why = "", isLead = false } = instruction ?? {};
       const hasInvalidChoice = [...split.map(([, , choice]) => choice), ...allowed].some((choice) => !isChoice(question, choice));
       const parts = split.map(([a, b, choice]) => [fraction(a, b), choice]);
       const isUnsplit = split.length === 1 && BigInt(split[0][0]) === BigInt(split[0][1]);
@@ -329,7 +345,7 @@ export class Ballot {
       // An endorsement needs the council's own decision, and that decision must be a single answer.
       const isVoid = this.endorses && (!isUnsplit || instruction.alone === true);
       positions.set(seat, {
-        cast: isVoid || hasInvalidChoice || !split.length ? null : { id, voter: seat, revision: link.number, time: 0, choice: isUnsplit ? split[0][2] : null, parts, why },
+        cast: isVoid || hasInvalidChoice || !split.length ? null : { id, voter: seat, revision: link.number, time: 0, choice: isUnsplit ? split[0][2] : null, parts, why, isLead },
         allows: (cast) => !hasInvalidChoice && !split.length && cast.author === delegateDevice && (devices?.has(cast.author) ?? true) && fits(cast.choice),
       });
     }

@@ -14,6 +14,7 @@ import { endorsers, isBound } from "./endorsing.mjs";
 import { votersOf } from "./holdings.mjs";
 import { DOMAINS, verify } from "./keys.mjs";
 import { checkClasses, divide } from "./classes.mjs";
+import { takesLeads } from "./leads.mjs";
 import { checkQuestion, isChoosing, isDrawn, isQuestion } from "./questions.mjs";
 import { readSignatures } from "./record.mjs";
 import { SecretVotes, readKey } from "./secret.mjs";
@@ -197,7 +198,7 @@ export class BallotBox {
     return isEighth(state.charter) && hasVotingSeat && state.tellers.some(({ key }) => key === author) && isAnswerBallot(body);
   }
 
-  open({ id, body, who, epoch, time }, { deps }) {
+  open({ id, author, body, who, epoch, time }, { deps }) {
     const { state, digest, number } = this.council.epoch(epoch);
     const { pins = [], supports = [], proposal = null, effect = null } = body;
     const { members, charter } = state;
@@ -213,7 +214,7 @@ export class BallotBox {
     require(refusal === null, refusal);
     const ballot = new Ballot(id, this.council, { number, state }, body, committee);
     if (body.secret !== undefined) ballot.votes = this.secretVotes(ballot, deps, state);
-    this.ballots.set(id, Object.assign(ballot, { opener: who, time }));
+    this.ballots.set(id, Object.assign(ballot, { opener: who, time, takesLeads: takesLeads(state, body, author) }));
     if (body.call !== undefined) this.announce(ballot);
   }
 
@@ -255,7 +256,7 @@ export class BallotBox {
     require(pins.every((pin) => deps.includes(hex(pin)) && this.version(pin)), "ballot-pins");
     const asked = endorsers(body, state);
     const ballot = new Ballot(id, this.council, { number, state }, body, null, asked);
-    this.ballots.set(id, Object.assign(ballot, { opener: who, time }));
+    this.ballots.set(id, Object.assign(ballot, { opener: who, time, takesLeads: takesLeads(state, body, author) }));
   }
 
   secretVotes({ id, body, roll, classes }, deps, { charter, tellers }) {

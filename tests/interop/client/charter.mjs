@@ -45,7 +45,7 @@ const checkThreshold = (value) => {
 };
 const isAttainable = ([comparison, a, b]) => (comparison === "at_least" ? a <= b : a < b);
 
-const VERSIONS = ["folkmoot/1", "folkmoot/2", "folkmoot/3", "folkmoot/4", "folkmoot/5", "folkmoot/6", "folkmoot/7", "folkmoot/8"];
+const VERSIONS = ["folkmoot/1", "folkmoot/2", "folkmoot/3", "folkmoot/4", "folkmoot/5", "folkmoot/6", "folkmoot/7", "folkmoot/8", "folkmoot/9"];
 export const SECRET = "folkmoot/secret/1";
 /** The rules under which members can choose people whose keys they know (chapter 7.9). */
 export const GROUP = "folkmoot/group/1";
@@ -62,7 +62,9 @@ export const isSixth = (charter) => charter.rules.includes("folkmoot/6") || hasD
 /** Whether every decision is checked against today's members (chapter 7.2), and delegates only propose (chapter 15.6). */
 export const hasDoor = (charter) => charter.rules.includes("folkmoot/7") || isEighth(charter);
 /** Whether an answer counts in every ballot on its question, and a ballot can accept a rescue (appendix A.7). */
-export const isEighth = ({ rules }) => rules.includes("folkmoot/8");
+export const isEighth = (charter) => charter.rules.includes("folkmoot/8") || isNinth(charter);
+/** Whether leading answers are recorded and counted (appendix A.8). */
+export const isNinth = ({ rules }) => rules.includes("folkmoot/9");
 export const RULES = new Set([...VERSIONS, SECRET, ASSEMBLY, SHARES, GROUP]);
 const FIELDS = ["version", "template", "name", "purpose", "visibility", "size", "thresholds", "tellers", "ballots", "durations", "limits", "rules"];
 const YEAR_SECONDS = 31_536_000;

@@ -5,7 +5,7 @@ import { hash, hex, require, same, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
 import { charterDigest, hasDoor } from "./charter.mjs";
 import { checkCharter } from "./effects.mjs";
-import { compare, fraction } from "./fraction.mjs";
+import { compare, enough, fraction, sum } from "./fraction.mjs";
 import { Lapse, lapsing, unless } from "./lapse.mjs";
 import { relay } from "./parents.mjs";
 import { isEffect } from "./shapes.mjs";
@@ -82,6 +82,13 @@ export const endorsers = (body, state) => {
 
 // --- deciding -------------------------------------------------------------------------------------
 
+/** Whether these seats are more than half of the roll, and meet the threshold by councils and by weights. */
+const suffice = (seats, { roll, weights }, [comparison, a, b]) => {
+  const threshold = { share: fraction(a, b), strict: comparison === "more_than" };
+  const weigh = (voters) => sum(voters.map((voter) => weights.get(voter) ?? fraction(1)));
+  return 2 * seats.length > roll.size && enough(threshold, fraction(seats.length), fraction(roll.size)) && enough(threshold, weigh(seats), weigh([...roll.keys()]));
+};
+
 /** Return the councils' answer in a counted endorsement. That of a relay has the instruction `reply`, and no subject. */
 export const answerOf = ({ body, epoch }, { result, equal }, { roll, weights, casts }) => {
   const adopted = [result, equal].every((count) => count?.elected.length > 0);
@@ -89,7 +96,10 @@ export const answerOf = ({ body, epoch }, { result, equal }, { roll, weights, ca
   if ((body.effect ?? null) === null) return { ...answer, subject: hex(body.endorses), reply: null };
   const weightOf = ({ voter }) => weights.get(voter) ?? fraction(1);
   const [largest] = casts.filter(({ choice, why }) => !adopted && choice === "no" && why).sort((a, b) => compare(weightOf(b), weightOf(a)));
-  return { ...answer, subject: null, reply: { ...body.effect, split: [[1, 1, adopted ? "yes" : "no"]], why: largest?.why ?? "" } };
+  const leading = casts.filter(({ choice, isLead }) => choice === "yes" && isLead).map(({ voter }) => voter);
+  const decided = answer.yes.filter((seat) => !leading.includes(seat));
+  const needsLeads = adopted && leading.length > 0 && !suffice(decided, { roll, weights }, body.question.settings.threshold);
+  return { ...answer, subject: null, leading, needsLeads, reply: { ...body.effect, split: [[1, 1, adopted ? "yes" : "no"]], why: largest?.why ?? "" } };
 };
 
 const release = (state, proposal) => {
@@ -106,8 +116,11 @@ const release = (state, proposal) => {
 };
 
 /** Apply the result of an endorsement ballot, and return its effect. */
-export const endorse = (state, { subject, adopted, opened, reply = null }) => {
-  if (reply !== null) return { kind: "instruct", ...relay(state, reply) };
+export const endorse = (state, { subject, adopted, opened, reply = null, needsLeads = false }) => {
+  if (reply !== null) {
+    const fields = relay(state, reply);
+    return needsLeads ? { kind: "lead", parent: fields.parent, ballot: fields.ballot, choice: "yes" } : { kind: "instruct", ...fields };
+  }
   const proposal = waiting(state).get(subject);
   if (proposal === undefined) {
     const isAdopted = [...state.adopted.values()].some(({ version }) => version === subject);

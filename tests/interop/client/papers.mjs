@@ -21,6 +21,7 @@ const PROVEN = {
   moot6pass: () => true,
   moot7pass: () => true,
   moot8pass: () => true,
+  moot9pass: () => true,
   mootway1: () => true,
   moothave1: () => true,
 };

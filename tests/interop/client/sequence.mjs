@@ -5,7 +5,7 @@ import { isAccepted, isInTerm, startOf } from "./acceptances.mjs";
 import { isCouncilsAnswer } from "./answers.mjs";
 import { hex, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
-import { ASSEMBLY, hasDoor, isEighth, isInTurn, isLasting, isPrompt, isSixth, lowersMinimum } from "./charter.mjs";
+import { ASSEMBLY, hasDoor, isEighth, isInTurn, isLasting, isNinth, isPrompt, isSixth, lowersMinimum } from "./charter.mjs";
 import { committeesOf, resolve } from "./committees.mjs";
 import { FORMING, MOST, act, matterOf, standing } from "./compose.mjs";
 import { consentOfMotion } from "./consent.mjs";
@@ -14,12 +14,13 @@ import { dropWinners, passesMotion, whyRefused } from "./door.mjs";
 import { apply, isSpent, stands } from "./effects.mjs";
 import { endorse } from "./endorsing.mjs";
 import { lapsing } from "./lapse.mjs";
+import { answersTo, choiceOf, countLead, isSameChoice, isWhole, leadEntry, outweighsBallot, recordLead } from "./leads.mjs";
 import { inOrder } from "./order.mjs";
-import { endMandates } from "./parents.mjs";
+import { endMandates, questionOf } from "./parents.mjs";
 import { takeSeats } from "./seating.mjs";
 import { copyOf, isAct, isForming, isTurning, officesOf, seal, takeIn } from "./state.mjs";
 import { decidedBy, nameOf, thingsOf, twinName } from "./things.mjs";
-import { applyOrRefer, mustWait, releaseAfterJoin, returnUnasked, takeAnswer, whyNotEndorsed } from "./waiting.mjs";
+import { applyOrRefer, mustWait, needsLeads, releaseAfterJoin, returnUnasked, takeAnswer, whyNotEndorsed } from "./waiting.mjs";
 
 const LIMITS = { decisions: 96, bytes: 65_536, acts: 8 };
 const QUARTER_MS = 90 * 86_400_000; // 90 days
@@ -31,12 +32,12 @@ const RETRACTION_FIELDS = { "council.uninvite": "invitation", "proposal.withdraw
 
 class Sequence {
   constructor(previous, dag) {
-    Object.assign(this, { previous, dag, state: copyOf(previous), number: previous.number + 1, effects: [], bytes: 0, decisions: 0, acts: new Map(), later: new Set(), forming: isForming(previous), passed: new Map(), fresh: new Set(), hasDoor: hasDoor(previous.charter) });
+    Object.assign(this, { previous, dag, state: copyOf(previous), number: previous.number + 1, effects: [], bytes: 0, decisions: 0, acts: new Map(), later: new Set(), forming: isForming(previous), passed: new Map(), fresh: new Set(), hasDoor: hasDoor(previous.charter), hasLeads: isNinth(previous.charter) });
   }
 
   hasRoom() {
     const [now, before] = [this.state.charter, this.previous.charter];
-    return this.decisions < LIMITS.decisions && this.bytes < LIMITS.bytes && [isInTurn, isPrompt, isLasting, isSixth, hasDoor, isEighth].every((has) => has(now) === has(before));
+    return this.decisions < LIMITS.decisions && this.bytes < LIMITS.bytes && [isInTurn, isPrompt, isLasting, isSixth, hasDoor, isEighth, isNinth].every((has) => has(now) === has(before));
   }
 
   /** Add an effect to the record. ages: whether it makes motions older. */
@@ -44,6 +45,7 @@ class Sequence {
     const { state } = this;
     this.effects.push(effect);
     this.bytes += encode(effect).length;
+    recordLead(state, effect);
     // Members who joined or returned in this same epoch are counted in it only if they assent.
     if (ARRIVALS.includes(effect.kind) && isPrompt(this.previous.charter) && !isForming(this.previous)) this.fresh.add(hex(effect.membership ?? effect.seat));
     if (ages) state.decisionsIn = [...state.decisionsIn, this.number];
@@ -170,10 +172,14 @@ class Sequence {
     this.state.motions.set(motion.id, { ...motion, withdrawn: new Set([...motion.withdrawn, ...assents]) });
   }
 
+  /** Count the decisions of this epoch so far. */
+  countDecisions() {
+    return this.state.decisionsIn.filter((epoch) => epoch === this.number).length;
+  }
+
   move(fact) {
     const { id, epoch, body, time } = fact;
-    const before = this.state.decisionsIn.filter((epoch) => epoch === this.number).length;
-    this.state.motions.set(id, { id, time, moved: epoch, before, effect: body.effect, assents: new Map(), withdrawn: new Set() });
+    this.state.motions.set(id, { id, time, moved: epoch, before: this.countDecisions(), effect: body.effect, assents: new Map(), withdrawn: new Set() });
     this.agree(fact, id);
   }
 
@@ -198,7 +204,10 @@ class Sequence {
       const last = state.last.get(thing);
       if (last?.name === this.name(motion.effect)) state.last.set(thing, { ...last, behind: new Set(last.behind).add(who) });
     }
-    this.decide(updated, id);
+    const isAnswer = this.hasLeads && isWhole(motion.effect) && !this.isOld(updated);
+    if (isAnswer && state.seats.size === 0) this.takeNewAnswer({ id, who, author }, motion.effect);
+    this.decide(state.motions.get(name), id);
+    if (isAnswer) this.count(motion.effect);
   }
 
   /**
@@ -226,6 +235,7 @@ class Sequence {
   withdraw({ who }, assent) {
     const motion = [...this.state.motions.values()].find((candidate) => candidate.assents.get(assent)?.who === who);
     for (const twin of motion === undefined ? [] : this.twins(motion)) this.end(twin, [...twin.assents].filter(([, entry]) => entry.who === who).map(([id]) => id));
+    if (motion !== undefined && !this.isOld(motion)) this.count(motion.effect);
   }
 
   /** Return a motion and its twins, by time and id (chapter 7.7). */
@@ -238,7 +248,8 @@ class Sequence {
 
   isOld(motion) {
     const { decisionsIn, charter } = this.state;
-    return decisionsIn.filter((epoch) => epoch > motion.moved).length - (motion.before ?? 0) >= charter.durations.motion_epochs;
+    const { moved, before = 0 } = motion.renewed ?? motion;
+    return decisionsIn.filter((epoch) => epoch > moved).length - before >= charter.durations.motion_epochs;
   }
 
   /** Return the assents that make a motion due, or null. */
@@ -321,12 +332,41 @@ class Sequence {
     this.add(effect, !isQuiet && !isAnswer && isTurning(effect) && !(this.hasDoor && effect.kind === "returned"));
   }
 
+  // --- leading answers ------------------------------------------------------------------------------
+
+  /** Return the motions that are not too old, and have a whole effect on the question of this one. */
+  motionsOn(question) {
+    return [...this.state.motions.values()].filter((motion) => isWhole(motion.effect) && questionOf(motion.effect) === questionOf(question) && !this.isOld(motion));
+  }
+
+  /** End the member's other answers, and make the motions on the question young again. */
+  takeNewAnswer({ id, who, author }, effect) {
+    const { motions } = this.state;
+    const others = answersTo(this.motionsOn(effect)).filter((answer) => answer.who === who && !isSameChoice(answer.choice, choiceOf(effect)));
+    for (const other of others) if (other.device === author || this.knows(id, other.id)) this.end(motions.get(other.motion), [other.id]);
+    const renewed = { moved: this.previous.number, before: this.countDecisions() };
+    for (const motion of this.motionsOn(effect)) if (motion.assents.size > 0) motions.set(motion.id, { ...motion, renewed });
+  }
+
+  findLead(question) {
+    return countLead(this.state, question, answersTo(this.motionsOn(question)));
+  }
+
+  /** If an effect is whole, count its question, and record a result that is new. */
+  count(effect) {
+    const entry = this.hasLeads && isWhole(effect) ? leadEntry(this.state, effect, this.findLead(effect)) : null;
+    if (entry === null) return;
+    this.decisions += 1;
+    this.add({ ...entry, reason: unhex(this.current) });
+  }
+
   // --- ballots --------------------------------------------------------------------------------------
 
   vote({ id, who, vote }) {
     if (vote === undefined) return;
     if (vote.against) this.oppose(id, who, this.name(vote.effect));
     else this.state.against.delete(`${who} ${this.name(vote.effect)}`);
+    this.count(vote.effect);
   }
 
   /** Record a vote against an effect. The voter's assents to that effect now count only if they have this vote in their past. */
@@ -347,7 +387,8 @@ class Sequence {
     if (!this.hasDoor) return { ...decision, refusal: null, dropped: [] };
     const consent = { ...decision.consent, begun: startOf(previous, ballot) };
     const refusal = endorsing ? endorses && whyNotEndorsed(state, endorses, consent) : whyRefused(state, decision, consent);
-    return { ...decision, refusal, ...dropWinners(state, effect, consent) };
+    const answer = endorses && { ...endorses, needsLeads: needsLeads(state, endorses, consent) };
+    return { ...decision, refusal, endorses: answer, ...dropWinners(state, effect, consent) };
   }
 
   certify({ id, decision: certified }) {
@@ -369,6 +410,7 @@ class Sequence {
     const dropped = effect.kind !== "lapse" && decision.dropped.length > 0 && { dropped: decision.dropped };
     const moved = keeps ? decision.kept : why === null ? due : null;
     this.decided({ ballot: unhex(ballot), ...effect, ...dropped, record, reason: unhex(id) }, moved, last, this.hasDoor && consent.way === "lot", this.isAnswer(certified));
+    if (effect.kind === "decision" && decision.committee === null && decision.against.length > 0) this.count(decision.wanted);
   }
 
   isAnswer(decision) {
@@ -404,7 +446,8 @@ class Sequence {
       for (const who of against) this.oppose(id, who, this.name(wanted));
       return { kind: "decision" };
     }
-    if (!this.isAnswer(decision) && this.isLate(decision, effect)) return { kind: "lapse", why: "it was decided otherwise meanwhile" };
+    const isOutweighed = this.hasLeads && effect.kind === "instruct" && outweighsBallot(this.findLead(effect), effect, decision.consent);
+    if (isOutweighed || (!this.isAnswer(decision) && this.isLate(decision, effect))) return { kind: "lapse", why: "it was decided otherwise meanwhile" };
     return this.apply(decision.item || decision.round ? "assembly" : "ballot", effect, this.seen(decision.announced ?? ballot, days > QUARTER_MS), opened, decision.charter);
   }
 }

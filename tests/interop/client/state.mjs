@@ -53,6 +53,8 @@ export const foundingState = (operation, charter) => {
     // For `folkmoot/7`: `begun` maps an accepted ballot to its start, and `pending` a subject to the effect that waits.
     // `relayed` maps the parents' ballots that a relay has answered to that answer.
     begun: new Map(), pending: new Map(), relayed: new Map(),
+    // For `folkmoot/9`: the recorded leads, by question.
+    leads: new Map(),
   };
 };
 
@@ -72,8 +74,8 @@ export const personsOf = (state) => new Set([...state.members.values()].map((mem
 export const servingOf = (state) => new Set([...state.tellers, ...state.former].map((teller) => teller.key));
 
 const TAKE = {
-  "seat.apply": noteCarried,
-  "seat.carry": noteCarried,
+  "seat.apply": (state, fact) => noteCarried(state, fact),
+  "seat.carry": (state, fact) => noteCarried(state, fact),
   "council.request": (state, fact) => state.requests.set(fact.id, { invitation: fact.invitation, time: fact.time, body: fact.body }),
   "council.invite": (state, { id, who, body }) => state.invitations.set(id, { inviter: who, uses: body.uses, expires: body.expires ?? null, used: 0, withdrawn: false }),
   "council.accept": (state, fact) => state.requests.set(fact.id, { invitation: fact.invitation, time: fact.time, body: fact.body }),
@@ -154,7 +156,7 @@ export const officesOf = (after) => {
 };
 
 /** Effects that do not age motions, because a single member can cause any number of them. */
-const QUIET = ["revoke-device", "enrol-device", "enrol-program", "revoke-node", "enrol-node", "absent", "return", "carried", "agenda", "decision", "lapse"];
+const QUIET = ["revoke-device", "enrol-device", "enrol-program", "revoke-node", "enrol-node", "absent", "return", "carried", "agenda", "decision", "lead", "lapse"];
 
 export const isTurning = ({ kind }) => !QUIET.includes(kind);
 

@@ -8,6 +8,7 @@ import { Refused, hash, hex, isBytes, require, same, unhex } from "./bytes.mjs";
 import { decode, encode, isMap } from "./cbor.mjs";
 import { profileNamed } from "./charter.mjs";
 import { fraction, written } from "./fraction.mjs";
+import { instructionOf, readInstruction, readLead } from "./instructions.mjs";
 import { DOMAINS, verify } from "./keys.mjs";
 import { readEnvelope, signed } from "./operation.mjs";
 import { enrolled } from "./proofs.mjs";
@@ -73,26 +74,33 @@ const ballotOf = (ballot, links) => {
 /** Return whether an operation counted in a step, and was cast in its ballot if it has one. */
 const isCounted = ({ id, body }, step) => step.voices.includes(id) && (body.ballot && hex(body.ballot)) === step.id;
 
+/** Like `wordOf`, for a seat whose standpoint counted. */
+const standpointOf = (links, { council, id, proposed, rows = [] }) => {
+  const last = links.at(-1);
+  const question = proposed?.kind === "instruct" && isBallotEffect(proposed) ? proposed.ballot : null;
+  const hasRow = (source) => !source.includes(null) && rows.some(([cast, seat, number]) => same(cast, hash(encode([seat, last.digest, ...source]))) && number === last.number);
+  const source = [[], [question], [Buffer.alloc(0), "lead"], [question, "lead"]].find(hasRow);
+  require(source !== undefined, "trace-seat");
+  const isDirect = source[0] !== question;
+  const isLead = source.includes("lead");
+  const read = isLead ? readLead : readInstruction;
+  const table = new Map();
+  for (const { effects, number } of links) for (const effect of effects) read(table, effect, number);
+  const found = table.get(`${council} ${isDirect ? id : hex(question)}`);
+  require(found !== undefined && links.filter(({ number }) => number > found.number).length === last.number - found.number, "trace-seat");
+  const instruction = isLead ? instructionOf(found.effect) : found.effect;
+  require(isDirect ? instruction.split !== undefined : isAnswer(instruction), "trace-seat");
+  const { split } = isDirect ? instruction : voteOf(instruction, proposed);
+  return { effect: found.effect, number: last.number, isBound: true, said: split.map(([a, b, choice]) => [String(written(fraction(a, b))), choice]), delegate: null };
+};
+
 /**
  * Step 2, word: return how the seat voted in its parent, and the effect that authorized that vote.
  * above: the votes that counted in the parent.
  */
 const wordOf = (links, spoken, above) => {
+  if (spoken === null) return standpointOf(links, above);
   const last = links.at(-1);
-  if (spoken === null) {
-    const hasRow = (...question) => (above.rows ?? []).some(([id, seat, number]) => same(id, hash(encode([seat, last.digest, ...question]))) && number === last.number);
-    const { proposed } = above;
-    const isDirect = hasRow();
-    require(isDirect || (proposed?.kind === "instruct" && isBallotEffect(proposed) && hasRow(proposed.ballot)), "trace-seat");
-    const subject = isDirect ? above.id : hex(proposed.ballot);
-    const instructs = ({ kind, parent, ballot }) => kind === "instruct" && hex(parent) === above.council && hex(ballot) === subject;
-    const start = links.findLastIndex(({ effects }) => effects.some(instructs));
-    require(start >= 0 && links.slice(start).every((link, offset) => link.number === links[start].number + offset), "trace-seat");
-    const effect = links[start].effects.findLast(instructs);
-    require(isDirect ? effect.split !== undefined : isAnswer(effect), "trace-seat");
-    const { split } = isDirect ? effect : voteOf(effect, proposed);
-    return { effect, number: last.number, isBound: true, said: split.map(([a, b, choice]) => [String(written(fraction(a, b))), choice]), delegate: null };
-  }
   const operation = readEnvelope(spoken);
   require(signed(operation) && VOTE_KINDS.includes(operation.kind) && isCounted(operation, above), "trace-voice");
   const context = Buffer.concat([last.council, unhex(above.council)]);

@@ -117,6 +117,13 @@ export const whyNotEndorsed = (state, answer, consent) => {
   return state.charter.endorsement === undefined ? null : recount(state, answer, consent, bound);
 };
 
+/** Whether a relay's yes misses the threshold of its ballot, or the door, without the seats whose yes is a lead. */
+export const needsLeads = (state, answer, consent) => {
+  if (answer.reply === null || !answer.adopted || answer.leading.length === 0) return false;
+  const signers = new Map([...consent.signers].filter(([seat]) => !answer.leading.includes(seat)));
+  return answer.needsLeads || whyNotEndorsed(state, answer, { ...consent, signers }) !== null;
+};
+
 const awaitsJoin = (state, { kind, parent }) =>
   ["mandate", "hand-up"].includes(kind) && !state.parents.has(hex(parent)) && state.pending.has(subjectOf({ kind: "join", parent }));
 
