@@ -2,7 +2,7 @@
 
 from typing import Any, Final
 
-from protocol.codec import encode
+from protocol.codec import decode, encode
 from protocol.council.epoch.signatures import pack_signatures, sign_epoch
 from protocol.council.lapse_reasons import COUNCILS_ANSWERED
 from protocol.ids import digest
@@ -13,7 +13,13 @@ from tests.vectors.lead_rules import LEAD_RULES
 from tests.vectors.rule_cases import ADA, MAJORITY, adoption_effect, office_effect
 from tests.vectors.waiting_cases import WaitingCases, build_upward
 
-__all__ = ["leads_endorsements_vector", "leads_older_parent_vector", "leads_relays_vector", "leads_seats_vector"]
+__all__ = [
+    "leads_endorsements_vector",
+    "leads_older_parent_vector",
+    "leads_recount_vector",
+    "leads_relays_vector",
+    "leads_seats_vector",
+]
 
 _COMMUNES: Final = ("mill", "barn", "weir")
 _MOST: Final = _COMMUNES[:2]
@@ -34,16 +40,21 @@ class _Federation(WaitingCases):
     def build_instruction(self, ballot: bytes, choice: Any, **fields: Any) -> dict[str, Any]:
         return {"kind": "instruct", "parent": self.council.id, "ballot": ballot, "split": [[1, 1, choice]], **fields}
 
-    def report(self, name: str, *effects: dict[str, Any]) -> None:
-        """Carry an epoch with these effects that follows the commune's absorbed one, without an epoch here."""
+    def report(self, name: str, *effects: dict[str, Any], people: int = 0) -> None:
+        """Carry an epoch with these effects that follows the commune's absorbed one, without an epoch here.
+
+        people: if not 0, the epoch comes with a roll of so many.
+        """
+        ids = sorted(seed("neighbour", number) for number in range(people))
+        roll = encode([[id, id, 0, [], [], False] for id in ids]) if people else None
         commune = self.communes[name]
         link = self.council.head.seats[self.seats[name]]
         record = {"version": 1, "council": link.council, "number": link.number + 1, "previous": link.digest}
-        record |= {"basis": [link.council], "effects": list(effects), "roll": link.roll}
+        record |= {"basis": [link.council], "effects": list(effects), "roll": digest(roll) if roll else link.roll}
         record |= {"charter": commune.council.charter.digest(), "tellers": commune.council.head.tellers_digest()}
         data = encode(record)
         signatures = pack_signatures(0, [(commune.teller.key, sign_epoch(commune.teller.seed, digest(data)))])
-        deliver_epochs(self, self.teller.seed, self.seats[name], [(data, signatures, None)])
+        deliver_epochs(self, self.teller.seed, self.seats[name], [(data, signatures, roll)])
 
     def lead(self, choice: Any, *ballots: bytes, names: tuple[str, ...] = _MOST) -> None:
         """Let a choice lead on these ballots in these communes, and absorb that."""
@@ -55,6 +66,18 @@ class _Federation(WaitingCases):
         """Certify a ballot with the standpoints of these communes. delegates: their vote, if any."""
         casts = [self.cast(Person(name), ballot, delegates) for name in names if delegates]
         self.count(ballot, [*casts, *(self.tell(ballot, name) for name in names)])
+
+    def endorse(self, effect: dict[str, Any]) -> None:
+        """Carry a motion, and let two communes decide to endorse its effect."""
+        ballot = self.ask_councils(self.refer(effect))
+        for name in _MOST:
+            self.report(name, self.build_instruction(ballot, "yes"))
+        self.epoch()
+        self.count_seats(ballot)
+        self.epoch()
+
+    def relay(self, question: str) -> bytes:
+        return self.ask_councils(seed("text"), effect=build_upward("instruct", ballot=seed(question)))
 
     def ask_office(self, name: str) -> bytes:
         return self.ask(office_effect(name, self.council.id))
@@ -133,23 +156,14 @@ def leads_endorsements_vector() -> dict[str, Any]:
 
 def _found_middle_tier() -> _Federation:
     cases = _Federation.federate(*_COMMUNES, rules=[LEAD_RULES])
-    ballot = cases.ask_councils(cases.refer(build_upward("join")))
-    for name in _MOST:
-        cases.report(name, cases.build_instruction(ballot, "yes"))
-    cases.epoch()
-    cases.count_seats(ballot)
-    cases.epoch()
+    cases.endorse(build_upward("join"))
     return cases
 
 
 def leads_relays_vector() -> dict[str, Any]:
     """Return the vector of a middle tier that passes questions down to communes with leads."""
     cases = _found_middle_tier()
-
-    def relay(question: str) -> bytes:
-        return cases.ask_councils(seed("text"), effect=build_upward("instruct", ballot=seed(question)))
-
-    weak, again, strong, refused = map(relay, ("ferry", "ferry", "bridge", "roof"))
+    weak, again, strong, refused = map(cases.relay, ("ferry", "ferry", "bridge", "roof"))
     cases.report(
         "mill", *(cases.build_instruction(one, "yes") for one in (weak, strong)), cases.build_lead(refused, "no")
     )
@@ -166,6 +180,28 @@ def leads_relays_vector() -> dict[str, Any]:
         cases.expect(f"15.6, relays with leads: {shows}", outcome)
     _add_answer_ballots(cases)
     return cases.describe("Leads in relays, and in ballots on an `instruct` (15.6)")
+
+
+def leads_recount_vector() -> dict[str, Any]:
+    """Return the vector of relays in which two communes decide yes, and need the lead of a third all the same."""
+    cases = _found_middle_tier()
+    by_door = cases.relay("ferry")
+    cases.report("weir", cases.build_lead(by_door, "yes"), people=2)
+    cases.epoch()
+    by_people = cases.relay("bridge")
+    for name in _MOST:
+        cases.report(name, *(cases.build_instruction(ballot, "yes") for ballot in (by_door, by_people)))
+    cases.report("weir", cases.build_lead(by_people, "yes"))
+    cases.epoch()
+    cases.count_seats(by_people, _COMMUNES)
+    cases.expect("15.6, relays with leads: the other yeses have too few people", "lead")
+    cases.report("weir", people=1)
+    cases.enact(cases.apply_for_seat("yard"))
+    cases.count_seats(by_door, _COMMUNES)
+    cases.expect("15.6, relays with leads: the other yeses are too few of today's councils", "lead")
+    cases.move(ADA, build_upward("instruct", ballot=seed("ferry"), split=[[1, 1, "no"]]))
+    cases.expect("7.13, entry: a count does not end the lead of a relay")
+    return cases.describe("Relays that need leads (15.6)")
 
 
 def _add_answer_ballots(cases: _Federation) -> None:
@@ -196,7 +232,11 @@ def leads_older_parent_vector() -> dict[str, Any]:
     earlier = cases.ask_office("clerk")
     cases.report("mill", *(cases.build_lead(ballot, "no") for ballot in (first, earlier, seed("ferry"))))
     assert cases.epoch() is None
+    basis = sorted(cases.council.heads())
     cases.count_seats(first, mill, "yes")
+    due = decode(cases.council.compose().data, 1 << 20)
+    only_carried = due | {"basis": basis, "effects": due["effects"][:1]}
+    cases.refuse("A.8: an epoch that only absorbs changed leads", cases.publish(only_carried))
     cases.expect("A.8: a parent absorbs leads, which do not press", "carried", "office")
     answer = build_upward("instruct", ballot=seed("ferry"), split=[[1, 1, "yes"]])
     cases.carry(build_upward("join"))

@@ -26,6 +26,7 @@ from tests.vectors.federation_rules import parent_rules_vector, seat_rules_vecto
 from tests.vectors.lead_parents import (
     leads_endorsements_vector,
     leads_older_parent_vector,
+    leads_recount_vector,
     leads_relays_vector,
     leads_seats_vector,
 )
@@ -128,6 +129,7 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-leads-minimum": leads_minimum_vector,
     "rules-leads-older": leads_older_vector,
     "rules-leads-older-parent": leads_older_parent_vector,
+    "rules-leads-recount": leads_recount_vector,
     "rules-leads-relays": leads_relays_vector,
     "rules-leads-room": leads_room_vector,
     "rules-leads-seats": leads_seats_vector,
