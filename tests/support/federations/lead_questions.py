@@ -34,7 +34,7 @@ def read_choice(choice):
 class Commune(SecretCouncil):
     """A commune that can hold secret ballots. Its last person is its delegate.
 
-    tellers: 1 or 4. The last of four only publishes its ballot key, and is then left to the test.
+    tellers: how many it has, 1 or 4.
     """
 
     def __init__(self, people, *, version=LEAD_RULES, tellers=1, **terms):
@@ -54,7 +54,6 @@ class Commune(SecretCouncil):
             TellerTasks(self.council, hall.seed, EarlyWitness(), keys=MemoryKeys(self.chance)) for hall in halls
         ]
         self.run(0)
-        del self.tellers[3:]
         self.tier = TieredWorld(world, self.people)
 
     def divide(self, by, first):

@@ -7,6 +7,7 @@ import pytest
 from protocol.council.teller_tasks.missing_votes import can_missing_votes_decide
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.secret_ballots import SecretCouncil
+from tests.support.federations.lead_questions import Commune, Question
 from tests.vectors.council_histories import cast_in_ballot
 
 SIMPLE = {"rule": "majority-simple/1"}
@@ -76,3 +77,14 @@ def test_secret_vote_waits_for_its_last_voter(voted: int) -> None:
 
 def test_no_one_is_missing_when_lots_are_drawn() -> None:
     assert not Vote({"rule": "sortition/1", "options": ["Tea", "Coffee"]}, []).is_undecided()
+
+
+@pytest.mark.parametrize("is_approval", [False, True])
+@pytest.mark.parametrize(("answers", "is_undecided"), [(3, True), (4, False)], ids=["lead", "decision"])
+def test_a_lead_can_still_change(is_approval: bool, answers: int, is_undecided: bool) -> None:
+    question = Question(Commune(6), is_approval=is_approval)
+    question.answer(range(answers), "yes")
+    question.report()
+    council = question.top.world.council
+    assert can_missing_votes_decide(council, council.box.ballots[question.id], lambda _: 1) == is_undecided
+    assert question.count() in ("yes", True)

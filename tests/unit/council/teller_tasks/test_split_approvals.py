@@ -6,6 +6,7 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.teller_tasks.split_approvals import was_approval_split
 from protocol.council.voting.decision_record import is_decision_adopted, read_decision
 from tests.support.councils.real_charters import DAY, HOUR, TimedWitness
+from tests.support.federations import leads
 from tests.support.federations.endorsing_federations import found_commune, found_federation
 from tests.vectors.council_histories import run_tellers
 
@@ -100,3 +101,20 @@ def test_old_approvals_do_not_hold_up_the_next_ballot():
     valley.ballots.append(valley.ask())
     valley.answer((2, 2, "yes"))
     assert valley.run_until(19.2) == ["lapsed", "refused"]
+
+
+@pytest.mark.parametrize(("is_by_teller", "result"), [(True, "lapsed"), (False, "refused")])
+def test_a_lead_in_a_duplicate_is_an_approval_if_leads_count_there(is_by_teller, result):
+    communes = [leads.found_commune(name, 6) for name in ("Cedar", "Birch")]
+    tier = leads.federate(*communes)
+    world = tier.world
+    tier.tellers = [TellerTasks(world.council, world.teller.seed, TimedWitness(world))]
+    _, text = tier.adopt()
+    openers = None, None if is_by_teller else world.founder.device_seed(0)
+    ballots = [tier.ask(text, who=who, deadline=world.clock + 7 * DAY) for who in openers]
+    for place, ballot in enumerate(ballots):
+        leads.answer(communes[place], range(3), leads.build_answer(tier, ballot, "yes"))
+        tier.bring(place)
+        tier.tells(place, ballot)
+    run_tellers(world, tier.tellers, 12 * 86_400)
+    assert name_result(read_decision(world.council.box.ballots[ballots[0]].final.record)) == result
