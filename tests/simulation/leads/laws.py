@@ -46,18 +46,19 @@ def _find_binding_answer(story):
     """Return the commune's answer that its parent has to count, or None, and its source."""
     setting = story.setting
     decisions = story.list_decisions()
-    if decisions and _does_decision_count(setting):
-        return read_choice(decisions[-1]["split"][0][2]), "decision"
+    decided = read_choice(decisions[-1]["split"][0][2]) if decisions else None
+    if decisions and _does_decision_count(setting, decided):
+        return decided, "decision"
     lead = story.find_lead()
     if not decisions and lead in list_valid_choices(setting) and _do_leads_count(setting):
         return lead, "lead"
     return None, "neither"
 
 
-def _does_decision_count(setting):
+def _does_decision_count(setting, choice):
     if setting.is_approval or len(setting.above) == 1:
         return True
-    return setting.above[0] != "folkmoot/7" and setting.subject != "trees"
+    return setting.above[0] != "folkmoot/7" and choice in WORDS  # A middle tier converts no list.
 
 
 def _do_leads_count(setting):

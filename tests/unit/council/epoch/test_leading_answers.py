@@ -1,16 +1,23 @@
-"""A lead depends neither on the order in which answers arrive, nor on which teller is silent."""
+"""Which answers count for a lead. It depends neither on the order of their arrival, nor on which teller is silent."""
 
 from collections import Counter
 from random import Random
 
 import pytest
 
+from protocol.codec import encode
 from tests.attacks.councils import copy_council
 from tests.support.councils.four_tellers import HALLS, Network
 from tests.support.councils.restored_councils import back_up, build_resume
-from tests.support.federations.leads import LEAD_RULES, Cedar
+from tests.support.federations.leads import LEAD_RULES, Cedar, found_commune
 from tests.support.harness.repetitions import repetitions
 from tests.vectors.council_histories import run_tellers
+
+pytestmark = pytest.mark.slow
+
+
+def build_office(us, name):
+    return {"kind": "office", "office": name, "members": [us.council.id]}
 
 
 def press(us, place, choice, **more):
@@ -89,7 +96,7 @@ def test_a_motion_that_was_made_old_does_not_take_the_answers_with_it():
     us = Cedar(12, durations={"motion_epochs": 3})
 
     def decide_something_else():
-        us.home.decide({"kind": "office", "office": f"cook {us.council.head.number}", "members": [us.council.id]})
+        us.home.decide(build_office(us, f"cook {us.council.head.number}"))
 
     press(us, 0, "no")
     decide_something_else()
@@ -115,14 +122,13 @@ def test_after_a_restore_the_answers_of_the_restored_commune_count():
     assert us.count("yes") == "no"
 
 
-@pytest.mark.slow
 def test_a_flood_of_changed_answers_does_not_hold_up_other_decisions():
     us = Cedar(18)
     us.answer(range(3), "yes")
     us.answer(range(3, 6), "no")
     for number in range(600):
         press(us, 6, ("yes", "no")[number % 2])
-    motion = us.world.move(us.people[0], {"kind": "office", "office": "cook", "members": [us.council.id]})
+    motion = us.world.move(us.people[0], build_office(us, "cook"))
     for person in us.people[1:10]:
         us.world.assent(person, motion)
     run_tellers(us.world, us.home.tellers, 90)
@@ -136,3 +142,38 @@ def test_answers_from_before_the_upgrade_count_with_the_next_one():
     us.home.decide(us.home.build_charter_change(rules=[LEAD_RULES], purpose="Gardens"))
     us.answer([4], "yes")
     assert us.count("yes") == "no"
+
+
+def test_answers_that_have_grown_old_stay_out_of_the_count():
+    counted = []
+    for decisions in (2, 3):
+        us = Cedar(12, durations={"motion_epochs": 3})
+        for place in range(2):
+            press(us, place, "no")
+        us.world.move(us.people[0], build_office(us, "gardener"))
+        for number in range(decisions):  # No epoch comes in between, so the old motion is still open.
+            motion = us.world.move(us.people[0], build_office(us, f"cook {number}"))
+            for person in us.people[1:7]:
+                us.world.assent(person, motion)
+        us.answer([2], "no")
+        counted.append(us.count("yes"))
+    assert counted == ["no", "yes"]
+
+
+def test_a_count_includes_abstentions_and_answers_that_are_not_recorded():
+    us = Cedar(12)
+    for place, choice in enumerate(["yes", "yes", "yes", "no", "abstain"]):
+        press(us, place, choice)
+    count = us.council.count_answers(us.valley.id, us.question)
+    assert [len(count.groups[encode(choice)]) for choice in ("yes", "no", "abstain")] == [3, 1, 1]
+    assert (count.sides, count.lead) == (4, encode("yes"))
+    assert not us.council.head.leads
+
+
+def test_in_a_council_with_seats_an_answer_neither_leads_nor_ends_another():
+    us = Cedar(12)
+    us.home.seat(found_commune("Twig", 3))
+    earlier = press(us, 0, "yes")
+    us.answer(range(4), "no")
+    assert not us.council.pending().motions[earlier].withdrawn
+    assert us.count("yes") == "yes"

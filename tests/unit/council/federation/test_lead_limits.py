@@ -15,6 +15,8 @@ from tests.support.federations.leads import (
     hear_answers,
 )
 
+pytestmark = pytest.mark.slow
+
 THOSE_WHO_VOTE = {"ballots": {"quorum": ["at_least", 1, 5]}}
 
 

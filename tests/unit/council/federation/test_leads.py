@@ -24,6 +24,8 @@ from tests.support.federations.leads import (
 )
 from tests.vectors.council_histories import run_tellers
 
+pytestmark = pytest.mark.slow
+
 THOSE_WHO_VOTE = {"ballots": {"quorum": ["at_least", 1, 5]}}
 
 
@@ -147,7 +149,7 @@ def test_a_newcomer_counts_and_someone_who_has_left_does_not():
     assert us.count("yes") == "no"
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_commune_that_only_answers_can_do_so_for_ever():
     us = Cedar(9)
     for number in range(260):

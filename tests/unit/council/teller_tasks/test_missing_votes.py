@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from protocol.council.teller_tasks.missing_votes import can_missing_votes_decide
+from protocol.council.teller_tasks.missing_votes import can_missing_votes_decide, can_missing_votes_decide_extension
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.federations.lead_questions import Commune, Question
@@ -64,6 +64,7 @@ def test_one_missing_voter_is_enough_in_an_election(voted: int) -> None:
 def test_late_vote_is_missing() -> None:
     vote = Vote(SIMPLE, ["yes"] * 3)
     assert vote.is_undecided(late=vote.casts[0])
+    assert not can_missing_votes_decide_extension(vote.world.council, vote.ballot)
 
 
 @pytest.mark.parametrize("voted", [3, 4])
