@@ -81,6 +81,8 @@ def _label_answer(trace: TraceSummary, index: int, choice: str) -> str:
         return f"{who} {action}" if action else f"{who} said {choice}"
     if action:
         return f"one member {action}"
+    if trace.steps[index].is_lead and trace.steps[index].people is None:
+        return "one answer"
     return "one assent" if trace.steps[index].people is None else f"one vote: {choice}"
 
 
@@ -95,6 +97,8 @@ def _draw_card(drawing: Drawing, y: float, step: TraceSummaryStep, below: str | 
     drawing.rect(_MARGIN - 16, y, _WIDTH - 2 * _MARGIN + 32, _CARD_HEIGHT - 8, mix_colour(LINE_COLOUR, 0.35), round=10)
     drawing.text(_MARGIN, y + 30, shorten_to_width(step.name, 20, _NAME_WIDTH), size=20, bold=True)
     count = f"{step.voted} assented" if step.people is None else f"{step.voted} of {step.people} voted"
+    if step.is_lead and step.people is None:
+        count = f"{step.voted} first made it lead"
     max_width = _NAME_WIDTH - estimate_width(f" · {count}", 16)
     figure = count if step.figures is None else f"{shorten_to_width(step.figures, 16, max_width)} · {count}"
     drawing.text(_WIDTH - _MARGIN, y + 30, step.approval or figure, size=16, anchor="end", colour=HINT_COLOUR)

@@ -11,6 +11,7 @@ from node.formats.i18n.languages import gettext_noop
 from node.views.messages.ballots.ballot_events import describe_ballot
 from node.views.messages.discussion.attachments import describe_version
 from node.views.messages.failure_reasons import NOT_ENDORSED, describe_failure
+from node.views.messages.federation.lead_entries import describe_lead_entry
 from node.views.messages.federation.referrals import find_entry_referral, find_referral
 from node.views.messages.federation.reviews import describe_new_questions, describe_review_effect
 from node.views.messages.federation.seats import describe_carried
@@ -51,6 +52,8 @@ def describe_effect(service: CouncilSource, council: Council, names: PeopleNames
         return text
     if kind in TABLE["titles"] and "referred" not in effect:
         return _describe_applied(service, council, names, effect)
+    if effect["kind"] == "lead":
+        return describe_lead_entry(service, council, names, effect)
     if effect["kind"] == "carried":
         return describe_carried(names, effect) + describe_new_questions(service, council, names, effect)
     if effect["kind"] in ("endorsed", "stayed"):

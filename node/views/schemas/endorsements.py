@@ -36,6 +36,8 @@ class EndorserAnswer(Answer, frozen=True):
     """True if the `no` is that of a federation. It says no whenever too few of its councils agree, even by silence."""
     is_federation: bool = False
     """True if the council has shown that it has member councils itself."""
+    is_lead: bool = False
+    """True if `state` is no decision of the council, but the leading answer of its members (`folkmoot/9`)."""
 
     @property
     def shown_state(self) -> str:

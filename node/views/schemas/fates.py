@@ -47,3 +47,5 @@ class LastAnswer(Answer, frozen=True):
     """If `instructed`: the name of the delegate's council."""
     instruction: str | None = None
     """If `instructed`: the vote that this council decided, in words; null if it only limited the choices."""
+    is_lead: bool = False
+    """True if `instruction` is no decision, but the leading answer of that council's members."""

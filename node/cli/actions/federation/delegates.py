@@ -77,9 +77,9 @@ def _explain_ended_mandate(name: str, parent: str, mandate: VoiceAnswer) -> str:
 
 
 def find_instruction(answer: BallotAnswer, seat: str) -> str | None:
-    """Return in words how the council with the membership `seat` has told its delegate to vote, or None."""
+    """Return in words how the council with the membership `seat` has decided that its delegate votes, or None."""
     seat_vote = next((vote.seat for vote in answer.votes if vote.voter.membership == seat), None)
-    return None if seat_vote is None else seat_vote.says or seat_vote.may
+    return None if seat_vote is None or seat_vote.says_lead else seat_vote.says or seat_vote.may
 
 
 def describe_ignored_vote(answer: BallotAnswer, seat: str) -> str | None:
@@ -91,11 +91,9 @@ def describe_ignored_vote(answer: BallotAnswer, seat: str) -> str | None:
     """
 
     seat_vote = next((vote.seat for vote in answer.votes if vote.voter.membership == seat), None)
-    if (
-        seat_vote is None
-        or seat_vote.said == seat_vote.says
-        or (seat_vote.verdict != "differs" and seat_vote.says is None)
-    ):
+    if seat_vote is None or seat_vote.says_lead or (seat_vote.is_lead and seat_vote.later is None):
+        return None
+    if seat_vote.said == seat_vote.says or (seat_vote.verdict != "differs" and seat_vote.says is None):
         return None
     instruction = (
         f"only allows you to choose from {seat_vote.may}"

@@ -65,10 +65,12 @@ def describe_tier_vote(parts: Sequence[StandAnswer]) -> list[str]:
 def _list_seat_choices(seat: SeatVote) -> Iterator[tuple[str, str, str]]:
     """Yield who chose, their yes or no, and a remark on whether it counts."""
     if seat.told is not None:
-        yield "instructed to answer", seat.told, ""
+        yield "leading answer" if seat.is_lead else "instructed to answer", seat.told, ""
     if seat.later is not None:
-        yield "new instruction", seat.later, ", which was not counted" if seat.late else ", which is on its way"
+        label = "new leading answer" if seat.is_later_lead else "new instruction"
+        yield label, seat.later, ", which was not counted" if seat.late else ", which is on its way"
     if seat.said is not None:
-        yield f"{seat.delegate} answered", seat.said, ", which has no effect" if seat.verdict == "differs" else ""
+        remark = ", which counts only without a leading answer" if seat.is_lead else ", which has no effect"
+        yield f"{seat.delegate} answered", seat.said, remark if seat.verdict == "differs" else ""
     for former in seat.former:
         yield f"former delegate {former.delegate} answered", former.said, ", which does not count"

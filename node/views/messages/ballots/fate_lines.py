@@ -6,7 +6,7 @@ from typing import Any, Final, NamedTuple
 from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages.ballots.ballot_ends import describe_early_end
 from node.views.messages.ballots.vote_counts import format_choice
-from node.views.messages.federation.seat_status import translate_choice
+from node.views.messages.federation.seat_status import LEAD_NOTE, translate_choice
 from node.views.messages.reader_context import Reader, StatusText
 from node.views.schemas.ballots import BallotAnswer, QuestionAnswer
 from node.views.schemas.fates import LastAnswer
@@ -106,9 +106,12 @@ def list_fate_sentences(last: LastAnswer, setting: FateSetting, reader: Reader) 
             yield word("outranked", last.choice)
     elif last.instruction is not None:
         decided = translate_choice(last.instruction, language)
-        yield language.gettext(
-            "%(council)s decided “%(answer)s”. That counts instead.", council=last.council, answer=decided
-        )
+        template = gettext_noop("%(council)s decided “%(answer)s”. That counts instead.")
+        if last.is_lead and setting.is_over:
+            template = gettext_noop("“%(answer)s” led among the members of %(council)s. That counts instead.")
+        elif last.is_lead:
+            template = LEAD_NOTE
+        yield language.gettext(template, council=last.council, answer=decided)
     else:
         if fate == "instructed":
             yield word("void", last.choice, why=language.gettext("%(council)s has ruled it out", council=last.council))

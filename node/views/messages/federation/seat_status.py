@@ -1,9 +1,15 @@
 """Describe the status of a parent council's ballot to a delegate, who votes in it on behalf of a member council."""
 
-from node.formats.i18n.languages import Language
+from typing import Final
+
+from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS
 from node.views.messages.reader_context import Reader, StatusText
 from node.views.schemas.ballots import BallotAnswer, QuestionAnswer, SeatVote, VoterAnswer
+
+LEAD_NOTE: Final = gettext_noop(
+    "“%(answer)s” leads among the members of %(council)s. Your vote counts if no answer leads at the end."
+)
 
 
 def translate_choice(choice: str, language: Language) -> str:
@@ -29,7 +35,7 @@ def describe_settled_seat(entry: VoterAnswer, language: Language, *, unseen: boo
     name = entry.voter.name
     if seat is None:
         return None
-    if seat.says is not None:
+    if seat.says is not None and not seat.says_lead:
         text = language.gettext(
             "%(council)s has answered: %(what)s. That is your vote; you do not need to do anything.",
             council=name,
@@ -78,6 +84,9 @@ def list_seat_notes(entry: VoterAnswer, language: Language, question: QuestionAn
                 people=language.format_list(others),
             )
         )
+    if seat.says is not None and seat.says_lead and not (entry.last and entry.last.is_lead):
+        what = translate_choice(seat.says, language)
+        notes.append(language.gettext(LEAD_NOTE, council=entry.voter.name, answer=what))
     if seat.may is not None:
         text = language.gettext(
             "%(council)s lets you choose from these: %(what)s.", council=entry.voter.name, what=seat.may

@@ -340,7 +340,9 @@ def _format_verdict(facts: BallotFacts, verdict: _Verdict, reader: Membership, h
     decided = None
     if instruction is not None and instruction.split:
         decided = describe_instruction(build_shown_question(facts.names, ballot), instruction)
-    can_change = has_revision and facts.takes_votes and verdict.why in (None, "device") and decided is None
+    is_lead = instruction is not None and instruction.is_lead
+    is_free = decided is None or is_lead  # A lead can still end.
+    can_change = has_revision and facts.takes_votes and verdict.why in (None, "device") and is_free
     signer = ballot.now(Membership(standing.voter)) if isinstance(standing, ProxyVote) else reader
     return LastAnswer(
         fate=verdict.fate,
@@ -355,4 +357,5 @@ def _format_verdict(facts: BallotFacts, verdict: _Verdict, reader: Membership, h
         proxy=None if signer == reader else facts.names.person(signer).name,
         council=None if instruction is None else facts.names.person(reader).name,
         instruction=decided,
+        is_lead=is_lead,
     )

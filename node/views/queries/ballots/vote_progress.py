@@ -93,9 +93,13 @@ def _follow_vote(facts: BallotFacts, id: bytes) -> ProgressAnswer:
         and cast in compliance.said
         and cast not in compliance.against
     ):
+        if compliance.point.is_lead:
+            return ProgressAnswer.done("The members' leading answer was counted, and this vote was the same.")
         return ProgressAnswer.done("The council's instruction was counted, and this vote followed it.")
     if (failure := _find_vote_failure(facts, cast)) is not None:
         return failure
+    if compliance and compliance.point.is_lead:
+        return ProgressAnswer.failed("overridden", "The members' leading answer was counted instead of this vote.")
     if counted is not None:
         return _OMITTED if facts.is_received(cast) else _LATE
     if has_lost_mandate(facts, cast):

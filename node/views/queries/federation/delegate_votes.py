@@ -32,7 +32,7 @@ class DelegateVote(NamedTuple):
 
     seat: Membership
     instruction: Instruction | None
-    """The council's decision on how to vote, as the ballot has received it."""
+    """The council's decision on how to vote, or its lead (`is_lead`), as the ballot has received it."""
     undelivered: Instruction | None
     """A later decision that the ballot has not received, or received too late."""
     has_delegate: bool
@@ -54,8 +54,11 @@ class DelegateVote(NamedTuple):
 
     @property
     def is_overruled(self) -> bool:
-        """True if the delegate's vote has no effect because it contradicts how their council decided to vote."""
-        if self.instruction is None or self.own is None:
+        """True if the delegate's vote has no effect because it contradicts how their council decided to vote.
+
+        A lead is no such decision: the delegate is asked to vote in case it ends.
+        """
+        if self.instruction is None or self.instruction.is_lead or self.own is None:
             return False
         if self.instruction.allowed:
             return self.own.choice not in self.instruction.allowed
@@ -206,7 +209,7 @@ def _find_undelivered(ballot: Ballot, state: EpochLink, compliance: InstructionC
     state: the member council's signed state, from which the instruction is read.
     compliance: the ballot's record of the latest instruction from that council; None if it has received none.
     """
-    instruction = state.instructions.get((ballot.council, ballot.id))
+    instruction = state.instructions.get((ballot.council, ballot.id)) or ballot.standpoints.read_lead(state.leads)
     if (
         instruction is None
         or ballot.body.hidden

@@ -12,7 +12,7 @@ from node.support.white_space import collapse_spaces
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_counted_votes
 from node.views.queries.ballots.ballot_states import is_undecided
-from node.views.queries.federation.instructions import latest_instruction
+from node.views.queries.federation.instructions import find_latest_answer
 from node.views.queries.motions.twins import group_twins
 from node.views.schemas.endorsements import EndorserAnswer
 from protocol.council.council import Council
@@ -96,19 +96,22 @@ def _build_endorser_answer(
     )
     if state == "silent" and context.counting is None:
         # Tellers that failed to count may also have failed to record an answer.
-        given = latest_instruction(service, council, child, ballot.id)
+        given = find_latest_answer(service, council, child, ballot)
         if given is not None and not given.alone and [share for share, _ in given.split] == [1]:
             for answer in _ANSWER_TEXTS:
                 if answer == given.split[0][1]:
                     state = answer
                     instruction = given
     is_federation = has_seats(service, council, seat)
+    is_lead = instruction is not None and instruction.is_lead
     too_few_agreed = state == "no" and (child_ballot is not None or is_federation)
     if too_few_agreed:
         status = "did not get enough agreement from its councils"
+    elif is_lead:
+        status = f"{_ANSWER_TEXTS[state]}, as that answer {'led' if ballot.certified else 'leads'} among its members"
     elif instruction is not None:
         status = _ANSWER_TEXTS.get(state, "answers")
-    elif (uncounted := latest_instruction(service, council, child, ballot.id)) is not None:
+    elif (uncounted := find_latest_answer(service, council, child, ballot)) is not None:
         status = _describe_uncounted_instruction(uncounted, is_over=state == "silent")
     elif state == "silent":
         status = "has no recorded answer"  # It may have given one that has not reached this node.
@@ -129,6 +132,7 @@ def _build_endorser_answer(
         here=child_council is not None,
         councils=councils,
         too_few_agreed=too_few_agreed,
+        is_lead=is_lead,
         is_federation=is_federation,
     )
 
@@ -168,7 +172,9 @@ def _describe_uncounted_instruction(instruction: Instruction, *, is_over: bool) 
         return "answered without asking its own member councils, which does not count"
     if len(instruction.split) != 1 or instruction.split[0][0] != 1:
         return "gave no clear answer, which does not count"
-    return f"answered {instruction.split[0][1]}, {'but this was not counted' if is_over else 'but this has not arrived yet'}"
+    choice = instruction.split[0][1]
+    answer = f"has {choice} in the lead" if instruction.is_lead else f"answered {choice}"
+    return f"{answer}, {'but this was not counted' if is_over else 'but this has not arrived yet'}"
 
 
 def find_child_ballot(child: Council, parent: bytes, ballot: bytes) -> Ballot | None:

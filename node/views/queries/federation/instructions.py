@@ -1,5 +1,6 @@
 """How a council decided that its delegate votes in a parent council (an instruction), and the motions for that."""
 
+from collections.abc import Mapping
 from typing import NamedTuple
 
 from node.engine.councils.history_index import fold_epochs
@@ -12,7 +13,8 @@ from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.epoch.record import Motion
 from protocol.council.epoch_entry import InstructEntry
 from protocol.council.operations.seats import Instruct
-from protocol.light_client.instruction import Instruction, apply_instruction
+from protocol.council.voting.ballot import Ballot
+from protocol.light_client.instruction import Instruction, apply_instruction, apply_lead
 
 
 def latest_instruction(service: CouncilSource, parent: Council, child: bytes, ballot: bytes) -> Instruction | None:
@@ -26,6 +28,31 @@ def latest_instruction(service: CouncilSource, parent: Council, child: bytes, ba
         links = [link for link in parent.head.seats.values() if link.council == child]
         return links[0].instructions.get((parent.id, ballot)) if links else None
     return own_instruction(council, parent.id, ballot)
+
+
+def find_latest_answer(service: CouncilSource, parent: Council, child: bytes, ballot: Ballot) -> Instruction | None:
+    """Return `latest_instruction`, or else the council's recorded lead, if that counts in the parent's `ballot`."""
+    if (decided := latest_instruction(service, parent, child, ballot.id)) is not None:
+        return decided
+    if (council := service.councils.get(child)) is not None:
+        return ballot.standpoints.read_lead(map_sent_leads(council))
+    link = next((link for link in parent.head.seats.values() if link.council == child), None)
+    return None if link is None else ballot.standpoints.read_lead(link.leads)
+
+
+def map_sent_leads(council: Council) -> Mapping[tuple[bytes, bytes], Instruction]:
+    """Return a council's leads as its parents read them. Unlike `head.leads`, this includes those of relays."""
+    return _index_leads(council)
+
+
+def _add_leads(leads: dict[tuple[bytes, bytes], Instruction], _: Council, link: BranchEpoch) -> None:
+    for entry in link.effects:
+        if (after := apply_lead(leads, link.number, dict(entry))) is not leads:
+            leads.clear()
+            leads.update(after)
+
+
+_index_leads = fold_epochs(dict[tuple[bytes, bytes], Instruction], _add_leads)
 
 
 def own_instruction(council: Council, parent: bytes, ballot: bytes) -> Instruction | None:

@@ -16,7 +16,7 @@ from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_counted_votes, read_choice
 from node.views.queries.ballots.voting_time import has_stopped
-from node.views.queries.federation.instructions import latest_instruction, list_proposed_instructions
+from node.views.queries.federation.instructions import find_latest_answer, list_proposed_instructions
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.views.schemas.ballots import FormerSeatVote, SeatVote, SeatWish
 from protocol.council.council import Council
@@ -46,6 +46,8 @@ class SeatInstructions(NamedTuple):
     received: the one that the ballot has received.
     later: a newer one that it has not.
     binding: the one that binds the delegate: the latest known or, once voting is over, the received one.
+
+    Each of them can be a lead.
     """
 
     received: Instruction | None
@@ -70,9 +72,9 @@ class SeatPosition(NamedTuple):
 
     @property
     def can_choose(self) -> bool:
-        """Whether there is a delegate, and no instruction takes the place of their vote."""
+        """Whether there is a delegate, and no decision takes the place of their vote."""
         binding = self.instructions.binding
-        return self.device is not None and (binding is None or not binding.split)
+        return self.device is not None and (binding is None or binding.is_lead or not binding.split)
 
 
 class SeatVotes:
@@ -121,9 +123,19 @@ class SeatVotes:
             received = None if compliance is None else compliance.point.instruction
             later = _find_later_instruction(self._service, self._parent, ballot, seat, child, received)
             binding = received if later is None or self._is_over else later
+            if not self._is_over and later is None and self._has_lead_ended(child, received):
+                binding = None
             # A council cannot instruct its delegate in a ballot with hidden votes.
             self._instructions[seat] = SeatInstructions(received, later, None if ballot.body.hidden else binding)
         return self._instructions[seat]
+
+    def _has_lead_ended(self, child: bytes, received: Instruction | None) -> bool:
+        """Return whether this node knows that the lead which the ballot has `received` no longer stands."""
+        if received is None or not received.is_lead:
+            return False
+        log = self._service.councils.get(child)
+        is_current = log is None or log.head.number >= received.number
+        return is_current and find_latest_answer(self._service, self._parent, child, self._ballot) is None
 
     def find_position(self, seat: Membership, casts: list[CastVote]) -> SeatPosition:
         """Return the facts that `build` puts into words. It takes the same arguments."""
@@ -191,6 +203,8 @@ class SeatVotes:
             person=get_person(device),
             voted_first=self._is_first(seat, own_votes[0], received) if own_votes and received else None,
             former=former,
+            is_lead=received is not None and received.is_lead,
+            is_later_lead=later is not None and later.is_lead,
             **({} if is_over or ballot.body.hidden else _build_wishes(service, child, ballot, question)),
         )
         is_missed = later is not None and _is_left_out(parent, ballot, _list_reports(ballot, seat, later))
@@ -252,6 +266,8 @@ def is_against_instruction(
 ) -> bool:
     """Return whether a delegate's `choice` in an open ballot contradicts the latest instruction that this node knows.
 
+    A lead rules nothing out, because the delegate's vote counts if it ends.
+
     seat: the membership of the delegate's council.
     """
     compliance = ballot.obedience().get(seat)
@@ -261,7 +277,7 @@ def is_against_instruction(
 
 
 def _contradicts(ballot: Ballot, instruction: Instruction | None, choice: Any) -> bool:
-    if instruction is None or ballot.body.hidden:
+    if instruction is None or instruction.is_lead or ballot.body.hidden:
         return False
     if instruction.split:
         return list(instruction.split) != [(Fraction(1), choice)]
@@ -280,7 +296,7 @@ def _find_later_instruction(
 
     seat, child: that council's membership and its id.
     """
-    later = latest_instruction(service, parent, child, ballot.id)
+    later = find_latest_answer(service, parent, child, ballot)
     if later is None or received is None or later.number > received.number:
         return later
     if later == received:
@@ -304,8 +320,10 @@ def _needs_delegate_vote(votes: list[CastVote], instruction: Instruction | None)
     votes: the delegate's votes so far, starting with the one that counts.
     instruction: the council's instruction on how to vote, if it gave one.
     """
-    if instruction is None or not instruction.allowed:
-        return instruction is None and not votes
+    if instruction is None or instruction.is_lead:  # A lead can still end.
+        return not votes
+    if not instruction.allowed:
+        return False
     return not votes or votes[0].choice not in instruction.allowed
 
 
@@ -404,7 +422,9 @@ def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool,
         own_vote = f"{delegate} voted {choice}"
         if vote.verdict == "differs":
             own_vote += ", which has no effect"
-    if endorsing and instruction is not None:
+    if vote.is_lead:
+        clauses = _describe_lead(vote, over=over)
+    elif endorsing and instruction is not None:
         clauses = [f"its council answered: {instruction}"]
     elif endorsing:
         clauses = [f"no answer from its council {'was counted' if over else 'has arrived'}"]
@@ -427,9 +447,30 @@ def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool,
             fate = "which the tellers did not count"
         else:
             fate = "which did not arrive there before the vote ended"
-        clauses.append(f"instructed to vote {vote.later}, {fate}")
+        later = (
+            f"{vote.later} began to lead among its members"
+            if vote.is_later_lead
+            else f"instructed to vote {vote.later}"
+        )
+        clauses.append(f"{later}, {fate}")
     clauses += [f"{clause}, which no longer counts" for clause in vote.lapsed]
     return [clause for clause in clauses if clause]
+
+
+def _describe_lead(vote: SeatVote, *, over: bool) -> list[str]:
+    """Describe the lead that a ballot has received, and the delegate's vote, which breaks no instruction."""
+    if over:
+        clauses = [f"{vote.told} led among its members, which counts as its vote"]
+    elif vote.says is None:
+        clauses = [f"{vote.told} no longer leads among its members, but that news has not arrived there yet"]
+    elif vote.later is not None:
+        clauses = [f"{vote.told} led among its members, which counts as its vote for now"]
+    else:
+        clauses = [f"{vote.told} leads among its members, which counts as its vote"]
+    if vote.said is None:
+        return clauses
+    effect = "which was not needed" if over else "which counts only if no answer leads at the end"
+    return [*clauses, f"{vote.delegate} voted {vote.said}, {effect}"]
 
 
 def list_replaceable_votes(ballot: Ballot, voter: Membership) -> list[CastVote]:

@@ -165,6 +165,8 @@ def _is_decided_without_vote(effect: EpochEntry) -> bool:
     That is so if members signed a motion for it (except for minor changes), or if it follows from the member councils'
     answers to a request to endorse a text. Other changes are listed with the ballots that decided them.
     """
+    if effect["kind"] == "lead":
+        return False  # It lists assents, but decides nothing.
     if effect["kind"] == "returned" and "why" in effect:
         return False  # No council answered. The entry of the decision itself says why it ended.
     by_motion = "assents" in effect and effect["kind"] not in _MINOR_EFFECTS
