@@ -16,7 +16,7 @@ from node.views.queries.federation.helper_ballots import describe_vote_above
 from node.views.queries.motions.assent_history import LONGEST_NOTICE_MS
 from node.views.queries.news_times import get_arrival
 from protocol.council.council import Council
-from protocol.council.epoch_entry import InstructEntry
+from protocol.council.epoch_entry import InstructEntry, LeadEntry
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
 
@@ -24,6 +24,9 @@ _DELIVERY_MS: Final = 15_000
 """How long an answer can be on its way without a note."""
 _WAITING: Final = gettext_noop(
     "We have decided our answer, but have no confirmation that it has reached %(council)s. It can arrive %(until)s. Check that our counting computer and theirs are on and online."
+)
+_LEAD_WAITING: Final = gettext_noop(
+    "One of our answers leads, but we have no confirmation that it has reached %(council)s. It can arrive %(until)s. Check that our counting computer and theirs are on and online."
 )
 _OVERDUE: Final = gettext_noop(
     "The time is up, and we have no confirmation that our answer has reached %(council)s, so it may not count. Check that our counting computer and theirs are on and online."
@@ -50,18 +53,21 @@ def list_delivery_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
         if len(arrivals) == len(counts) and expiry.has_expired(max([decided, *arrivals])):
             continue
         delivery = find_delivery(service, snapshot.council, epoch, entry)
-        if delivery is not None and (words := _describe_delivery(snapshot, parent, delivery, decided)):
+        if delivery is not None and (
+            words := _describe_delivery(snapshot, parent, delivery, decided, is_lead=entry["kind"] == "lead")
+        ):
             note = _build_note(snapshot, parent, delivery.ballot, words)
             notes.setdefault(note.id, note)
     yield from notes.values()
 
 
-def _list_recent_answers(snapshot: CouncilSnapshot) -> Iterator[tuple[int, InstructEntry]]:
-    """Yield `(epoch, entry)` for the instructions to parents whose logs are here, the latest first."""
+def _list_recent_answers(snapshot: CouncilSnapshot) -> Iterator[tuple[int, InstructEntry | LeadEntry]]:
+    """Yield `(epoch, entry)` for the instructions and leads for parents whose logs are here, the latest of each kind first."""
     council = snapshot.council
     parents = council.head.parents & snapshot.service.councils.keys()
-    for epoch, entry in reversed(list_entries(council, "instruct")) if parents else ():
-        if entry["kind"] != "instruct" or entry["parent"] not in parents:
+    entries = [*list_entries(council, "lead"), *list_entries(council, "instruct")] if parents else []
+    for epoch, entry in reversed(entries):
+        if entry["kind"] not in ("instruct", "lead") or entry["parent"] not in parents:
             continue
         # A teller's slow clock must not hide the note.
         time = max(get_epoch_time(council, epoch), council.time_of(entry["reason"]))
@@ -69,8 +75,10 @@ def _list_recent_answers(snapshot: CouncilSnapshot) -> Iterator[tuple[int, Instr
             yield epoch, entry
 
 
-def _describe_delivery(snapshot: CouncilSnapshot, parent: Council, delivery: Delivery, decided: int) -> str:
-    """Say what is wrong with an answer that was decided at this time (ms). Empty if nothing is."""
+def _describe_delivery(
+    snapshot: CouncilSnapshot, parent: Council, delivery: Delivery, decided: int, *, is_lead: bool
+) -> str:
+    """Say what is wrong with an answer that was recorded at this time (ms). Empty if nothing is."""
     language = snapshot.names.language
     name = snapshot.names.council(parent.id)
     if delivery.state in _LOSSES:
@@ -82,7 +90,9 @@ def _describe_delivery(snapshot: CouncilSnapshot, parent: Council, delivery: Del
         return language.gettext(_OVERDUE, council=name)
     if not snapshot.has_passed(decided + _DELIVERY_MS):
         return ""
-    return language.gettext(_WAITING, council=name, until=language.until(end, snapshot.now))
+    return language.gettext(
+        _LEAD_WAITING if is_lead else _WAITING, council=name, until=language.until(end, snapshot.now)
+    )
 
 
 def _build_note(snapshot: CouncilSnapshot, parent: Council, ballot: Ballot, words: str) -> AnswerNote:

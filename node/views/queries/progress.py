@@ -17,6 +17,7 @@ from node.views.queries.ballots.vote_progress import (
 from node.views.queries.discussion.alternatives import Wording
 from node.views.queries.discussion.proposal_status import ProposalStatuses
 from node.views.queries.federation.endorsements import get_endorsement
+from node.views.queries.federation.lead_progress import build_lead_progress
 from node.views.queries.ineffective_operations import reason_without_effect
 from node.views.queries.motions.assent_fate import find_item_fate
 from node.views.queries.motions.assent_lines import describe_assent_fate
@@ -111,6 +112,9 @@ def _follow_motion(service: CouncilSource, council: Council, id: bytes) -> Progr
             return _follow_decision(service, council, epoch, entry)
     if any(map(is_equal, council.coming_effects())):
         return _UNRECORDED
+    assert isinstance(fact.body, Move)
+    if (progress := build_lead_progress(service, council, fact.body.effect)) is not None:
+        return progress
     motion = build_motion_answer(service, council, PeopleNames(service, council), fact)
     if motion.state == "lapsed":
         return ProgressAnswer.failed("lapsed", f"This did not take effect: {describe_failure(motion.why)}.")

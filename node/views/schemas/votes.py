@@ -144,5 +144,7 @@ class CastDraft(Answer, frozen=True):
     """The request's `choice` or `answer` in the form that is signed; null if it had neither."""
     key_warnings: list[str] = msgspec.field(default_factory=list)
     """What to tell the member before a yes to new tellers: which computers have not confirmed their keys."""
+    implied: bytes | None = None
+    """With an open yes to an answer that can lead: that answer as an effect in CBOR, which the voter supports too."""
     key_refusal: str | None = None
     """Why no yes should be signed: a proposed teller's computer has reported another key. Otherwise null."""

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from protocol.council.operations.seats import Instruct
 
 _MAX_DENOMINATOR = 1_000_000
-_IMPLIED_ANSWER = "Your yes also makes the proposed answer your own answer to that vote, in place of any earlier one."
+IMPLIED_ANSWER = "Your yes also makes the proposed answer your own answer to that vote, in place of any earlier one."
 
 
 def pick_parent_ballot(client: Client, mandate: MandateAnswer, query: str) -> BallotAnswer:
@@ -91,7 +91,7 @@ def summarize_force(signer: Signer, ballot: str, binds: str | None = None) -> di
 def summarize_implied(signer: Signer, effect: "Instruct") -> dict[str, str]:
     """Return the row of a summary that says which answer `instruct_seat` signs too. Empty if no one reads it."""
     is_signed = is_at_terminal(signer.caller) and plan_motion(signer, effect).implied is not None
-    return {"Also": _IMPLIED_ANSWER} if is_signed else {}
+    return {"Also": IMPLIED_ANSWER} if is_signed else {}
 
 
 def instruct_seat(
@@ -118,7 +118,7 @@ def instruct_seat(
     if plan.implied is not None:
         show_reasons(signer, plan.implied)
         if not is_at_terminal(signer.caller) and not signer.caller.as_json:
-            print_notes([_IMPLIED_ANSWER])
+            print_notes([IMPLIED_ANSWER])
     _note_second_reason(signer, effect, plan.motions)
     try:
         (motion,) = confirm_and_sign(signer, [plan], params["reason"])

@@ -17,7 +17,7 @@ from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.log import ProgressAnswer
 from protocol.council.assembly.item_ballot import ProxyVote
 from protocol.council.council import Council
-from protocol.council.epoch_entry import InstructEntry
+from protocol.council.epoch_entry import InstructEntry, LeadEntry
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership
 from protocol.tellers.ballot_close import CastVote, choose_casts
@@ -41,6 +41,14 @@ _DELIVERIES: Final[dict[DeliveryState, ProgressAnswer]] = {
     "sent": ProgressAnswer.pending("This is decided, but the common council's tellers have not confirmed it yet."),
     "confirmed": _CONFIRMED,
     "counted": _COUNTED,
+}
+_LEAD_DELIVERIES: Final[dict[DeliveryState, ProgressAnswer]] = _DELIVERIES | {
+    "late": replace(_LATE, words="This answer led, but was not counted: too few tellers confirmed it on time."),
+    "sent": ProgressAnswer.pending("This answer leads, but the federation's tellers have not confirmed it yet."),
+    "confirmed": ProgressAnswer.done(
+        "This answer leads, and the federation's tellers have confirmed it. Further answers can still change that."
+    ),
+    "counted": ProgressAnswer.done("This answer led, and was counted."),
 }
 
 
@@ -134,11 +142,11 @@ def _find_vote_failure(facts: BallotFacts, cast: CastVote) -> ProgressAnswer | N
 
 
 def build_instruction_progress(
-    service: CouncilSource, council: Council, epoch: int, entry: InstructEntry
+    service: CouncilSource, council: Council, epoch: int, entry: InstructEntry | LeadEntry
 ) -> ProgressAnswer:
-    """Return whether an instruction that `council` has decided counts in its common council's ballot.
+    """Return whether an instruction or a lead of `council` counts in its common council's ballot.
 
-    epoch, entry: the number of the epoch that decided it, and the entry in its record.
+    epoch, entry: the number of the epoch that recorded it, and the entry in its record.
     """
     delivery = find_delivery(service, council, epoch, entry)
     is_unseen = (delivery is None or delivery.state == "sent") and not has_current_log(service, entry["parent"])
@@ -147,14 +155,14 @@ def build_instruction_progress(
     if delivery is None:
         return _follow_unreceived_answer(service, entry)
     if delivery.state != "void":
-        return _DELIVERIES[delivery.state]
+        return (_LEAD_DELIVERIES if entry["kind"] == "lead" else _DELIVERIES)[delivery.state]
     parent = service.councils[entry["parent"]]
     failure = _find_ballot_failure(_describe_ballot(service, parent, delivery.ballot))
     assert failure is not None
     return failure
 
 
-def _follow_unreceived_answer(service: CouncilSource, entry: InstructEntry) -> ProgressAnswer:
+def _follow_unreceived_answer(service: CouncilSource, entry: InstructEntry | LeadEntry) -> ProgressAnswer:
     """Return the progress of an answer for which the parent has no ballot here. It fails when the vote above ends."""
     parent = service.councils.get(entry["parent"])
     for path in () if parent is None else list_paths(service, parent):
@@ -163,7 +171,8 @@ def _follow_unreceived_answer(service: CouncilSource, entry: InstructEntry) -> P
             continue
         if ballot.certified or find_standing(service, path[-1], ballot).phase == "failed":
             return ProgressAnswer.failed("without-effect", "That vote has ended, and no ballot counted this answer.")
-    return ProgressAnswer.pending("This is decided, but this node does not have the common council's ballot.")
+    state = "This answer leads" if entry["kind"] == "lead" else "This is decided"
+    return ProgressAnswer.pending(f"{state}, but this node does not have the common council's ballot.")
 
 
 def _describe_ballot(service: CouncilSource, council: Council, ballot: Ballot) -> BallotAnswer:

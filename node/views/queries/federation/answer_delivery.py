@@ -1,4 +1,4 @@
-"""Find out whether a council's answer (an instruction) has reached its parent, and counts there.
+"""Find out whether a council's answer (an instruction or a lead) has reached its parent, and counts there.
 
 An answer to a vote from further up is followed into the parent's ballots on that vote, and no further.
 """
@@ -8,13 +8,13 @@ from typing import Final, Literal, NamedTuple, get_args
 from node.engine.councils.history_index import list_instructing_ballots
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.queries.ballots.ballot_states import find_standing
-from node.views.queries.federation.instructions import own_instruction
+from node.views.queries.federation.instructions import map_sent_leads, own_instruction
 from protocol.council.council import Council
-from protocol.council.epoch_entry import InstructEntry
+from protocol.council.epoch_entry import InstructEntry, LeadEntry
 from protocol.council.federation.seat_votes import Standpoint
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership
-from protocol.light_client.instruction import Instruction, apply_instruction, read_answer_ballot
+from protocol.light_client.instruction import Instruction, apply_instruction, apply_lead, read_answer_ballot
 from protocol.tellers.ballot_question import check_choice
 
 DeliveryState = Literal["no seat", "invalid", "overridden", "late", "omitted", "sent", "confirmed", "counted", "void"]
@@ -44,18 +44,29 @@ def list_receiving_ballots(parent: Council, question: bytes) -> list[Ballot]:
     return [one for one in accepted if one.opener is None] or accepted
 
 
-def find_delivery(service: CouncilSource, council: Council, epoch: int, entry: InstructEntry) -> Delivery | None:
-    """Return what has become of an instruction of `council`. None if no ballot on this node receives it.
+def find_delivery(
+    service: CouncilSource, council: Council, epoch: int, entry: InstructEntry | LeadEntry
+) -> Delivery | None:
+    """Return what has become of an instruction or a lead of `council`. None if no ballot on this node receives it.
 
-    epoch, entry: the number of the epoch that decided it, and the entry in its record.
+    epoch, entry: the number of the epoch that recorded it, and the entry in its record.
     """
     parent = service.councils.get(entry["parent"])
     if parent is None:
         return None
-    own = apply_instruction({}, epoch, dict(entry)).get((parent.id, entry["ballot"]))
-    is_latest = own is not None and _is_same(own, own_instruction(council, parent.id, entry["ballot"]))
+    question = parent.id, entry["ballot"]
+    ballots = list_receiving_ballots(parent, entry["ballot"])
+    if entry["kind"] == "lead":
+        leads = apply_lead({}, epoch, dict(entry))
+        own = leads.get(question)
+        latest = map_sent_leads(council).get(question)
+        ballots = [one for one in ballots if one.standpoints.read_lead(leads) is not None]
+    else:
+        own = apply_instruction({}, epoch, dict(entry)).get(question)
+        latest = own_instruction(council, *question)
+    is_latest = own is not None and _is_same(own, latest)
     deliveries = []
-    for ballot in list_receiving_ballots(parent, entry["ballot"]):
+    for ballot in ballots:
         if find_standing(service, parent, ballot).phase == "failed":
             deliveries.append(Delivery("void", ballot))
             continue

@@ -1,16 +1,19 @@
-"""The answer to a question that goes with endorsing the delegates' motion on it.
+"""The answer to a question that goes with endorsing the delegates' motion on it, or with a yes in our own ballot.
 
-The answer ballots would otherwise count a commune's older answer, and overrule what it has just endorsed.
+A commune's older answers would otherwise count above, and overrule what its members have just approved.
 """
 
 from msgspec.structs import replace
 
-from node.engine.councils.passed_questions import list_tellers_answers
+from node.engine.councils.passed_questions import list_tellers_answers, read_instruction
 from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.lead_conditions import does_lead_count
 from node.views.messages.federation.waiting_effects import find_asked_effect
 from node.views.queries.ballots.ballot_states import takes_votes
+from node.views.queries.federation.answer_delivery import list_receiving_ballots
 from node.views.schemas import AgreeingAnswer
 from protocol.codec import encode
+from protocol.council.epoch.leading_answers import is_answer
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 
@@ -37,6 +40,22 @@ def find_answer_with(service: CouncilSource, signed: object) -> Instruct | None:
     parent = service.councils.get(signed.parent)
     ballot = None if parent is None else parent.box.ballots.get(signed.ballot)
     return None if ballot is None else find_implied_answer(service, ballot)
+
+
+def find_answer_in_vote(service: CouncilSource, ballot: Ballot, choice: object) -> Instruct | None:
+    """Return the answer that a member signs with her vote in a commune's ballot on it, or None.
+
+    Only the noes in such a ballot count towards a lead by themselves. An answer is public, so a hidden or secret yes
+    signs none.
+    """
+    effect = read_instruction(ballot)
+    home = service.councils[ballot.council]
+    if choice not in ("yes", "agree") or ballot.secret or ballot.body.hidden:
+        return None
+    if effect is None or not is_answer(home.head, effect) or (parent := service.councils.get(effect.parent)) is None:
+        return None
+    running = (one for one in list_receiving_ballots(parent, effect.ballot) if takes_votes(service, parent, one))
+    return effect if any(does_lead_count(service, home, one) for one in running) else None
 
 
 def add_implied_answer(service: CouncilSource, signed: object, plan: AgreeingAnswer) -> AgreeingAnswer:
