@@ -117,6 +117,9 @@ class Reader:
         further up is followed into the common council's ballots, and no further. A node without that council's log
         cannot tell whether an answer was counted, and refuses with `kind` once it hears of the outcome.
 
+        Under `folkmoot/9`, an answer is also done while it leads, once the federation's tellers have confirmed that.
+        `get("/standing/BALLOT")` tells how the answers stand.
+
         Raise `Refused` if one has failed, with the rule `late`, `replaced`, `overridden`, `cancelled`, `rejected`,
         `not-endorsed`, `no-quorum`, `lapsed` or `without-effect`, or `kind` if there is nothing to wait for, as after a
         comment. Raise `TimeoutError`, which says what is missing and withdraws nothing, when the time is up.

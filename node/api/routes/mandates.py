@@ -5,14 +5,17 @@ from litestar.params import FromPath, FromQuery, JSONBody
 
 from node.api.routes.dependencies import NodeDependency
 from node.engine.councils.representation import limit_mandate_end
+from node.errors import Refused
 from node.views.queries.federation import mandates
 from node.views.queries.federation.answer_totals import get_answer_totals
 from node.views.queries.federation.delegate_assents import list_delegate_assents
+from node.views.queries.federation.question_standing import find_question_standing
 from node.views.queries.federation.requested_instructions import list_requested_instructions
 from node.views.queries.federation.seat_status import list_seat_standings
 from node.views.queries.federation.tier_drafts import plan_tier_votes
 from node.views.schemas.answer_totals import AnswerTotals
 from node.views.schemas.ballot_drafts import TierAnswerAsked, TierVotes
+from node.views.schemas.leads import AnswerStanding
 from node.views.schemas.mandates import (
     DelegateAssentAnswer,
     MandateAnswer,
@@ -94,6 +97,20 @@ def show_totals(local: NodeDependency, council: FromPath[str], ballot: FromPath[
     return get_answer_totals(local.service, local.get_council(council), parse_operation_id(ballot))
 
 
+@get(f"{_BASE}/standing/{{ballot:str}}", sync_to_thread=False)
+def show_standing(local: NodeDependency, council: FromPath[str], ballot: FromPath[str]) -> AnswerStanding:
+    """Return how the members' answers to a ballot above stand: which one leads, by how many, and whether that counts.
+
+    Refused with `no-standing` under rules before `folkmoot/9`, in a federation, and for an unknown ballot.
+
+    ballot: the id of a federation's ballot, or of a vote that it passes down.
+    """
+    standing = find_question_standing(local.service, local.get_council(council), parse_operation_id(ballot))
+    if standing is None:
+        raise Refused("no-standing", "No answer of this council can lead in that vote, or this node does not have it.")
+    return standing
+
+
 @post(f"{_BASE}/said/{{ballot:str}}/votes", status_code=200, sync_to_thread=False)
 def draft_tier_votes(
     local: NodeDependency, council: FromPath[str], ballot: FromPath[str], data: JSONBody[TierAnswerAsked]
@@ -107,6 +124,7 @@ def draft_tier_votes(
 
 ROUTES = [
     draft_tier_votes,
+    show_standing,
     show_totals,
     get_mandate_end,
     list_assents_above,

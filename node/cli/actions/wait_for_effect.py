@@ -7,6 +7,7 @@ import sys
 from collections.abc import Callable
 from typing import TypeVar
 
+from node.cli.actions.federation.answer_standing import format_standing
 from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import clean_text, print_notes, short_id
 from node.cli.terminal.page_terms import use_page_terms
@@ -100,11 +101,14 @@ def wait_for_motion(
     seconds: float | None,
     meanwhile: Callable[[], None] = lambda: None,
     no_say: str | None = None,
+    *,
+    or_recorded: bool = False,
 ) -> MotionAnswer:
     """Wait until a motion takes effect, lapses, or begins to wait for the member councils, and return it.
 
     meanwhile: called after each event while the motion is still open.
     no_say: as in `describe_motion_status`.
+    or_recorded: for an answer that can lead, also end once the tellers are reached and have nothing left to record.
     """
 
     def fetch_motion() -> MotionAnswer:
@@ -113,6 +117,9 @@ def wait_for_motion(
     def poll() -> MotionAnswer | None:
         answer = fetch_motion()
         if answer.state != "open":
+            return answer
+        is_recorded = or_recorded and answer.standing is not None and not answer.standing.is_waiting
+        if is_recorded and not is_counting_stopped(client, path):
             return answer
         meanwhile()
         return None
@@ -202,6 +209,9 @@ def describe_motion_status(answer: MotionAnswer, no_say: str | None = None) -> s
         return (
             f"Not in force yet: {proposed}. Enough delegates agree. {describe_endorsement_step(answer.referred or '')}"
         )
+    if answer.standing is not None and not answer.met and (answer.state == "open" or answer.is_lead):
+        opening = "Your answer is signed" if no_say is None else f"{no_say} The others are asked about this"
+        return "\n".join([f"{opening}: {proposed}.", *format_standing(answer.standing)])
     if answer.state == "lapsed" and answer.referred is not None:
         return f"This did not take effect: {proposed}. The reason: {describe_failure(answer.why)}."
     if answer.kind == "charter":  # its motion lists the changes

@@ -33,6 +33,7 @@ from node.views.schemas.federation_state import FederationActivity as Federation
 from node.views.schemas.federation_state import InstructionAnswer as InstructionAnswer
 from node.views.schemas.federation_state import QuestionProgress as QuestionProgress
 from node.views.schemas.joining import NameAnswer as NameAnswer
+from node.views.schemas.leads import AnswerStanding as AnswerStanding
 from node.views.schemas.log import OperationAnswer as OperationAnswer
 from node.views.schemas.log import ProgressAnswer as ProgressAnswer
 from node.views.schemas.maintenance import HeadsAnswer as HeadsAnswer

@@ -270,6 +270,8 @@ def _describe_motion(answer: MotionAnswer, reader: Reader) -> StatusText:
             "Decided: %(yes)s of us agreed.", "Decided: %(yes)s of us agreed.", answer.yes, yes=answer.yes
         )
         return StatusText("decided", text, (), (language.gettext(FINAL_NOTE),))
+    if answer.standing is not None and answer.is_lead and answer.state == "lapsed":
+        return StatusText("ended", answer.standing.summary, ())
     if answer.why == lapse_reasons.TOO_OLD:
         return StatusText("forgotten", language.gettext("Too few people agreed in time."), ("agree-anew",))
     if answer.state == "lapsed":
@@ -287,10 +289,11 @@ def _describe_motion(answer: MotionAnswer, reader: Reader) -> StatusText:
     if answer.met:
         text = language.gettext("Enough of us agree. It is decided as soon as the counting computer has received this.")
         return StatusText("enough", text)
-    if answer.lacks_shares:
+    if answer.standing is not None or answer.lacks_shares:
         has_agreed = any(assent.counts and assent.member.membership == reader.me for assent in answer.assents)
         actions = ("take-back",) if has_agreed else ("agree", "disagree", "ask")
-        return StatusText("agreed" if has_agreed else "open", _describe_missing_shares(answer, language), actions)
+        text = _describe_missing_shares(answer, language) if answer.standing is None else answer.standing.summary
+        return StatusText("agreed" if has_agreed else "open", text, actions)
     repeat_note = describe_repeated_assent(answer, reader)
     if repeat_note is not None:
         return StatusText("open", repeat_note, ("agree", "disagree", "ask"))
@@ -341,6 +344,8 @@ def format_tally(answer: MotionAnswer, of: str = "of", after: str = "") -> str:
 
     of, after: the words before and after the number of members who have to agree.
     """
+    if answer.standing is not None:
+        return f"{answer.yes}, {'leading' if answer.is_lead else 'not leading'}"
     if answer.lacks_shares:
         return f"enough members, but only {answer.shares} of {answer.all_shares} shares"
     heads = f"{answer.yes} {of} {answer.needed}{after}"

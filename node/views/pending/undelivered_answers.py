@@ -62,7 +62,7 @@ def list_delivery_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
 
 
 def _list_recent_answers(snapshot: CouncilSnapshot) -> Iterator[tuple[int, InstructEntry | LeadEntry]]:
-    """Yield `(epoch, entry)` for the instructions and leads for parents whose logs are here, the latest of each kind first."""
+    """Yield `(epoch, entry)` for instructions and then leads, the latest first, if the parent's log is here."""
     council = snapshot.council
     parents = council.head.parents & snapshot.service.councils.keys()
     entries = [*list_entries(council, "lead"), *list_entries(council, "instruct")] if parents else []

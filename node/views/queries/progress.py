@@ -118,6 +118,8 @@ def _follow_motion(service: CouncilSource, council: Council, id: bytes) -> Progr
     motion = build_motion_answer(service, council, PeopleNames(service, council), fact)
     if motion.state == "lapsed":
         return ProgressAnswer.failed("lapsed", f"This did not take effect: {describe_failure(motion.why)}.")
+    if not motion.met and motion.standing is not None:
+        return ProgressAnswer.pending(f"This answer does not lead. {motion.standing.summary}")
     if not motion.met:
         return ProgressAnswer.pending(f"The motion is open: {motion.yes} of the {motion.needed} needed agree.")
     return _UNRECORDED if motion.waits is None else ProgressAnswer.pending(f"The motion waits: {motion.waits}.")

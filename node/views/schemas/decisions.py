@@ -8,6 +8,7 @@ from node.views.schemas.annotations import FoldingAnswer, SummaryAnswer, TouchAn
 from node.views.schemas.base import Answer
 from node.views.schemas.effects import EffectRow
 from node.views.schemas.endorsements import EndorsementAnswer
+from node.views.schemas.leads import AnswerStanding
 from node.views.schemas.people import PersonAnswer
 
 
@@ -180,6 +181,13 @@ class MotionAnswer(Answer, frozen=True):
     """
     effect_notes: list[str] = msgspec.field(default_factory=list)
     """Warnings and consequences for those who are about to agree. Empty once the change is decided."""
+    standing: AnswerStanding | None = None
+    """For an undecided answer to a ballot above in which a lead counts: how all answers stand. Otherwise null.
+
+    Such an answer can be the council's vote with fewer than `needed`. It is `lapsed` after the count, even if it led.
+    """
+    is_lead: bool = False
+    """True if this answer is the `lead` of `standing`."""
     key_refusal: str | None = None
     """Why no one can agree on this node: a proposed teller has reported another key. Do not offer a yes then."""
     federation: str | None = None

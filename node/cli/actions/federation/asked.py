@@ -4,6 +4,7 @@ from collections.abc import Sequence
 
 from node.cli.actions.answer_hints import is_action_offered, is_answer_offered, suggest_answer
 from node.cli.actions.discussion.comment_output import show_comment
+from node.cli.actions.federation.answer_standing import fetch_standing, format_standing
 from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
 from node.cli.actions.federation.answer_warnings import describe_deciding_votes
 from node.cli.actions.federation.delegate_output import show_instruction_reason
@@ -93,13 +94,16 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         show_comment(comment)
         if reader := answer.arrived.get(comment.comment):
             print_lines(f"    (passed on to {one_line(reader, 80)})")
+    standing = fetch_standing(client, council, answer.id) if client and answer.asks else None
     if answer.passed is not None:
-        print_lines(["", *(one_line(line, 400) for line in (answer.binds, *answer.passed.progress) if line)])
+        print_lines(["", *(one_line(line, 600) for line in (answer.binds, *answer.passed.progress) if line)])
+    elif standing is not None:
+        print_lines(["", *([one_line(answer.binds, 600)] if answer.binds else []), *format_standing(standing)])
     elif answer.asks:
         print_lines(["", f"Our answer: {one_line(answer.instruction or 'not decided', 400)}"])
     if answer.advice_only and is_read_at_terminal():
         print_lines(["", one_line(answer.advice_only, 400)])
-    if client and not endorsement and answer.passed is None:
+    if client and not endorsement and answer.passed is None and standing is None:
         print_lines(format_totals(fetch_totals(client, council, answer.id)))
     _show_obstacle(answer, council)
     print_lines(describe_deciding_votes(answer, council))

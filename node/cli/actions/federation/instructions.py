@@ -20,7 +20,7 @@ from node.cli.actions.open_questions import fetch_answerable
 from node.cli.actions.signing import Signer
 from node.cli.actions.wait_for_effect import describe_motion_status, raise_if_lapsed
 from node.cli.terminal.confirmation import is_at_terminal
-from node.cli.terminal.formatting import clean_text, indent, one_line, print_lines, print_notes
+from node.cli.terminal.formatting import clean_text, indent, one_line, print_lines, print_notes, short_id
 from node.cli.terminal.selection import pick_operation
 from node.client import Client
 from node.client.motions import plan_motion
@@ -29,6 +29,7 @@ from node.formats.parsing.pledges import restore_question
 from node.views.schemas import MotionAnswer
 from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.mandates import MandateAnswer
+from protocol.ids import format_operation_id
 
 if TYPE_CHECKING:
     from protocol.council.operations.seats import Instruct
@@ -94,6 +95,21 @@ def summarize_implied(signer: Signer, effect: "Instruct") -> dict[str, str]:
     return {"Also": IMPLIED_ANSWER} if is_signed else {}
 
 
+def warn_of_missing_answer(signer: Signer, motion: MotionAnswer) -> None:
+    """Before an assent that approves the delegates' answer, say that it leaves the signer's own answer as it is."""
+    from protocol.council.operations.seats import Instruct
+
+    if motion.standing is None or motion.effect["split"] != [[1, 1, "yes"]]:
+        return
+    effect = Instruct(*(bytes.fromhex(motion.effect[name]) for name in ("parent", "ballot")), [(1, 1, "yes")])
+    if plan_motion(signer, effect).implied is not None:
+        command = f"moot endorse {short_id(format_operation_id(effect.ballot))} yes -c {short_id(motion.council)}"
+        print_notes(
+            "Warning: this approves the delegates' answer, but does not make it your own answer to that vote. "
+            f"Earlier answers could overrule it. To do both: {command}"
+        )
+
+
 def instruct_seat(
     signer: Signer,
     effect: "Instruct",
@@ -140,7 +156,7 @@ def _show_binding_status(signer: Signer, description: str, motions: Sequence[str
     """Print whether an answer binds the delegate. motions: that of the answer, then those for the helper ballots."""
     answer, *helpers = (fetch_motion_status(signer, one, params) for one in motions)
     undecided = [one for one in helpers if one.state != "effective"]
-    if not undecided or not (answer.met or answer.state == "effective"):
+    if answer.standing is not None or not undecided or not (answer.met or answer.state == "effective"):
         print_lines(describe_motion_status(answer, explain_missing_say(signer, answer.effect)))
     else:
         weakest = min(undecided, key=lambda one: one.yes)

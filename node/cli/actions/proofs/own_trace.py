@@ -2,6 +2,7 @@
 
 from msgspec.structs import replace
 
+from node.cli.actions.federation.answer_standing import fetch_standing
 from node.cli.actions.proofs.traces import summarize_with_quotes
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.context import CommandContext
@@ -115,9 +116,13 @@ def _load_local_details(
     me = next((member.membership for member in roll if member.person == person), None)
     if parent_ballot is None or me is None:
         return {member.person: member.name for member in roll}, []
+    standing = fetch_standing(client, last.council, parent_ballot)
     motions = client.get(f"/v1/councils/{last.council}/said/{parent_ballot}", list[WordAnswer], membership=me)
     # Several motions may propose the same instruction for different reasons. Show the one with the most assents.
     supported = {motion.words: motion for motion in reversed(motions) if motion.own == "yes" and not motion.decided}
+    if standing is not None:
+        own = [f"Your last answer was {one.words}." for one in supported.values()]
+        return {member.person: member.name for member in roll}, [standing.summary, *own]
     return {member.person: member.name for member in roll}, [
         f"You wanted {last.name} to vote {motion.words}. {motion.yes} of the {motion.needed} members needed agreed."
         for motion in supported.values()

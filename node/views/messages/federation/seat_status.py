@@ -104,6 +104,9 @@ def list_seat_wishes(entry: VoterAnswer, language: Language) -> tuple[str, ...]:
     seat = entry.seat
     if seat is None or seat.people is None:
         return ()
+    if seat.standing is not None:
+        summary = language.gettext("In %(council)s: %(words)s", council=entry.voter.name, words=seat.standing.summary)
+        return (summary,) if seat.standing.answers else ()
     return tuple(
         language.ngettext(
             "%(yes)s of the %(people)s in %(council)s says: %(what)s. Once %(needed)s agree, it is your vote.",

@@ -13,6 +13,7 @@ from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_counted_votes
 from node.views.queries.ballots.ballot_states import is_undecided
 from node.views.queries.federation.instructions import find_latest_answer
+from node.views.queries.federation.question_standing import find_question_standing
 from node.views.queries.motions.twins import group_twins
 from node.views.schemas.endorsements import EndorserAnswer
 from protocol.council.council import Council
@@ -108,7 +109,10 @@ def _build_endorser_answer(
     if too_few_agreed:
         status = "did not get enough agreement from its councils"
     elif is_lead:
-        status = f"{_ANSWER_TEXTS[state]}, as that answer {'led' if ballot.certified else 'leads'} among its members"
+        status = _describe_lead(state, is_over=bool(ballot.certified), is_federation=is_federation)
+        standing = None if child_council is None else find_question_standing(service, child_council, ballot.id)
+        if standing is not None and standing.lead is not None and standing.lead.choice == state and standing.lead_sides:
+            status += f", {standing.lead.count} of the {standing.lead_sides} who {'took' if ballot.certified else 'take'} a side"
     elif instruction is not None:
         status = _ANSWER_TEXTS.get(state, "answers")
     elif (uncounted := find_latest_answer(service, council, child, ballot)) is not None:
@@ -135,6 +139,11 @@ def _build_endorser_answer(
         is_lead=is_lead,
         is_federation=is_federation,
     )
+
+
+def _describe_lead(state: State, *, is_over: bool, is_federation: bool) -> str:
+    who = "communes" if is_federation else "members"
+    return f"{_ANSWER_TEXTS[state]}, as that answer {'led' if is_over else 'leads'} among its {who}"
 
 
 def has_seats(service: CouncilSource, council: Council, seat: Membership) -> bool:
@@ -211,6 +220,10 @@ def _describe_progress(
             and is_undecided(service, child, running)
         ):
             yield f"is voting on whether to say {_describe_choice(effect)}"
+    standing = find_question_standing(service, child, ballot)
+    if standing is not None and standing.counts and standing.answers:
+        figures = ", ".join(f"{one.count} {one.words.lower()}" for one in standing.answers)
+        yield f"has no leading answer yet: {figures}"
     counts = [
         (child.count(motion), motion.effect)
         for motion in group_twins(child).pending

@@ -17,8 +17,10 @@ from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_counted_votes, read_choice
 from node.views.queries.ballots.voting_time import has_stopped
 from node.views.queries.federation.instructions import find_latest_answer, list_proposed_instructions
+from node.views.queries.federation.leads import build_answer_standing
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.views.schemas.ballots import FormerSeatVote, SeatVote, SeatWish
+from node.views.schemas.leads import AnswerStanding
 from protocol.council.council import Council
 from protocol.council.federation.epochs_to_carry import is_on_branch
 from protocol.council.federation.seat_votes import InstructionCompliance, SplitChoice
@@ -203,6 +205,7 @@ class SeatVotes:
             person=get_person(device),
             voted_first=self._is_first(seat, own_votes[0], received) if own_votes and received else None,
             former=former,
+            standing=self._find_standing(child),
             is_lead=received is not None and received.is_lead,
             is_later_lead=later is not None and later.is_lead,
             **({} if is_over or ballot.body.hidden else _build_wishes(service, child, ballot, question)),
@@ -212,6 +215,11 @@ class SeatVotes:
             answer, over=self._is_certified, endorsing=ballot.endorsing, missed=is_missed, hidden=ballot.body.hidden
         )
         return msgspec.structs.replace(answer, words=words)
+
+    def _find_standing(self, child: bytes) -> AnswerStanding | None:
+        home = self._service.councils.get(child)
+        standing = None if home is None else build_answer_standing(self._service, home, self._ballot)
+        return standing if standing is not None and standing.counts else None
 
     def _is_first(self, seat: Membership, cast: CastVote, received: Instruction) -> bool:
         reports = (id for id in _list_reports(self._ballot, seat, received) if id in self._parent.dag.rows)

@@ -12,6 +12,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.views.queries.ballots.ballot_states import takes_votes
 from node.views.queries.discussion.proposal_status import get_adoption, group_adoption_motions
 from node.views.queries.federation.passed_questions import find_passed_question
+from node.views.queries.federation.question_standing import find_motion_standing
 from node.views.queries.last_answers import is_clearly_later
 from node.views.queries.motions.assent_history import (
     SignedAnswer,
@@ -25,6 +26,7 @@ from node.views.queries.motions.assent_history import (
 )
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from node.views.schemas.fates import Fate
+from node.views.schemas.leads import GivenAnswer
 from protocol.council import lapse_reasons
 from protocol.council.council import Council
 from protocol.council.operations.kinds import Admit, Effect
@@ -52,6 +54,7 @@ class AssentFate(NamedTuple):
     used: her assent that was counted in the decision.
     is_asked: whether she should answer once more, and can.
     is_noted: whether she has to be told, since something that she may not mean counts.
+    led: in words, the answer that led when voting ended above.
     """
 
     fate: Fate
@@ -62,6 +65,7 @@ class AssentFate(NamedTuple):
     is_open: bool
     is_asked: bool = False
     is_noted: bool = False
+    led: str | None = None
 
 
 def find_item_fate(service: CouncilSource, council: Council, id: bytes, member: bytes) -> AssentFate | None:
@@ -105,10 +109,19 @@ def find_assent_fate(service: CouncilSource, council: Council, motion: bytes, me
     found = AssentFate("confirmed", last, standing if is_open else [], decided, used, is_open)
     if decided is not None:
         return _judge_decided(service, council, found, decided)
+    if not is_open and (lead := _find_counted_lead(service, council, last[0])) is not None:
+        is_hers = last[0].agrees and get_effect(council, last[0].motion).data()["split"][0][2] == lead.choice
+        return found._replace(fate="counted" if is_hers else "lapsed", led=lead.words)
     if not is_open:
         return found._replace(fate="late" if lapse_reasons.SAME_DECIDED in reasons and last[0].agrees else "lapsed")
     voter = council.head.members.get(Membership(member))
     return _judge_open(service, council, found) if voter and voter.has_vote else found._replace(fate="void")
+
+
+def _find_counted_lead(service: CouncilSource, council: Council, answer: SignedAnswer) -> GivenAnswer | None:
+    """Return the lead that the ballot above had received at its end, on the question that `answer` is about."""
+    standing = find_motion_standing(service, council, get_effect(council, answer.motion))
+    return None if standing is None or standing.deadline is not None else standing.lead
 
 
 def _select_meant(

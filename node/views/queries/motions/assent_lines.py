@@ -83,6 +83,8 @@ def _list_answer_sentences(
 
 def _describe_plain_answer(found: AssentFate, answers: list[str], language: Language) -> str:
     """Return the sentence about an answer that needs no note. Without `answers`, she has withdrawn it."""
+    if answers and found.led is not None and found.fate == "lapsed":
+        return language.gettext("You said “%(answer)s”, but “%(other)s” led.", answer=answers[0], other=found.led)
     text = _ANSWER_TEXTS["counted" if found.used and not found.standing else found.fate]
     return language.gettext(text, answer=answers[0]) if answers else language.gettext(_WITHDRAWN)
 

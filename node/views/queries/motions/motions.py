@@ -22,6 +22,7 @@ from node.views.queries.federation.deciding_delegates import name_deciding_feder
 from node.views.queries.federation.late_instructions import find_referral_failure
 from node.views.queries.federation.mandate_renewal import list_lost_mandates
 from node.views.queries.federation.passed_questions import find_passed_question
+from node.views.queries.federation.question_standing import find_motion_standing
 from node.views.queries.motions.decision_status import describe_not_in_force, find_end_reason
 from node.views.queries.motions.group_seats import list_seat_warnings
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
@@ -170,6 +171,9 @@ def build_motion_answer(
     )
     if answer.state == "lapsed" and (change := find_overtaken_change(council, fact.id)) and change.merged:
         answer = replace(answer, carried_over=effect_data(change.merged.data()))
+    if settled is None and (standing := find_motion_standing(service, council, effect)) is not None:
+        is_lead = standing.lead is not None and standing.lead.choice == effect.data()["split"][0][2]
+        answer = replace(answer, standing=standing, is_lead=is_lead)
     referral = None if settled is None else find_entry_referral(council, settled[1])
     return answer if referral is None else _follow_referral(service, council, names, answer, referral)
 

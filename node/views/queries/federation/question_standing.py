@@ -1,0 +1,29 @@
+"""Find how a commune's answers stand (leads.py) from the id of a question, or from a motion that answers it."""
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.lead_conditions import get_lead_question
+from node.views.queries.federation.answer_delivery import list_receiving_ballots
+from node.views.queries.federation.leads import build_answer_standing
+from node.views.schemas.leads import AnswerStanding
+from protocol.council.council import Council
+from protocol.council.epoch.leading_answers import is_answer
+from protocol.council.operations.seats import Instruct
+
+
+def find_question_standing(service: CouncilSource, home: Council, question: bytes) -> AnswerStanding | None:
+    """Return `build_answer_standing` for the id of a parent's ballot, or of a vote that a parent passes down.
+
+    None also if no ballot on this node receives answers to that question.
+    """
+    parents = (service.councils[id] for id in sorted(home.head.parents & service.councils.keys()))
+    ballots = (one for parent in parents for one in list_receiving_ballots(parent, question))
+    standings = [build_answer_standing(service, home, one) for one in ballots if get_lead_question(one) == question]
+    return max(filter(None, standings), key=lambda one: (one.counts, one.deadline is not None), default=None)
+
+
+def find_motion_standing(service: CouncilSource, home: Council, effect: object) -> AnswerStanding | None:
+    """Return how the answers stand if a motion's `effect` is one of them, and a lead counts. Otherwise None."""
+    if not isinstance(effect, Instruct) or not is_answer(home.head, effect):
+        return None
+    standing = find_question_standing(service, home, effect.ballot)
+    return standing if standing is not None and standing.counts else None
