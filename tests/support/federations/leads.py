@@ -84,9 +84,10 @@ class Cedar:
 
     above: the rules of Valley. `rules` among the `terms` are those of Cedar.
     effect: takes Valley, and returns the effect of its ballot.
+    start: when to ask (ms), for a node with the real time.
     """
 
-    def __init__(self, size=30, above=LEAD_RULES, *, is_approval=False, question=PLAIN, effect=None, **terms):
+    def __init__(self, size=30, above=LEAD_RULES, *, is_approval=False, question=PLAIN, effect=None, start=0, **terms):
         self.home = found_commune("Cedar", size, **terms)
         self.world = self.home.world
         self.people = self.home.people
@@ -94,6 +95,8 @@ class Cedar:
         rule = {"threshold": ["at_least", 2, 3], "notice": 7 * 86_400}
         self.valley = federate(self.home, rules=above, name="Valley", endorsement=rule)
         self.top = top = self.valley.world
+        top.clock = max(top.clock, start)
+        self.world.clock = max(self.world.clock, start)
         self.home.decide(build_mandate(self.world, top, self.people[-1]))
         self.valley.bring(0)
         self.home.tellers = [TellerTasks(self.council, self.world.teller.seed, EarlyWitness())]

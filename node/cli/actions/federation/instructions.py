@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from msgspec.structs import replace
 
 from node.cli.actions.ballots.ballots import format_options, show_ballot_texts
+from node.cli.actions.federation.answer_standing import fetch_standing
 from node.cli.actions.federation.answer_warnings import describe_deciding_votes
 from node.cli.actions.federation.endorsement_output import format_answer_time
 from node.cli.actions.motions.motions import confirm_and_sign, fetch_motion_status, show_motion_status
@@ -23,7 +24,7 @@ from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.formatting import clean_text, indent, one_line, print_lines, print_notes, short_id
 from node.cli.terminal.selection import pick_operation
 from node.client import Client
-from node.client.motions import plan_motion
+from node.client.motions import lacks_implied_answer, plan_motion
 from node.errors import Refused
 from node.formats.parsing.pledges import restore_question
 from node.views.schemas import MotionAnswer
@@ -97,13 +98,9 @@ def summarize_implied(signer: Signer, effect: "Instruct") -> dict[str, str]:
 
 def warn_of_missing_answer(signer: Signer, motion: MotionAnswer) -> None:
     """Before an assent that approves the delegates' answer, say that it leaves the signer's own answer as it is."""
-    from protocol.council.operations.seats import Instruct
-
-    if motion.standing is None or motion.effect["split"] != [[1, 1, "yes"]]:
-        return
-    effect = Instruct(*(bytes.fromhex(motion.effect[name]) for name in ("parent", "ballot")), [(1, 1, "yes")])
-    if plan_motion(signer, effect).implied is not None:
-        command = f"moot endorse {short_id(format_operation_id(effect.ballot))} yes -c {short_id(motion.council)}"
+    if lacks_implied_answer(signer, motion):
+        ballot = format_operation_id(bytes.fromhex(motion.effect["ballot"]))
+        command = f"moot endorse {short_id(ballot)} yes -c {short_id(motion.council)}"
         print_notes(
             "Warning: this approves the delegates' answer, but does not make it your own answer to that vote. "
             f"Earlier answers could overrule it. To do both: {command}"
@@ -149,7 +146,18 @@ def instruct_seat(
         _show_binding_status(signer, description, [motion, *binding], params)
     else:
         show_motion_status(signer, motion, params, next_step)
+    _show_how_answers_count(signer, effect)
     return motion
+
+
+def _show_how_answers_count(signer: Signer, effect: "Instruct") -> None:
+    """Where a lead counts, say how to change one's answer. A terminal has shown the members' sentence before."""
+    ballot = format_operation_id(effect.ballot)
+    if signer.caller.as_json or fetch_standing(signer.client, signer.council.council, ballot) is None:
+        return
+    if (item := fetch_answerable(signer.client, signer.council.council, ballot)) is not None:
+        print_lines([] if is_at_terminal(signer.caller) else [one_line(item.binds or "", 600)])
+        print_lines("To change your answer, type the same command with another one.")
 
 
 def _show_binding_status(signer: Signer, description: str, motions: Sequence[str], params: Mapping[str, Any]) -> None:

@@ -1,0 +1,40 @@
+"""A JavaScript program gives answers that can lead, in the same bytes as the pages, and reads how they stand."""
+
+import json
+import shutil
+
+import pytest
+
+from scripts.npm import assemble
+from tests.support.federations.lead_laptops import BUDGET, ask, open_laptop, open_own_ballot
+from tests.support.nodes.example_programs import run_program
+
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the package is for it"),
+]
+
+PROGRAM = """
+import { Program } from "./folkmoot/program.js";
+const [question, ballot] = process.argv.slice(1);
+const program = await Program.open("key.json");
+const readAnswers = async () => (await program.get(`/standing/${question}`)).answers.map(({ choice, count }) => [choice, count]);
+await program.instruct(question, { Roof: 0, Well: 3 });
+const first = await readAnswers();
+await program.vote(ballot, "yes", { once: "vote" });
+console.log(JSON.stringify([first, await readAnswers()]));
+"""
+
+
+def test_a_program_joins_an_equal_budget_and_changes_its_answer_by_a_yes(tmp_path):
+    assemble(tmp_path / "folkmoot")
+    cedar = ask(question=BUDGET)
+    cedar.answer(range(2), [[1, 3]])
+    ballot = open_own_ballot(cedar, [[0, 1]])
+    with open_laptop(tmp_path, cedar, 5) as laptop:
+        key = {"format": "folkmoot program key", "council": laptop.council, "seed": cedar.people[5].device_seed().hex()}
+        (tmp_path / "key.json").write_text(json.dumps(key))
+        words = ("--input-type=module", "-e", PROGRAM, laptop.question, ballot)
+        done = run_program("node", *words, folder=tmp_path, home=laptop.home.path)
+    assert done.returncode == 0, done.stderr
+    assert json.loads(done.stdout) == [[[[[1, 3]], 3]], [[[[1, 3]], 2], [[[0, 1]], 1]]]
