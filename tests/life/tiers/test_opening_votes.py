@@ -34,6 +34,7 @@ from tests.life.tiers.passed_votes import open_answer_ballots, pass_down, propos
 from tests.life.tiers.region import build_instruction, open_region
 from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.councils.small_councils import default_rules
+from tests.support.federations.leads import LEAD_RULES
 from tests.support.federations.towers import build_tower
 from tests.support.harness.typist import type_line
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home
@@ -226,3 +227,25 @@ async def test_a_script_can_answer_before_the_tellers_have_asked_and_later_deleg
     later = plan(north.council, region.communes[1].seat)
     assert (later.openings, later.votes[format_operation_id(early)]) == ([], "yes")
     assert sorted(later.votes.values()) == ["no", "no", "yes", "yes"]
+
+
+async def test_an_assent_that_only_approves_the_delegates_answer_warns_and_names_a_command_that_gives_it(
+    tmp_path, capsys
+):
+    with default_rules(LEAD_RULES):
+        async with open_region(tmp_path, sizes=(9, 3, 3, 3)) as region:
+            region.service = region.hall.node.service
+            region.mill = mill = region.communes[0]
+            vote, asking = await propose_no(region)
+            effect = build_instruction(region.top.below[0], asking, "yes")
+            motion = mill.world.move(mill.people[2], effect)
+            await region.sync()
+            member = mill.people[1]
+
+            def act(_):
+                run_moot("assent", format_operation_id(motion), "-c", mill.id)
+                assert list_own_answers(region, member, vote) == []
+                run_moot(*capsys.readouterr().err.partition("To do both: moot ")[2].split()[:5])
+
+            await use_api(region, member, act)
+            assert list_own_answers(region, member, vote) == ["no"]
