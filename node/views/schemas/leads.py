@@ -5,7 +5,7 @@ from typing import Any
 from node.views.schemas.base import Answer
 
 
-class GivenAnswer(Answer, frozen=True):
+class SupportedAnswer(Answer, frozen=True):
     """One answer to a question from above, and how many members give it."""
 
     choice: Any
@@ -20,11 +20,11 @@ class AnswerStanding(Answer, frozen=True):
 
     decision: str | None
     """How the commune has decided to vote, in words; null if it has not."""
-    lead: GivenAnswer | None
+    lead: SupportedAnswer | None
     """The leading answer that the tellers have recorded. Once voting is over, the one that the ballot received."""
     lead_sides: int | None
     """How many took a side where `lead` has its count; null if only its recorded supporters are known."""
-    answers: list[GivenAnswer]
+    answers: list[SupportedAnswer]
     """The answers that stand, recorded or not, the best supported first."""
     sides: int
     """How many take a side: those who do not abstain, and those who voted against the best supported answer."""

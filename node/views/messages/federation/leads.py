@@ -1,10 +1,10 @@
 """Say which of a commune's answers is leading, and by how many. A lead is never called a decision."""
 
 from node.formats.i18n.languages import Language
-from node.views.schemas.leads import AnswerStanding, GivenAnswer
+from node.views.schemas.leads import AnswerStanding, SupportedAnswer
 
 
-def describe_standing(standing: AnswerStanding, due: GivenAnswer | None, language: Language) -> str:
+def describe_standing(standing: AnswerStanding, due: SupportedAnswer | None, language: Language) -> str:
     """Return `AnswerStanding.summary`. due: the answer that a new count would find in the lead."""
     if standing.lead is None and standing.deadline is None:
         return language.gettext("None of our answers was in the lead there when voting ended.")
@@ -22,7 +22,7 @@ def describe_standing(standing: AnswerStanding, due: GivenAnswer | None, languag
     return " ".join(sentences)
 
 
-def describe_lead(lead: GivenAnswer, sides: int | None, language: Language, *, is_over: bool = False) -> str:
+def describe_lead(lead: SupportedAnswer, sides: int | None, language: Language, *, is_over: bool = False) -> str:
     """Return a sentence such as `“Yes” is leading, with 6 of the 8 who take a side.`"""
     values = {"answer": lead.words, "number": language.number(lead.count)}
     if sides is None and is_over:
@@ -35,7 +35,7 @@ def describe_lead(lead: GivenAnswer, sides: int | None, language: Language, *, i
     return language.gettext("“%(answer)s” is leading, with %(number)s of the %(total)s who take a side.", **values)
 
 
-def _describe_waiting(standing: AnswerStanding, due: GivenAnswer | None, language: Language) -> str:
+def _describe_waiting(standing: AnswerStanding, due: SupportedAnswer | None, language: Language) -> str:
     waiting = language.gettext("The newest answers are waiting for our counting computers to record them.")
     if due is not None:
         outcome = language.gettext(
@@ -50,7 +50,7 @@ def _describe_waiting(standing: AnswerStanding, due: GivenAnswer | None, languag
     return waiting
 
 
-def _describe_lack(standing: AnswerStanding, due: GivenAnswer | None, language: Language) -> str:
+def _describe_lack(standing: AnswerStanding, due: SupportedAnswer | None, language: Language) -> str:
     if due is not None:  # Only an answer starts a count, but absences and departures change the numbers too.
         return language.gettext("“%(answer)s” has enough to lead, once another of us gives it.", answer=due.words)
     if not standing.answers:

@@ -19,7 +19,7 @@ from node.views.messages.federation.leads import describe_standing
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.instructions import own_instruction
-from node.views.schemas.leads import AnswerStanding, GivenAnswer
+from node.views.schemas.leads import AnswerStanding, SupportedAnswer
 from protocol.codec import decode, encode
 from protocol.council.council import Council
 from protocol.council.epoch.leading_answers import count_fewest_answers
@@ -101,20 +101,20 @@ def _find_entry(home: Council, key: tuple[bytes, bytes], number: int) -> dict[st
     return next((entry for entry in entries if (entry["parent"], entry["ballot"]) == key), None)
 
 
-def _build_recorded(names: PeopleNames, home: Council, ballot: Ballot, lead: Instruction) -> GivenAnswer:
+def _build_recorded(names: PeopleNames, home: Council, ballot: Ballot, lead: Instruction) -> SupportedAnswer:
     entry = _find_entry(home, (ballot.council, get_lead_question(ballot)), lead.number)
     assert entry is not None
     return _build_given(names, ballot, lead.choices[0], len(entry["assents"]))
 
 
-def _build_given(names: PeopleNames, ballot: Ballot, choice: Any, count: int) -> GivenAnswer:
+def _build_given(names: PeopleNames, ballot: Ballot, choice: Any, count: int) -> SupportedAnswer:
     language = names.language
     if get_lead_question(ballot) != ballot.id:
         if isinstance(choice, str) and choice in ANSWER_LABELS:
-            return GivenAnswer(choice, language.gettext(ANSWER_LABELS[choice]), count)
+            return SupportedAnswer(choice, language.gettext(ANSWER_LABELS[choice]), count)
     elif check_choice(ballot.body.question, choice) is None:
-        return GivenAnswer(choice, format_choice(build_shown_question(names, ballot), choice, language), count)
-    return GivenAnswer(None, language.gettext("an answer that is not on the list"), count)
+        return SupportedAnswer(choice, format_choice(build_shown_question(names, ballot), choice, language), count)
+    return SupportedAnswer(None, language.gettext("an answer that is not on the list"), count)
 
 
 def _describe_decision(names: PeopleNames, ballot: Ballot, decision: Instruction) -> str:

@@ -26,7 +26,7 @@ from node.views.queries.motions.assent_history import (
 )
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from node.views.schemas.fates import Fate
-from node.views.schemas.leads import GivenAnswer
+from node.views.schemas.leads import SupportedAnswer
 from protocol.council import lapse_reasons
 from protocol.council.council import Council
 from protocol.council.operations.kinds import Admit, Effect
@@ -118,7 +118,7 @@ def find_assent_fate(service: CouncilSource, council: Council, motion: bytes, me
     return _judge_open(service, council, found) if voter and voter.has_vote else found._replace(fate="void")
 
 
-def _find_counted_lead(service: CouncilSource, council: Council, answer: SignedAnswer) -> GivenAnswer | None:
+def _find_counted_lead(service: CouncilSource, council: Council, answer: SignedAnswer) -> SupportedAnswer | None:
     """Return the lead that the ballot above had received at its end, on the question that `answer` is about."""
     standing = find_motion_standing(service, council, get_effect(council, answer.motion))
     return None if standing is None or standing.deadline is not None else standing.lead
