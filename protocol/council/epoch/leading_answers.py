@@ -9,7 +9,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from heapq import heappop, heappush
-from typing import Final, TypeGuard
+from typing import Final
 
 from ...codec import encode
 from ...ids import Membership
@@ -53,7 +53,7 @@ class AnswerCount:
     lead: bytes | None
 
 
-def is_answer(state: EpochState, effect: object) -> TypeGuard[Instruct]:
+def is_answer(state: EpochState, effect: object) -> bool:
     """Return whether an effect gives the council's whole vote above to one choice, under rules that record leads."""
     if not isinstance(effect, Instruct) or not state.charter.behaviour.answers_lead:
         return False
@@ -141,7 +141,7 @@ class LeadingAnswers:
         cause: the id of the answer, withdrawal, vote or certificate that was just processed.
         """
         draft = self._draft
-        if not is_answer(draft.state, effect):
+        if not isinstance(effect, Instruct) or not is_answer(draft.state, effect):
             return
         choice, supporters = self._find_lead(effect)
         recorded = draft.state.leads.get((effect.parent, effect.ballot))
