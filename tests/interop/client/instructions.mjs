@@ -15,7 +15,8 @@ export const instructionOf = ({ parent, ballot, choice }) => ({ kind: "instruct"
 
 const isValid = (entry) => {
   const effect = Object.fromEntries(Object.entries(entry).filter(([name]) => FIELDS.includes(name)));
-  return isEffect(effect) && judgeUpwards(effect) === null;
+  const { alone = false } = entry;
+  return typeof alone === "boolean" && isEffect(effect) && judgeUpwards(effect) === null;
 };
 
 const put = (table, effect, number) => {
