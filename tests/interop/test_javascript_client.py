@@ -19,6 +19,7 @@ from protocol.council.council import Council
 from protocol.council.rules import RULES_BY_VERSION
 from protocol.log.operation import Envelope, decode_envelope, select_inline_contents
 from tests.interop.random_decisions import play_council, play_federation, play_middle_tier
+from tests.interop.random_leads import RandomCommune, RandomTiers, play_false_leads
 from tests.property.test_assembly_rounds import random_rounds
 from tests.support.assemblies.assembly_evenings import AssemblyEvening
 from tests.support.assemblies.convened_evenings import ConvenedEvening
@@ -185,6 +186,22 @@ def test_random_ballots_and_endorsements_have_the_same_state_in_javascript(tmp_p
         vector = play(Random(seed), 40).vector("at random")
         assert any("ballot" in effect for epoch in vector["epochs"] for effect in epoch["effects"])
         (tmp_path / f"{name}-{seed}.json").write_text(json.dumps({"version": 1, **vector}))
+    run_client(tmp_path)
+
+
+@pytest.mark.parametrize("seeds", repetitions(SEEDS, quick=1, long=1))
+def test_random_answers_have_the_same_leads_in_javascript(tmp_path: Path, seeds: range) -> None:
+    """Both programs record the same leads in communes, and count the same ones in the two tiers above them."""
+    for seed in seeds:
+        councils = [RandomCommune(Random(seed)).play(120), play_false_leads(Random(seed), 4)]
+        vectors = [cases.vector("at random") for cases in councils]
+        tiers = RandomTiers(Random(seed)).play(4)
+        vectors += [build_council_vector("at random", world.said[0], world.said[1:]) for world in tiers]
+        assert any(
+            one["kind"] == "lead" for vector in vectors for epoch in vector["epochs"] for one in epoch["effects"]
+        )
+        for number, vector in enumerate(vectors):
+            (tmp_path / f"council-{seed}-{number}.json").write_text(json.dumps({"version": 1, **vector}))
     run_client(tmp_path)
 
 
