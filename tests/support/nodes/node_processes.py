@@ -77,7 +77,9 @@ class NodeProcess:
         peers: the multiaddrs of the nodes that it dials.
         """
         lines = [f'listen = ["{listen}"]', f"peers = {json.dumps(list(peers))}"]
-        (self.home / "settings.toml").write_text("\n".join([*lines, "mdns = false", "api_port = 0", ""]))
+        (self.home / "settings.toml").write_text(
+            "\n".join([*lines, "mdns = false", "api_port = 0", "hall_port = 0", ""])
+        )
 
     def leap(self, ahead: int) -> None:
         """Set the node's wall clock this many seconds ahead of the computer's, even while it runs.
