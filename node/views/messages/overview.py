@@ -7,6 +7,7 @@ from node.views.messages.ballots.ballot_status import describe_unopened_ballot
 from node.views.messages.failure_reasons import VOTE_ABOVE_ENDED, describe_failure
 from node.views.messages.federation.binding_decisions import describe_binding_decision, describe_text_outcome
 from node.views.messages.federation.delegate_wording import adapt_reader
+from node.views.messages.federation.leads import describe_lead
 from node.views.messages.reader_context import FINAL_NOTE, ONE_MORE_YES, Reader, StatusText, capitalize, join_names
 from node.views.schemas.news import DecidedAnswer, NewsAnswer
 from node.views.schemas.pending import TurnAnswer
@@ -42,7 +43,8 @@ def describe_pending_item(answer: TurnAnswer, reader: Reader) -> StatusText:
         words=answer.words,
     )
     notes = (language.gettext(ONE_MORE_YES),) if answer.idle else ()
-    return StatusText(answer.kind, " ".join(filter(None, (answer.warning, text, *notes))), tuple(answer.can))
+    lead = "" if answer.lead is None else describe_lead(answer.lead.answer, answer.lead.sides, language)
+    return StatusText(answer.kind, " ".join(filter(None, (answer.warning, text, lead, *notes))), tuple(answer.can))
 
 
 def format_decision_title(answer: DecidedAnswer) -> str:

@@ -13,6 +13,7 @@ from typing import Final, NamedTuple
 from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.formats.parsing.dates import next_day_start, today
 from node.views.messages.people import PeopleNames
+from node.views.schemas.leads import LeadNotice
 from node.views.schemas.pending import Section
 from node.views.schemas.people import PersonAnswer
 from protocol.council.council import Council
@@ -190,6 +191,8 @@ class PendingItem(NamedTuple):
     """`(the shares of those who agree, all shares)`, if they also need more than half of the shares."""
     warning: str = ""
     """For a vote that would undo a decision, the sentence that says so. Notifications mention it."""
+    lead: LeadNotice | None = None
+    """For a question from above, its leading answer. Those who are asked are notified of it at once, and only once."""
     has_own_command: bool = False
     """True if the commands of the other items on its `page` do not answer it, so that a terminal has to list it too."""
 

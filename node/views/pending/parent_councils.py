@@ -24,6 +24,7 @@ from node.views.pending.feature import (
     PendingItem,
     Responsibility,
 )
+from node.views.pending.leads import add_lead
 from node.views.pending.passed_questions import list_passed_items
 from node.views.pending.tier_questions import ASKS_US, list_tier_items
 from node.views.queries.ballots.ballot_states import find_standing, is_open, list_running
@@ -92,10 +93,10 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     service = snapshot.service
     council = snapshot.council
     yield from _list_missing_delegates(snapshot)
-    yield from list_tier_items(snapshot)
-    yield from list_passed_items(snapshot)
+    questions = [*list_tier_items(snapshot), *list_passed_items(snapshot)]
     for id in sorted(council.head.parents & service.councils.keys()):
-        yield from _list_parent_votes(snapshot, service.councils[id])
+        questions += _list_parent_votes(snapshot, service.councils[id])
+    yield from (add_lead(snapshot, item) for item in questions)
     endorsements = build_endorsements(service, council, returned=False)
     for text in endorsements.waits:
         # If the charter sets a period, the teller asks by itself (node/engine/federation/endorsement_ballots.py).
@@ -106,7 +107,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
                 request = request._replace(words=federation, says=_NOT_ASKED_YET)
             yield PendingItem(text.subject, (request,), text.title, can={"ballot.open": snapshot.voters})
     for asked in endorsements.asked:
-        yield from _ask_for_endorsement(snapshot, asked)
+        yield from (add_lead(snapshot, item) for item in _ask_for_endorsement(snapshot, asked))
 
 
 def _ask_for_endorsement(snapshot: CouncilSnapshot, asked: AskedAnswer) -> Iterator[PendingItem]:

@@ -15,6 +15,14 @@ class SupportedAnswer(Answer, frozen=True):
     count: int
 
 
+class LeadNotice(Answer, frozen=True):
+    """The recorded lead on a question that a member has yet to answer."""
+
+    answer: SupportedAnswer
+    sides: int | None
+    """How many take a side; null if only the recorded supporters of `answer` are known."""
+
+
 class AnswerStanding(Answer, frozen=True):
     """How a commune's answers to one question stand. A lead is no decision: later answers can change it."""
 

@@ -5,6 +5,7 @@ from typing import Literal
 import msgspec
 
 from node.views.schemas.base import Answer
+from node.views.schemas.leads import LeadNotice
 from node.views.schemas.people import PersonAnswer
 
 Section = Literal["waiting", "news", "day"]
@@ -63,3 +64,5 @@ class TurnAnswer(Answer, frozen=True):
     """
     warning: str = ""
     """For a vote that would undo a decision, the sentence that says so."""
+    lead: LeadNotice | None = None
+    """For a question from above, the answer that is the commune's vote unless others object."""

@@ -1,4 +1,10 @@
-"""Remind members of changes that need most of the roll to sign: after three days, after ten, and then monthly."""
+"""Tell when to notify members of an unanswered item again.
+
+A change that needs most of the roll to sign is mentioned after three days, after ten, and then monthly. A question from
+above is mentioned once more when an answer begins to lead.
+"""
+
+from collections.abc import Collection, Iterable
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.queries.members.margin import list_quiet_members
@@ -25,3 +31,18 @@ def format_reminder(service: CouncilSource, item: TurnAnswer) -> str:
         if isinstance(effect, Remove) and effect.membership not in list_quiet_members(council, service.clock()):
             return ""
     return f" {1 if days < 10 else 2 + (days - 10) // 30}"
+
+
+def format_lead_key(item: TurnAnswer) -> str:
+    """Return the key under which the web server stores that it has told a member of a lead on a question."""
+    return f"lead {item.id[-12:]}"
+
+
+def list_new_leads(items: Iterable[TurnAnswer], told: Collection[str]) -> list[TurnAnswer]:
+    """List the items that have a lead, unless a lead on that question is among the keys `told`."""
+    return [item for item in items if item.lead is not None and format_lead_key(item) not in told]
+
+
+def list_lead_keys(items: Iterable[TurnAnswer], told: Collection[str]) -> list[str]:
+    """List the keys of leads to store with those of `items`. They outlast a lead, since it can come and go at will."""
+    return [format_lead_key(item) for item in items if item.lead is not None or format_lead_key(item) in told]

@@ -27,8 +27,8 @@ OLD_TITLE = "Province asks: do we endorse the new rules?"
 class AskingTower:
     """The top asks for 27 days about a `text`, a `charter` or a `join`. ballots: the latest one's id, by place."""
 
-    def __init__(self, folder, kind="text", height=5, now=0):
-        self.tiers, self._files = build_tower(height), (folder / f"{number}.db" for number in count())
+    def __init__(self, folder, kind="text", height=5, now=0, people=(), **terms):
+        self.tiers, self._files = build_tower(height, *people, **terms), (folder / f"{number}.db" for number in count())
         top = self.tiers[-1]
         if kind == "text":
             self.subject = top.adopt()[1]
