@@ -168,7 +168,10 @@ class EffectAnswer(Answer, frozen=True):
     reason: str | None
     """The id of the operation that caused the change; null if there is none."""
     assents: list[str]
-    """The ids of the agreements that decided the change, if a motion did."""
+    """The ids of the agreements that decided the change, if a motion did.
+
+    A `lead` decides nothing. It lists the answers with which it began.
+    """
     details: dict[str, Any]
     """The data of the change, with ids and keys in hex."""
     fields: dict[str, Any] = msgspec.field(default_factory=dict)

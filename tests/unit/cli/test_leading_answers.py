@@ -35,7 +35,7 @@ def test_a_counted_lead_is_no_decision_and_its_late_supporter_learns_that_she_co
         trace = laptop.read("trace", "ferry")
         assert "because that answer led among its members" in trace
         assert "led, with 5 of the 6 who took a side" in trace
-        assert "Your last answer was yes." in trace
+        assert "Your 'Yes' was counted." in trace
         assert "None of the votes" not in trace
         assert [one["is_lead"] for one in laptop.home.moot("trace", "ferry", "--json").json["steps"]] == [False, True]
         check = laptop.read("mandate", "check", "--all")

@@ -10,6 +10,7 @@ from node.errors import Refused
 from node.formats.documents.trace_text import TraceSummary, describe_trace
 from node.views.schemas import MemberAnswer
 from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.log import ProgressAnswer
 from node.views.schemas.mandates import WordAnswer
 from protocol.light_client.trace import VerifiedTrace
 
@@ -116,13 +117,13 @@ def _load_local_details(
     me = next((member.membership for member in roll if member.person == person), None)
     if parent_ballot is None or me is None:
         return {member.person: member.name for member in roll}, []
-    standing = fetch_standing(client, last.council, parent_ballot)
+    if (standing := fetch_standing(client, last.council, parent_ballot)) is not None:
+        path = f"/v1/councils/{last.council}/operations/{parent_ballot}/progress"
+        own = client.get(path, ProgressAnswer, membership=me).answer
+        return {member.person: member.name for member in roll}, [standing.summary, *([own.words] if own else [])]
     motions = client.get(f"/v1/councils/{last.council}/said/{parent_ballot}", list[WordAnswer], membership=me)
     # Several motions may propose the same instruction for different reasons. Show the one with the most assents.
     supported = {motion.words: motion for motion in reversed(motions) if motion.own == "yes" and not motion.decided}
-    if standing is not None:
-        own = [f"Your last answer was {one.words}." for one in supported.values()]
-        return {member.person: member.name for member in roll}, [standing.summary, *own]
     return {member.person: member.name for member in roll}, [
         f"You wanted {last.name} to vote {motion.words}. {motion.yes} of the {motion.needed} members needed agreed."
         for motion in supported.values()

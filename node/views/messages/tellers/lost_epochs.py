@@ -13,7 +13,7 @@ from node.views.messages.people import PeopleNames
 from protocol.council.council import Council
 from protocol.council.epoch_entry import ENTRY_TYPES, EpochEntry
 
-_UNLISTED: Final = ("carried", "lapse", "agenda", "resume")
+_UNLISTED: Final = ("carried", "lapse", "agenda", "resume", "lead")
 _SELF_CONTAINED: Final = ("join", "part", "mandate", "recall", "hand-up", "instruct", "tellers", "office", "charter")
 """The kinds of entries that can be described without the operations that led to them."""
 _SUMMARIES: Final = {

@@ -109,14 +109,12 @@ def _build_endorser_answer(
     if too_few_agreed:
         status = "did not get enough agreement from its councils"
     elif is_lead:
-        status = _describe_lead(state, is_over=bool(ballot.certified), is_federation=is_federation)
-        standing = None if child_council is None else find_question_standing(service, child_council, ballot.id)
-        if standing is not None and standing.lead is not None and standing.lead.choice == state and standing.lead_sides:
-            status += f", {standing.lead.count} of the {standing.lead_sides} who {'took' if ballot.certified else 'take'} a side"
+        status = _describe_lead(service, council, ballot, seat, state)
     elif instruction is not None:
         status = _ANSWER_TEXTS.get(state, "answers")
     elif (uncounted := find_latest_answer(service, council, child, ballot)) is not None:
-        status = _describe_uncounted_instruction(uncounted, is_over=state == "silent")
+        support = _format_support(service, child, ballot, uncounted.word) if uncounted.is_lead else ""
+        status = _describe_uncounted_instruction(uncounted, support, is_over=state == "silent")
     elif state == "silent":
         status = "has no recorded answer"  # It may have given one that has not reached this node.
     elif child_council is None:
@@ -141,9 +139,25 @@ def _build_endorser_answer(
     )
 
 
-def _describe_lead(state: State, *, is_over: bool, is_federation: bool) -> str:
-    who = "communes" if is_federation else "members"
-    return f"{_ANSWER_TEXTS[state]}, as that answer {'led' if is_over else 'leads'} among its {who}"
+def _describe_lead(service: CouncilSource, council: Council, ballot: Ballot, seat: Membership, state: State) -> str:
+    """Describe the lead that a ballot has received from a seat, with its numbers if that council's log is here."""
+    child = ballot.roll[seat].person
+    answer = _ANSWER_TEXTS[state]
+    latest = find_latest_answer(service, council, child, ballot)
+    if not ballot.certified and (latest is None or latest.word != state):
+        return f"{answer} for now, but that answer no longer leads there"
+    who = "communes" if has_seats(service, council, seat) else "members"
+    verb = "led" if ballot.certified else "leads"
+    return f"{answer}, as that answer {verb} among its {who}{_format_support(service, child, ballot, state)}"
+
+
+def _format_support(service: CouncilSource, child: bytes, ballot: Ballot, choice: object) -> str:
+    """Return the numbers in brackets for a council's lead. Empty if this node cannot count its answers."""
+    home = service.councils.get(child)
+    standing = None if home is None else find_question_standing(service, home, ballot.id)
+    if standing is None or standing.lead is None or standing.lead.choice != choice or standing.lead_sides is None:
+        return ""
+    return f" ({standing.lead.count} of the {standing.lead_sides} on either side)"
 
 
 def has_seats(service: CouncilSource, council: Council, seat: Membership) -> bool:
@@ -172,9 +186,10 @@ def _get_counted_answer(context: _EndorsingBallot, seat: Membership) -> tuple[St
     return state, compliance.point.instruction
 
 
-def _describe_uncounted_instruction(instruction: Instruction, *, is_over: bool) -> str:
+def _describe_uncounted_instruction(instruction: Instruction, support: str, *, is_over: bool) -> str:
     """Describe a member council's instruction (its decision on how to vote), and why it is not counted.
 
+    support: the numbers of a lead, as from `_format_support`.
     is_over: whether the ballot has been counted.
     """
     if instruction.alone:
@@ -182,7 +197,7 @@ def _describe_uncounted_instruction(instruction: Instruction, *, is_over: bool) 
     if len(instruction.split) != 1 or instruction.split[0][0] != 1:
         return "gave no clear answer, which does not count"
     choice = instruction.split[0][1]
-    answer = f"has {choice} in the lead" if instruction.is_lead else f"answered {choice}"
+    answer = f"has {choice} in the lead{support}" if instruction.is_lead else f"answered {choice}"
     return f"{answer}, {'but this was not counted' if is_over else 'but this has not arrived yet'}"
 
 
