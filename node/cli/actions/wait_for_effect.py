@@ -130,7 +130,9 @@ def wait_for_motion(
         )
 
     council = path.rpartition("/")[2]
-    return wait_until(client, council, poll, seconds, "the motion is still open", tell=announce, counted=True)
+    can_lead = or_recorded and fetch_motion().standing is not None
+    reason = "the counting computers have not recorded this yet" if can_lead else "the motion is still open"
+    return wait_until(client, council, poll, seconds, reason, tell=announce, counted=True)
 
 
 def raise_if_failed(client: Client, path: str, operation: str) -> None:
