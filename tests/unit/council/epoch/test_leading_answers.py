@@ -148,14 +148,14 @@ def test_answers_that_have_grown_old_stay_out_of_the_count():
     counted = []
     for decisions in (2, 3):
         us = Cedar(12, durations={"motion_epochs": 3})
-        for place in range(2):
-            press(us, place, "no")
         us.world.move(us.people[0], build_office(us, "gardener"))
+        signed = [press(us, place, "no") for place in range(3)]
         for number in range(decisions):  # No epoch comes in between, so the old motion is still open.
             motion = us.world.move(us.people[0], build_office(us, f"cook {number}"))
             for person in us.people[1:7]:
                 us.world.assent(person, motion)
-        us.answer([2], "no")
+        us.world.say(us.people[2], "motion.withdraw", {"assent": signed[2]}, (signed[2],))
+        us.answer([3], "no")
         counted.append(us.count("yes"))
     assert counted == ["no", "yes"]
 

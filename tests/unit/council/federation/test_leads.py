@@ -7,7 +7,7 @@ import pytest
 
 from protocol.council.federation.trace_legs import build_first_leg, build_next_leg
 from protocol.light_client.trace import verify_leg
-from tests.attacks.councils import leave
+from tests.attacks.councils import copy_council, leave
 from tests.support.councils.real_charters import PLAIN
 from tests.support.councils.roll_changes import enrol
 from tests.support.councils.small_councils import Person, seed
@@ -163,12 +163,14 @@ def test_a_commune_that_only_answers_can_do_so_for_ever():
 def test_a_trace_leads_to_the_answers_that_counted():
     us = Cedar(12)
     us.answer(range(3), "yes")
+    outdated = copy_council(us.world)
     noes = us.answer(range(3, 7), "no")
     assert us.count("yes") == "no"
     us.answer(range(7, 10), "yes")
     top, home = ({one.operation.id: one for one in world.said}.__getitem__ for world in (us.top, us.world))
     above = verify_leg(None, build_first_leg(us.top.council, top, us.ballot))
     assert set(verify_leg(above, build_next_leg(us.council, home, above)).voices) == set(noes)
+    assert build_next_leg(outdated, home, above).rule == "trace-seat"
 
 
 # --- approvals ---------------------------------------------------------------------------------------
