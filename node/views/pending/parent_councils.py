@@ -9,6 +9,7 @@ from typing import Final
 from node.engine.councils.history_index import list_entries
 from node.engine.councils.representation import find_acting_person
 from node.engine.federation.endorsement_ballots import compute_request_time
+from node.engine.federation.lead_conditions import does_lead_count
 from node.formats.i18n.languages import gettext_noop
 from node.formats.parsing.ballot_question import describe_answer_format
 from node.views.messages.ballots.shown_question import build_shown_question
@@ -121,7 +122,8 @@ def _ask_for_endorsement(snapshot: CouncilSnapshot, asked: AskedAnswer) -> Itera
     if window is None or snapshot.has_vote_ended(window.end):
         return
     # Our answer is in our own log before it reaches the parent's.
-    is_decided = own_instruction(council, parent.id, above.id) is not None or asked.answer.state != "deciding"
+    has_answer = asked.answer.state != "deciding" and not asked.answer.is_lead
+    is_decided = own_instruction(council, parent.id, above.id) is not None or has_answer
     is_due = is_decided or snapshot.has_passed(compute_request_time(parent, above))
     if not is_due and not list_proposed_instructions(council, above.id):
         return
@@ -269,7 +271,7 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
         if window is None or window.tier is not None:
             continue  # See `list_tier_items`.
         vote = build_seat_vote(service, parent, ballot, seat)
-        is_decided = vote.told is not None or vote.later is not None
+        is_decided = (vote.told is not None and not vote.is_lead) or (vote.later is not None and not vote.is_later_lead)
         # Delegates vote there themselves, so they are never asked for an instruction. Once they have voted, they have
         # answered.
         delegates = _list_voting_delegates(snapshot, parent, vote)
@@ -350,7 +352,8 @@ def _build_instruction_item(
     delegates: members who are not asked, since they have already voted in that ballot as delegates.
     """
     proposed = list_proposed_instructions(snapshot.council, window.ballot.id)
-    best = proposed[0] if proposed else None
+    # Where a lead counts, the number that a decision needs is not what the answer waits for.
+    best = proposed[0] if proposed and not does_lead_count(snapshot.service, snapshot.council, window.ballot) else None
     yes = frozenset[bytes]().union(*(option.yes - option.unaware for option in proposed if not option.idle))
     apart = frozenset[bytes]().union(*(option.apart for option in proposed))
     answered = (yes - apart) | delegates

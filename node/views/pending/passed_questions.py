@@ -16,14 +16,14 @@ from protocol.ids import format_operation_id
 def list_passed_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     """Yield one item for each such vote while it can be answered."""
     for question in list_passed_questions(snapshot.service, snapshot.council):
-        if not question.is_open or snapshot.has_vote_ended(question.end):
+        if not question.is_open or snapshot.has_vote_ended(question.deadline):
             continue
         request = _ask_delegates(question) if question.is_by_vote else _ask_members(question)
         yield PendingItem(
             format_operation_id(question.id),
             (request._replace(time=question.time, words=question.asker),),
             question.title,
-            question.end,
+            question.deadline,
             is_optional=True,
             how=" | ".join(question.choices),
         )

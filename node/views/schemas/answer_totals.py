@@ -34,7 +34,7 @@ class AnswerTotals(Answer, frozen=True):
     of_delegates: bool = False
     """True if the council has member councils, whose delegates gave these answers."""
     bound: bool = False
-    """True if an instruction is the council's vote, so that neither this advice nor the delegate decides."""
+    """True if an instruction or a lead is the council's vote, so that neither this advice nor the delegate decides."""
     delegate: str | None = None
     """The name of the delegate, if they have voted."""
     voted: Any = None
@@ -53,3 +53,5 @@ class AnswerTotals(Answer, frozen=True):
     """True if all of these answers came after that vote, by the signers' clocks."""
     unchanged: bool = False
     """True if the delegate voted first, and that vote counts although it is not `choice`."""
+    can_lead: bool = False
+    """True if a leading answer counts in this vote. The delegate is then not judged by these totals."""

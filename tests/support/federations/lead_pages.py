@@ -30,10 +30,12 @@ class CedarPages:
     async def build_standing(self):
         return build_answer_standing(self.service, *await self.sync())
 
-    async def read(self, place, path=None):
+    async def read(self, place, path=None, device=0):
         """Return the text of the question's page, or of another one, for the member at this place."""
         await self.sync()
-        return plain_page_text(await self.hall.page(self.cedar.people[place], self.question if path is None else path))
+        return plain_page_text(
+            await self.hall.page(self.cedar.people[place], self.question if path is None else path, device=device)
+        )
 
 
 @asynccontextmanager

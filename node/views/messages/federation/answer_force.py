@@ -3,6 +3,7 @@
 from typing import Final, Literal, NamedTuple
 
 from node.formats.i18n.languages import Language, gettext_noop
+from protocol.council.charter_thresholds import Threshold
 
 ForceKind = Literal[
     "instruction",
@@ -19,6 +20,9 @@ ForceKind = Literal[
     "advice",
     "unheard",
     "none",
+    "lead",
+    "lead alone",
+    "lead approval",
 ]
 
 
@@ -29,8 +33,10 @@ class AnswerForce(NamedTuple):
     origin: the name of the council that holds the ballot.
     needed: how many members have to give the same answer.
     delegate: the name of the delegate who otherwise decides, for the kind `instruction`.
-    until: in words, until when a delegate can start a middle tier's vote.
+    until: in words, until when a delegate can start a middle tier's vote. For a lead, by when to answer.
     caution: sentences on a ballot that could reverse the answer.
+    threshold: for a lead, the share of those who take a side that it needs.
+    is_consent: whether a lead's question offers a block.
     """
 
     kind: ForceKind
@@ -40,6 +46,8 @@ class AnswerForce(NamedTuple):
     delegate: str | None = None
     until: str = ""
     caution: str = ""
+    threshold: Threshold | None = None
+    is_consent: bool = False
 
 
 _SENTENCES: Final[dict[ForceKind, str]] = {
@@ -81,9 +89,17 @@ _SENTENCES: Final[dict[ForceKind, str]] = {
     "none": gettext_noop("Our answers cannot decide anything in %(council)s, because there are too few of us."),
 }
 
+_LEAD_ENDINGS: Final[dict[ForceKind, str]] = {
+    "lead": gettext_noop("Otherwise %(name)s decides."),
+    "lead alone": gettext_noop("Otherwise we do not vote."),
+    "lead approval": gettext_noop("Otherwise we do not approve."),
+}
+
 
 def describe_answer_force(force: AnswerForce, language: Language) -> str:
     """Return words such as `Our answers are advice for our delegate in Valley, and bind no one.`"""
+    if force.kind in _LEAD_ENDINGS:
+        return " ".join(filter(None, _list_lead_sentences(force, language)))
     words = language.gettext(
         _SENTENCES[force.kind],
         council=force.council,
@@ -93,3 +109,33 @@ def describe_answer_force(force: AnswerForce, language: Language) -> str:
         until=force.until,
     )
     return f"{words} {force.caution}".rstrip()
+
+
+def _list_lead_sentences(force: AnswerForce, language: Language) -> list[str]:
+    assert force.threshold is not None
+    rule = language.gettext(
+        "If at least %(needed)s of us give the same answer %(by)s, and they are %(share)s of those who take a side, that is our vote in %(council)s.",
+        needed=language.number(force.needed),
+        by=force.until,
+        share=_describe_share(force.threshold, language),
+        council=force.council,
+    )
+    return [
+        rule,
+        language.gettext(_LEAD_ENDINGS[force.kind], name=force.delegate),
+        language.gettext("A block is one answer among others.") if force.is_consent else "",
+        language.gettext("You can change yours until we have decided."),
+        force.caution,
+    ]
+
+
+def _describe_share(threshold: Threshold, language: Language) -> str:
+    """Name the share that a lead needs, which is never less than `more than half`."""
+    if 2 * threshold.a <= threshold.b:
+        return language.gettext("more than half")
+    if threshold.a == threshold.b:
+        return language.gettext("all")
+    share = f"{language.number(threshold.a)}/{language.number(threshold.b)}"
+    if threshold.sort == "at_least":
+        return language.gettext("at least %(share)s", share=share)
+    return language.gettext("more than %(share)s", share=share)

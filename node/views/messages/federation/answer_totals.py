@@ -36,6 +36,9 @@ def _list_sentences(totals: AnswerTotals, question: BallotQuestion, language: La
         yield language.ngettext("One of us answered.", "%(number)s of us answered.", number, number=number)
         advice = gettext_noop("Our advice: %(what)s.")
         earlier_advice = gettext_noop("Until then, our advice was: %(what)s.")
+    if totals.can_lead:
+        advice = gettext_noop("Added up, our answers give: %(what)s.")
+        earlier_advice = gettext_noop("Until then, they gave: %(what)s.")
     if totals.choice is not None:
         yield language.gettext(advice, what=format_choice(question, totals.choice, language))
     if totals.tied or totals.choice is None:

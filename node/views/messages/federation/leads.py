@@ -35,6 +35,17 @@ def describe_lead(lead: SupportedAnswer, sides: int | None, language: Language, 
     return language.gettext("“%(answer)s” is leading, with %(number)s of the %(total)s who take a side.", **values)
 
 
+def describe_counts(standing: AnswerStanding, language: Language) -> str:
+    """Return a line such as `Among us: 6 for “Yes”, 2 for “No”.` Empty without answers, and once voting is over."""
+    if not standing.answers or standing.deadline is None:
+        return ""
+    counts = (
+        language.gettext("%(number)s for “%(answer)s”", number=language.number(one.count), answer=one.words)
+        for one in standing.answers
+    )
+    return language.gettext("Among us: %(counts)s.", counts=language.join_parts(counts))
+
+
 def _describe_waiting(standing: AnswerStanding, due: SupportedAnswer | None, language: Language) -> str:
     waiting = language.gettext("The newest answers are waiting for our counting computers to record them.")
     if due is not None:

@@ -1,10 +1,13 @@
 """Sentences about a parent council: who represents this council there, and how this council votes there."""
 
+from collections.abc import Iterator
+
 from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages.federation.seat_status import translate_choice
 from node.views.messages.reader_context import Reader
 from node.views.schemas.answer_totals import AnswerTotals
 from node.views.schemas.ballots import SeatVote
+from node.views.schemas.leads import AnswerStanding
 from node.views.schemas.mandates import MandateAnswer
 
 
@@ -37,8 +40,13 @@ def describe_seat_vote(
     """
     if runs and unseen:
         return _describe_hidden_vote(answer, language)
+    if answer.standing is not None:
+        return " ".join([answer.standing.summary, *_list_lead_notes(answer, answer.standing, language, totals)])
     sentences = []
-    if answer.told is not None:
+    if answer.is_lead:
+        what = translate_choice(answer.told or "", language)
+        sentences.append(language.gettext("The leading answer that arrived there: %(what)s.", what=what))
+    elif answer.told is not None:
         template = (
             gettext_noop("We let our delegate choose from these: %(what)s.")
             if answer.discretion
@@ -55,7 +63,7 @@ def describe_seat_vote(
             sentences.append(
                 language.gettext("No one can vote for us there. Unless we answer here, our vote will be missing.")
             )
-    if answer.later is not None:
+    if answer.later is not None and not answer.is_later_lead:
         template = (
             gettext_noop("We answered: %(what)s. That was not counted.")
             if answer.late
@@ -68,9 +76,30 @@ def describe_seat_vote(
                 "%(name)s voted: %(what)s.", name=answer.delegate, what=translate_choice(answer.said, language)
             )
         )
-    if answer.verdict == "differs":
+    if answer.verdict == "differs" and not answer.is_lead:
         sentences.append(language.gettext("That has no effect: our answer here is our vote."))
     return " ".join(sentences)
+
+
+def _list_lead_notes(
+    answer: SeatVote, standing: AnswerStanding, language: Language, totals: AnswerTotals | None
+) -> Iterator[str]:
+    """Yield what the parent's ballot lacks of a council's lead, and how the delegate voted, who breaks no rule."""
+    is_open = standing.deadline is not None
+    if answer.later is not None and not is_open:
+        what = translate_choice(answer.later, language)
+        yield language.gettext("“%(what)s” arrived there too late to be counted.", what=what)
+    elif is_open and (answer.later is not None or (answer.is_lead and standing.lead is None)):
+        yield language.gettext("The federation has not received this change yet.")
+    if answer.said is None or answer.delegate is None or (totals and totals.delegate):
+        return
+    yield language.gettext(
+        "%(name)s voted: %(what)s.", name=answer.delegate, what=translate_choice(answer.said, language)
+    )
+    if standing.lead is not None and is_open:
+        yield language.gettext("That only counts if no answer leads at the end.")
+    elif standing.lead is not None:
+        yield language.gettext("Our leading answer counts instead.")
 
 
 def describe_vote_so_far(answer: SeatVote, language: Language) -> str:

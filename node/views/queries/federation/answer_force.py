@@ -2,13 +2,17 @@
 
 from node.engine.councils.representation import find_acting_person
 from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.lead_conditions import find_lead_ballot
+from node.formats.parsing.ballot_question import get_rule
 from node.views.messages.federation.answer_force import AnswerForce, ForceKind
 from node.views.messages.federation.answer_prospect import describe_prospect
 from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.answer_ballots import list_answer_ballots, needs_answer_ballot
 from node.views.queries.federation.answer_prospect import find_prospect
 from node.views.queries.federation.answer_windows import AnswerWindow, find_voting_seat
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
+from node.views.queries.federation.leads import find_lead_standing
 from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.tier_ballots import TierQuestion
@@ -27,6 +31,12 @@ def build_answer_force(
     names = PeopleNames(service, home)
     above = window.ballot
     origin = names.council(above.council)
+    if (force := build_lead_force(service, home, above, is_consent=_offers_block(above))) is not None:
+        return (
+            force
+            if window.tier is None
+            else _add_prospect(force, window.tier, home, choice)._replace(until=force.until)
+        )
     if (tier := window.tier) is not None:
         ballots = [one.ballot for one in tier.running] or [above]
         needed = max(count_needed_answers(home, tier.middle.id, one.id) for one in ballots)
@@ -35,6 +45,34 @@ def build_answer_force(
     delegate = None if above.endorsing else find_voting_delegate(service, home, above)
     kind = _choose_direct_kind(service, home, above, has_delegate=delegate is not None)
     return AnswerForce(kind, origin, origin, count_needed_answers(home, above.council, above.id), delegate)
+
+
+def _offers_block(ballot: Ballot) -> bool:
+    return "block" in get_rule(ballot.body.question).answers
+
+
+def build_lead_force(service: CouncilSource, home: Council, above: Ballot, *, is_consent: bool) -> AnswerForce | None:
+    """Return the terms on which the leading answer is the vote of `home`. None unless it counts, and can be given.
+
+    above: as for `find_lead_ballot`.
+    """
+    ballot = find_lead_ballot(service, home, above)
+    standing = None if ballot is None else find_lead_standing(service, home, ballot)
+    if ballot is None or standing is None or standing.deadline is None:
+        return None
+    names = PeopleNames(service, home)
+    language = names.language
+    by = language.gettext("in time")  # In the last minutes, an answer may or may not be recorded.
+    if standing.deadline < find_standing(service, service.councils[ballot.council], ballot).end:
+        date, hour = language.format_deadline_parts(standing.deadline, service.clock())
+        by = language.gettext("by %(hour)s on %(date)s", date=date, hour=hour)
+    delegate = None if ballot.endorsing else find_voting_delegate(service, home, ballot)
+    kind: ForceKind = "lead approval"
+    if not ballot.endorsing:
+        kind = "lead alone" if delegate is None else "lead"
+    council = names.council(ballot.council)
+    threshold = home.charter.thresholds["adoption"]
+    return AnswerForce(kind, council, council, standing.minimum, delegate, by, "", threshold, is_consent)
 
 
 def _add_prospect(force: AnswerForce, tier: TierQuestion, home: Council, choice: object) -> AnswerForce:

@@ -22,12 +22,14 @@ from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.advised_choice import Advice, compute_advice, normalize_choice
 from node.views.queries.federation.councils_above import find_item_above
 from node.views.queries.federation.delegate_votes import list_delegate_votes
+from node.views.queries.federation.leads import find_lead_standing
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.views.queries.federation.member_answers import map_answers_to, map_member_answers
 from node.views.queries.federation.passed_questions import PassedQuestion, find_passed_question
 from node.views.queries.federation.seat_votes import SeatVotes
 from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
 from node.views.schemas.answer_totals import AnswerTotals, OptionTotal
+from node.views.schemas.leads import AnswerStanding
 from protocol.codec import decode, encode
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
@@ -58,8 +60,16 @@ def build_passed_totals(passed: PassedQuestion) -> AnswerTotals:
     choices = [one for one in answers.values() if one in passed.choices]
     advice = compute_advice(question, choices, passed.id)
     totals = _build_totals(home, question, len(choices), advice)
-    totals = replace(totals, bound=read_whole_answer(passed.instruction) is not None)
+    totals = _add_lead(replace(totals, bound=read_whole_answer(passed.instruction) is not None), passed.standing)
     return replace(totals, summary=describe_totals(totals, question, PeopleNames(service, home).language))
+
+
+def _add_lead(totals: AnswerTotals, standing: AnswerStanding | None) -> AnswerTotals:
+    """Return the totals as they are shown where a lead counts, which is where there is a `standing`."""
+    if standing is None:
+        return totals
+    is_bound = standing.lead is not None and standing.lead.choice is not None
+    return replace(totals, can_lead=True, bound=is_bound, differs=False, unchanged=False, voted_first=False)
 
 
 def _build_totals(council: Council, question: BallotQuestion, answered: int, advice: Advice) -> AnswerTotals:
@@ -106,6 +116,7 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
     if tier is not None and tier.middle is not council:
         holder = tier.middle
         cast = _find_tier_answer(tier, council)
+    standing = find_lead_standing(service, council, ballot) if passed is None else passed.standing
     totals = replace(_build_totals(council, question, answered, advice), bound=is_bound)
     if cast is not None and (delegate := list_seat_delegates(holder, Membership(cast.voter)).get(cast.device)):
         before = map_answers(min(cast.time, end))
@@ -113,7 +124,7 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
         is_known = voting is None or voting.middle is not council or before == answers
         answered_before, advice_before = _add_up(question, ballot, before)
         totals = replace(totals, voted_at=cast.time, voted_first=is_known and answered > 0 and not answered_before)
-        if is_bound:
+        if is_bound and standing is None:
             return totals
         earlier = advice_before.choice if is_known else None
         advised = (earlier, advice.choice)
@@ -127,6 +138,7 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
             differs=None not in advised and voted not in advised,
             unchanged=totals.voted_first and advice.choice not in (None, voted),
         )
+    totals = _add_lead(totals, standing)
     return replace(totals, summary=describe_totals(totals, question, names.language))
 
 

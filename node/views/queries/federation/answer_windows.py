@@ -4,10 +4,12 @@ from typing import NamedTuple
 
 from node.engine.councils.history_index import list_endorsements_about
 from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.lead_conditions import does_lead_count
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.answer_ballots import find_deciding_ballot, list_answer_ballots
 from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.instructions import own_instruction
+from node.views.queries.federation.leads import compute_lead_deadline
 from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
@@ -99,7 +101,9 @@ def _find_direct_window(service: CouncilSource, home: Council, ballot: Ballot) -
     if not standing.takes_votes:
         return None
     end = standing.end
-    if ballot.endorsing and own_instruction(home, parent.id, ballot.id) is None:
+    if does_lead_count(service, home, ballot):
+        end = compute_lead_deadline(end, service.clock())
+    elif ballot.endorsing and own_instruction(home, parent.id, ballot.id) is None:
         own_vote = find_deciding_ballot(service, home, ballot, list_answer_ballots(service, home, ballot))
         if own_vote is not None:
             end = min(end, find_standing(service, home, own_vote).end)

@@ -161,7 +161,7 @@ async def _fetch_passed(ask: AskTeller | None, question: PassedQuestion) -> Aske
         open=answer.open and result is None,
         passed=build_passed_vote(question, tiers, has_result=result is not None),
         binds=describe_passed_force(question),
-        answer_time=AnswerTime(question.end, all_answered=False) if question.is_open else None,
+        answer_time=AnswerTime(question.deadline, all_answered=False) if question.is_open else None,
         advice_only=describe_lack_of_force(service, home, question.id),
         deciding_votes=[format_operation_id(one.id) for one in own_votes if takes_votes(service, home, one)],
     )

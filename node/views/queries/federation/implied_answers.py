@@ -5,6 +5,7 @@ A commune's older answers would otherwise count above, and overrule what its mem
 
 from msgspec.structs import replace
 
+from node.engine.councils.history_index import list_instructing_ballots
 from node.engine.councils.passed_questions import list_tellers_answers, read_instruction
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.lead_conditions import does_lead_count
@@ -28,7 +29,9 @@ def find_implied_answer(service: CouncilSource, endorsement: Ballot) -> Instruct
     effect = None if asked is None else asked.sheet.effect
     if not isinstance(effect, Instruct):
         return None
-    if not any(takes_votes(service, parent, one) for one in list_tellers_answers(parent, effect.ballot)):
+    # A lead counts in every ballot on the answer, whoever opened it.
+    list_ballots = list_instructing_ballots if parent.charter.behaviour.leads_count else list_tellers_answers
+    if not any(takes_votes(service, parent, one) for one in list_ballots(parent, effect.ballot)):
         return None
     return Instruct(parent.id, effect.ballot, effect.split, effect.allowed)
 

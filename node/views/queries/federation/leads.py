@@ -76,6 +76,12 @@ def build_answer_standing(service: CouncilSource, home: Council, ballot: Ballot)
     return replace(standing, summary=describe_standing(standing, due, names.language))
 
 
+def find_lead_standing(service: CouncilSource, home: Council, ballot: Ballot) -> AnswerStanding | None:
+    """Do as `build_answer_standing`, but return None unless a lead counts."""
+    standing = build_answer_standing(service, home, ballot)
+    return standing if standing is not None and standing.counts else None
+
+
 def compute_lead_deadline(end: int, now: int) -> int:
     """Return the deadline that members see where a lead counts. Latecomers can try until the ballot's `end` (ms)."""
     early = end - _LEAD_MARGIN_MS

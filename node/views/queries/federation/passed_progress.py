@@ -10,13 +10,14 @@ from node.engine.councils.passed_questions import (
 )
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.federation.answer_force import AnswerForce, describe_answer_force
+from node.views.messages.federation.leads import describe_counts
 from node.views.messages.federation.passed_progress import describe_own_answers, describe_tier_standing
 from node.views.messages.federation.passed_words import PassingTier, read_whole_answer
 from node.views.messages.federation.waiting_details import list_asked_notes, word_asked_effect
 from node.views.messages.motions.effect_lines import list_row_lines
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import takes_votes
-from node.views.queries.federation.answer_force import count_needed_answers
+from node.views.queries.federation.answer_force import build_lead_force, count_needed_answers
 from node.views.queries.federation.councils_above import list_paths
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
 from node.views.queries.federation.passed_questions import PassedQuestion, find_passed_question, tally_tier
@@ -39,6 +40,8 @@ def describe_passed_force(question: PassedQuestion) -> str | None:
     if home.head.forming:
         return describe_answer_force(AnswerForce("none", council, council, 0), language)
     ballot = question.running[0]
+    if force := build_lead_force(question.service, home, ballot.ballot, is_consent="block" in question.choices):
+        return describe_answer_force(force, language)
     return language.gettext(
         "%(needed)s of us must give the same answer. It then counts in %(council)s, where %(majority)s of %(total)s communes decide.",
         needed=language.number(count_needed_answers(home, question.parent, question.id)),
@@ -60,7 +63,8 @@ def list_effect_lines(question: PassedQuestion) -> list[str]:
 
 def list_tier_standings(question: PassedQuestion) -> list[TierStanding]:
     """List how the answer of the reader's council is doing in the tiers whose logs are here, the nearest first."""
-    ours = read_whole_answer(question.instruction)
+    lead = None if question.standing is None else question.standing.lead
+    ours = read_whole_answer(question.instruction) if lead is None else lead.choice
     standings = [_build_standing(question, tier, ours) for tier in question.way.tiers]
     if (origin := question.way.origin) is not None:
         name = PeopleNames(question.service, origin).council(origin.id)
@@ -114,6 +118,9 @@ def _describe_home(question: PassedQuestion) -> Iterator[str]:
     if question.is_by_vote or not question.has_vote:
         return
     language = PeopleNames(question.service, question.home).language
+    if question.standing is not None:
+        yield from filter(None, (question.standing.summary, describe_counts(question.standing, language)))
+        return
     proposed = list_proposed_instructions(question.home, question.id) if question.is_open else []
     counts = [(one.effect.split[0][2], len(one.yes), one.needed) for one in proposed if len(one.effect.split) == 1]
     decided = read_whole_answer(question.instruction)

@@ -17,7 +17,7 @@ from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_counted_votes, read_choice
 from node.views.queries.ballots.voting_time import has_stopped
 from node.views.queries.federation.instructions import find_latest_answer, list_proposed_instructions
-from node.views.queries.federation.leads import build_answer_standing
+from node.views.queries.federation.leads import find_lead_standing
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.views.schemas.ballots import FormerSeatVote, SeatVote, SeatWish
 from node.views.schemas.leads import AnswerStanding
@@ -218,8 +218,7 @@ class SeatVotes:
 
     def _find_standing(self, child: bytes) -> AnswerStanding | None:
         home = self._service.councils.get(child)
-        standing = None if home is None else build_answer_standing(self._service, home, self._ballot)
-        return standing if standing is not None and standing.counts else None
+        return None if home is None else find_lead_standing(self._service, home, self._ballot)
 
     def _is_first(self, seat: Membership, cast: CastVote, received: Instruction) -> bool:
         reports = (id for id in _list_reports(self._ballot, seat, received) if id in self._parent.dag.rows)

@@ -52,7 +52,10 @@ def build_decision_path(
     adopted = next((choice for choice in proposed if choice.decided), None)
     line = build_answer_line(visit, parse_operation_id(ballot.ballot))
     # If the council decided otherwise, the next step says so.
-    if line is not None and (own_choice is None or (line.is_shown and line.fate != "instructed")):
+    can_lead = seat is not None and seat.seat is not None and seat.seat.standing is not None
+    if can_lead and own_choice is not None and own_choice.own == "yes":
+        own_words = language.gettext("You said: %(what)s.", what=translate_choice(own_choice.words, language))
+    elif line is not None and (own_choice is None or (line.is_shown and line.fate != "instructed")):
         own_words = line.words
     elif own_choice is None and any(_has_voted(visit, choice) for choice in proposed):
         own_words = language.gettext("You took part in our vote on this.")

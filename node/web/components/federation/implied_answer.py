@@ -1,16 +1,31 @@
-"""Plan what a phone signs together with a yes to the delegates' proposed answer (implied_answer.js)."""
+"""Plan what a phone signs together with a yes to a proposed answer (implied_answer.js)."""
 
-from node.views.queries.federation.implied_answers import find_answer_with
+from msgspec.structs import replace
+
+from node.views.queries.federation.implied_answers import find_answer_in_vote, find_answer_with
 from node.views.queries.motions.motion_drafts import build_motion_plan
 from node.views.schemas.mandates import TellingAnswer
 from node.web.seen_terms import list_unread_motions
 from node.web.visits import Visit
 from protocol.council.operations.seats import Instruct
+from protocol.ids import parse_operation_id
 
 
 def plan_implied_answer(visit: Visit, signed: Instruct, seen: str) -> TellingAnswer | None:
     """Return the steps for the answer that goes with `signed`, or None. seen: the keys of what the form showed."""
-    implied = find_answer_with(visit.service, signed)
+    return _plan_answer(visit, find_answer_with(visit.service, signed), seen)
+
+
+def plan_voted_answer(visit: Visit, ballot: str) -> TellingAnswer | None:
+    """Return the steps for the answer that goes with a yes in one of this council's ballots, or None."""
+    found = visit.council.box.ballots.get(parse_operation_id(ballot))
+    if found is None or visit.me not in visit.council.head.list_voters():
+        return None
+    answer = find_answer_in_vote(visit.service, found, "yes")
+    return None if answer is None else _plan_answer(visit, replace(answer, why=""), "")
+
+
+def _plan_answer(visit: Visit, implied: Instruct | None, seen: str) -> TellingAnswer | None:
     if implied is None:
         return None
     plan = build_motion_plan(visit.council, implied, visit.me)

@@ -7,6 +7,7 @@ from node.views.messages.federation.passed_progress import label_answer
 from node.views.queries.federation.answer_totals import build_passed_totals
 from node.views.queries.federation.member_answers import map_answers_to
 from node.views.queries.federation.passed_questions import PassedQuestion, find_passed_question
+from node.views.schemas.leads import AnswerStanding
 from node.web.components.ballots.ballot_form import BallotForm
 from node.web.components.federation.answer_totals import TotalsView, view_totals
 from node.web.delegate_roles import find_represented_council
@@ -22,6 +23,7 @@ class PassedView(NamedTuple):
     is_bound: whether she is a delegate whose commune has answered.
     advice: for a delegate, the answers in the council that she represents, while they do not bind her.
     commune: the name of that council.
+    standing: how the answers stand there, if a lead counts.
     """
 
     ballots: str
@@ -32,6 +34,7 @@ class PassedView(NamedTuple):
     is_bound: bool
     advice: TotalsView | None
     commune: str
+    standing: AnswerStanding | None
 
 
 def build_passed_view(visit: Visit, question: PassedQuestion) -> PassedView:
@@ -45,7 +48,8 @@ def build_passed_view(visit: Visit, question: PassedQuestion) -> PassedView:
     own = choice if choice in question.choices else None
     can_agree = question.words is not None and len(question.words.text) <= MAX_TEXT_LENGTH
     below = find_represented_council(visit) if question.is_by_vote else None
-    advice = None if below is None else _build_advice(below, question.id)
+    theirs = None if below is None else find_passed_question(below.service, below.council, question.id)
+    advice = None if below is None or theirs is None else _build_advice(below, theirs)
     filled = own
     if own is None and advice is not None:
         filled = advice.totals.choice
@@ -59,11 +63,11 @@ def build_passed_view(visit: Visit, question: PassedQuestion) -> PassedView:
         is_bound=question.is_by_vote and question.is_bound(visit.me),
         advice=advice,
         commune="" if below is None else visit.names.council(below.council.id),
+        standing=None if theirs is None else theirs.standing,
     )
 
 
-def _build_advice(below: Visit, id: bytes) -> TotalsView | None:
-    question = find_passed_question(below.service, below.council, id)
-    if question is None or not question.has_vote:
+def _build_advice(below: Visit, question: PassedQuestion) -> TotalsView | None:
+    if not question.has_vote:
         return None
     return view_totals(below, build_passed_totals(question), question.asker, is_voted_on=True)

@@ -13,6 +13,7 @@ from node.views.messages.tellers.key_checks import check_ballot_keys
 from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
 from node.views.queries.federation.answer_force import find_voting_delegate
 from node.views.queries.federation.answer_prospect import describe_obstacle
+from node.views.queries.federation.leads import find_lead_standing
 from node.views.queries.federation.member_answers import map_member_answers
 from node.views.queries.federation.tier_ballots import TierQuestion
 from node.web.components.ballots.ballot_form import BallotForm, build_ballot_form
@@ -95,7 +96,7 @@ def describe_tier_answer(
     rows = [(format_choice(question, one.choice, language), len(one.supporters), one.needed) for one in supported]
     agreed = tier.find_commune_answer(home)
     has_insisted = visit.me in tier.list_insisting(home) and choice in (None, agreed)
-    is_instructed = any(one is not None and one.point.instruction is not None for one in compliances)
+    is_instructed = any(one and one.point.instruction is not None and not one.point.is_lead for one in compliances)
     obstacle, other_votes = describe_obstacle(tier, home)
     is_contrary = bool(tier.list_contrary(home))
     is_too_short = tier.standing.phase == "open" and not (tier.is_open or tier.ballots)
@@ -122,6 +123,7 @@ def describe_tier_answer(
     )
     return {
         "tier": view,
+        "standing": None if below is None else find_lead_standing(service, below.council, above),
         "it": answer,
         "asked": form._replace(amounts=form.amounts or (blank or form).amounts),
         "notes": [*answer.notes, *describe_counting_choices(names, above)],

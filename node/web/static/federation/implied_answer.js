@@ -1,18 +1,32 @@
 // A yes to the delegates' proposed answer is also the member's own answer to that question (implied_answers.py). The hall
-// only names motions. The phone reads the answer from the signed ballot in which the yes is asked for.
+// only names motions. The phone reads the answer from the signed ballot in which the yes is asked for. The same goes for a
+// yes in the commune's own ballot on an answer.
 import { findForeign, findValue } from "../copy/foreign_records.js";
 import { parseOperation, unhex } from "../base/ids.js";
 import { insistMatches } from "../base/mismatch.js";
 import { checkPlan, placeAfter } from "../deciding/signing_plans.js";
+import { findRecord } from "../copy/signed_records.js";
+import { call } from "../sending/submit_operation.js";
 
 // Return the checked steps that go with a yes in the ballot `endorsement`. Nothing is signed.
-export async function planImplied(council, endorsement, { assent, effect: isNew, back, after }) {
+export async function planImplied(council, endorsement, plan) {
   const asking = await findForeign(council, parseOperation(endorsement));
   insistMatches(asking?.kind === "ballot.open" && asking.body.endorses);
   const proposed = await findValue(council, asking.body.endorses);
   insistMatches(proposed?.kind === "instruct");
-  const { ballot, split = [], allowed = [] } = proposed;
-  const subject = { kind: "instruct", parent: unhex(asking.council), ballot };
+  return planAnswer(council, { ...proposed, parent: unhex(asking.council) }, plan);
+}
+
+// Sign the answer that goes with a vote in one of this council's ballots, if any does. A sealed vote must not show.
+export async function signVotedAnswer({ path, council, say }, ballot, choice) {
+  if (!["yes", "agree"].includes(choice)) return;
+  const { effect, hidden, secret } = (await findRecord(council, parseOperation(ballot))).body;
+  if (effect?.kind !== "instruct" || hidden || secret?.length) return;
+  for (const step of await planAnswer(council, effect, await call(`${path}/b/${ballot}/answer`, {}))) await say(...step);
+}
+
+async function planAnswer(council, { parent, ballot, split = [], allowed = [] }, { assent, effect: isNew, back, after }) {
+  const subject = { kind: "instruct", parent, ballot };
   const effect = { ...subject, ...(split.length && { split }), ...(allowed.length && { allowed }) };
   const steps = [
     ...back.map((id) => ["motion.withdraw", { assent: parseOperation(id) }, { needs: [id] }]),

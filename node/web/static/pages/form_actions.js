@@ -6,6 +6,7 @@ import { disagree } from "../deciding/agreement.js";
 import { writeComment } from "../talk/messages.js";
 import { cast, ready } from "../voting/cast_vote.js";
 import { choiceOf, drafted, leave, prepare, voted, wait, words } from "../voting/ballot_choice.js";
+import { signVotedAnswer } from "../federation/implied_answer.js";
 import { createInvitation } from "../keys/invitations.js";
 import { parseOperation } from "../base/ids.js";
 import { call } from "../sending/submit_operation.js";
@@ -64,6 +65,7 @@ async function sendVote(context, form, choice, description, reason) {
   }
   await voted(form, next, choice, description);
   if (came.state === "waiting") return wait(form, description, full);
+  await signVotedAnswer(context, ballot, choice);
   leave(form);
   return { go: `${context.path}/b/${ballot}` };
 }

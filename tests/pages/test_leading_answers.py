@@ -1,0 +1,72 @@
+"""In a browser, a member's answer makes a lead, her change ends it, and a yes in her commune's ballot is an answer."""
+
+import re
+import time
+
+import pytest
+import trio
+from playwright.sync_api import expect
+
+from protocol.ids import format_operation_id
+from tests.life.busy.phones import open_planned_ballot, sign_motion
+from tests.life.tiers.district_answers import open_vote
+from tests.life.tiers.region import build_instruction, open_region
+from tests.pages.valleys import press_button, run_hall
+from tests.support.councils.real_charters import DAY
+from tests.support.councils.small_councils import default_rules
+from tests.support.federations.leads import LEAD_RULES
+
+pytestmark = [pytest.mark.long, pytest.mark.slow]
+
+# The teller leaves a minute between epochs that only record leads.
+YES_LEADS = re.compile("“Yes” (is leading|will lead), with 3 of the 3 who take a side")
+
+
+async def found_region(folder):
+    """Return Mill, where two of seven have said yes to a vote in North, that vote, and Mill's ballot on a yes."""
+    async with open_region(folder, sizes=(7, 3, 3, 3), days=(36_500,) * 4) as region:
+        region.top.world.clock = time.time_ns() // 1_000_000 - 60_000
+        await region.sync()
+        mill = region.communes[0]
+        vote = open_vote(mill.above, 7)
+        await region.sync()
+        yes = build_instruction(mill.above, vote, "yes")
+        sign_motion(mill, mill.people[1:3], yes)
+        body = {
+            "title": 0,
+            "question": {"rule": "majority-simple/1"},
+            "deadline": mill.world.clock + 3 * DAY,
+            "effect": yes,
+        }
+        own = open_planned_ballot(mill, mill.people[1], body, {"needs": [], "texts": ["Shall we say yes?"]})
+        return mill, format_operation_id(vote), format_operation_id(own)
+
+
+def test_an_answer_takes_the_lead_and_can_be_changed(browser, tmp_path, real_time_moot):
+    with default_rules(LEAD_RULES):
+        mill, vote, own = trio.run(found_region, tmp_path)
+    with run_hall(tmp_path, real_time_moot, browser, mill.world, mill.above.world) as hall:
+        hall.phones.copies = 0
+        phone = hall.of(mill.people[3])
+        address = f"{hall.phones.url}/c/{mill.id}"
+        standing = phone.locator("#standing")
+        phone.goto(f"{address}/question/{vote}")
+        expect(phone.get_by_text("If at least 3 of us give the same answer by")).to_be_visible()
+        expect(standing).to_contain_text("No answer is leading yet")
+        phone.locator("label.answer", has_text="Yes").click()
+        press_button(phone, "Send")
+        expect(standing).to_contain_text(YES_LEADS)
+
+        phone.get_by_text("Change my answer").click()
+        phone.locator("label.answer", has_text="No").click()
+        press_button(phone, "Send")
+        expect(standing).to_contain_text(re.compile("No answer is leading yet|no answer will lead"))
+        expect(phone.locator("#wishes")).to_contain_text("Your answer: No")
+
+        phone.goto(f"{address}/b/{own}")
+        expect(phone.get_by_text("A yes also becomes your own answer")).to_be_visible()
+        phone.locator("label.answer", has_text="Yes").click()
+        with phone.expect_navigation():
+            phone.locator(".send .do").click()
+        phone.goto(f"{address}/question/{vote}")
+        expect(standing).to_contain_text(YES_LEADS)
