@@ -20,12 +20,7 @@ def describe_prices(charter: Charter, members: int, language: Language) -> Choic
     """Return both prices for this many members, or None if the choice is not offered to such a council."""
     if not is_choice_offered(charter, members):
         return None
-    kept = language.gettext(
-        "A vote only counts if %(number)s of %(people)s take part. If we decide with other communes, %(needed)s of us must agree on each answer, usually within a week.",
-        number=charter.ballots.quorum.needed(members),
-        people=members,
-        needed=charter.thresholds["adoption"].needed(members),
-    )
+    kept = _describe_high_quorum(charter, members, language)
     new = parse_charter(let_voters_decide(charter.data()))
     chosen = [_describe_low_quorum(new, members, language), language.gettext("Votes stay open for at least four days.")]
     return ChoicePrices(kept, " ".join([*chosen, *_warn_of_short_recalls(new, language)]))
@@ -103,6 +98,17 @@ def _warn_of_short_recalls(charter: Charter, language: Language) -> list[str]:
 
 def _is_lower(new: Threshold, old: Threshold) -> bool:
     return (new.a * old.b, new.sort == "more_than") < (old.a * new.b, old.sort == "more_than")
+
+
+def _describe_high_quorum(charter: Charter, members: int, language: Language) -> str:
+    values = {"number": charter.ballots.quorum.needed(members), "people": members}
+    if charter.behaviour.answers_lead:
+        return language.gettext("A vote only counts if %(number)s of %(people)s take part.", **values)
+    return language.gettext(
+        "A vote only counts if %(number)s of %(people)s take part. If we decide with other communes, %(needed)s of us must agree on each answer, usually within a week.",
+        needed=charter.thresholds["adoption"].needed(members),
+        **values,
+    )
 
 
 def _describe_low_quorum(charter: Charter, members: int, language: Language) -> str:

@@ -9,10 +9,12 @@ import pytest
 
 from node.engine.councils import state_cache
 from node.engine.councils.council_service import CouncilService
+from node.engine.councils.state_cache import pack_state, unpack_state
 from node.engine.storage.store import Store
 from protocol.council.core_fold import CoreFold
 from protocol.council.council import Council
 from tests.support.councils.small_councils import World, wire
+from tests.support.federations.leads import Cedar
 from tests.unit.engine.councils.test_replay_cache import BEN, Home, has_same_state, home, store_council, write_comments
 
 pytestmark = pytest.mark.trio
@@ -181,3 +183,17 @@ async def test_the_cache_of_other_subjects_is_not_used(home: Home, monkeypatch: 
 async def test_cached_state_cannot_reach_what_the_protocol_imports(name: str) -> None:
     with pytest.raises(pickle.UnpicklingError):
         state_cache.unpack_state(b"\x80\x04cprotocol.council.core\n%s\n." % name.encode())
+
+
+async def test_a_saved_state_keeps_leads_and_goes_on_counting_them() -> None:
+    cedar = Cedar(7)
+    cedar.answer(range(3), "yes")
+    cedar.report()
+    cedar.world.move(cedar.people[0], cedar.build_answer("no"))
+    assert cedar.council.count_answers(cedar.valley.id, cedar.question).lead is None  # This fills its caches.
+    for world in (cedar.world, cedar.top):
+        world.council, _ = unpack_state(pack_state(world.council, []))
+    assert cedar.world.council.head.leads
+    assert cedar.top.council.box.ballots[cedar.question].standpoints.counts_leads
+    cedar.world.epoch()
+    assert not cedar.world.council.head.leads

@@ -301,3 +301,5 @@ async def test_a_member_can_ask_again_after_a_lead_that_does_not_count(tmp_path,
         assert len(await open_endorsement_ballots(service, valley.world.teller, *worlds)) == 1
         valley.ask(asked, who=VALLEY[0].device_seed(), effect=effect)
         assert len(await open_endorsement_ballots(service, valley.world.teller, *worlds)) == count
+    if count == 2:
+        assert leads.hear_answers(valley, valley.ask(asked, effect=effect), [4]) == "instruct"

@@ -2,6 +2,7 @@
 
 import pytest
 
+from node.engine.councils.passed_questions import ANSWER_MARGIN_MS, TIER_RULE, TIER_TITLE
 from node.views.messages.overview import describe_pending_item
 from node.views.messages.reader_context import Reader
 from node.views.pending.inbox import list_inbox_items
@@ -9,12 +10,15 @@ from node.web.notifications.email_digests import send_emails
 from node.web.notifications.push_messages import build_push_message
 from protocol.ids import format_operation_id
 from tests.network.councils import all_envelopes, submit
-from tests.support.councils.small_councils import default_rules
+from tests.support.councils.real_charters import PLAIN
+from tests.support.councils.small_councils import attachment, default_rules
 from tests.support.federations.advising_communes import DELEGATE, AdvisingCommune
 from tests.support.federations.delegate_federations import read_part
 from tests.support.federations.leads import LEAD_RULES, answer, build_answer
 from tests.support.federations.relaying_towers import AskingTower
+from tests.support.federations.towers import DAY, build_tower, set_clocks
 from tests.support.pages.page_client import open_pages
+from tests.vectors.council_histories import open_ballot, run_tellers
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 SILENT = 6
@@ -79,6 +83,24 @@ async def test_the_lead_of_an_approval_is_told_two_tiers_down(tmp_path):
         await submit(hall.node, all_envelopes(district.world))
         silent = home.people[SILENT]
         assert LEAD in read_request(hall, home.world.council.head.persons()[silent.key], format_operation_id(relay))
+
+
+async def test_the_lead_of_a_passed_vote_is_told(tmp_path):
+    with default_rules(LEAD_RULES):
+        home, district, region = tiers = build_tower(3, *"ABCDEFG", ways=())
+    now = set_clocks(tiers)
+    vote = open_ballot(region.world, region.tellers, PLAIN, deadline=now + 8 * DAY)
+    body = {"title": 0, "epoch": district.world.council.head.digest, "question": {"rule": TIER_RULE}}
+    body |= {"deadline": now + 8 * DAY - ANSWER_MARGIN_MS, "effect": build_answer(region, vote, "yes")}
+    world = district.world
+    world.insert(world.draft(world.teller.seed, "ballot.open", body, contents=(attachment(TIER_TITLE),)))
+    run_tellers(world, district.tellers, 0, "teller.accept")
+    answer(home, [3], build_answer(district, vote, "no"))
+    answer(home, range(3), build_answer(district, vote, "yes"))
+    async with open_pages(tmp_path, home.world) as hall:
+        await submit(hall.node, all_envelopes(world))
+        me = home.world.council.head.persons()[home.people[SILENT].key]
+        assert LEAD in read_request(hall, me, format_operation_id(vote))
 
 
 async def test_a_phone_is_notified_at_once_and_only_once(tmp_path):

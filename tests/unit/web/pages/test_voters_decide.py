@@ -28,6 +28,7 @@ def found_twelve(**terms):
 
 
 def test_prices_are_in_the_councils_numbers():
+    assert "each answer" not in describe_prices(small_charter(rules=["folkmoot/9"]), 30, TERMINAL_LANGUAGE).kept
     kept, chosen = describe_prices(small_charter(), 30, TERMINAL_LANGUAGE)
     assert re.search("15 of 30 take part.* 16 of us must agree", kept)
     assert re.search("only 6 of 30 vote.* 16 of us can remove.*four days.$", chosen)
