@@ -99,6 +99,12 @@ def list_accepted_answers(council: Council, question: bytes) -> list[Ballot]:
     return [one for one in list_tellers_answers(council, question) if one.accepted()]
 
 
+def list_following_ballots(council: Council, question: bytes) -> list[Ballot]:
+    """List the accepted ballots, whoever opened them, that count the member councils' answers to a question above."""
+    ballots = list_instructing_ballots(council, question)
+    return [one for one in ballots if one.charter.behaviour.answers_follow_question and one.accepted()]
+
+
 def compute_last_opening(council: Council, deadline: int) -> int:
     """Return until when a council's tellers accept an answer ballot that ends at `deadline`."""
     return deadline - max(council.charter.durations.notice * 1000, REPORT_MARGIN_MS)

@@ -5,7 +5,7 @@ An answer to a vote from further up is followed into the parent's ballots on tha
 
 from typing import Final, Literal, NamedTuple, get_args
 
-from node.engine.councils.history_index import list_instructing_ballots
+from node.engine.councils.passed_questions import list_following_ballots
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.instructions import map_sent_leads, own_instruction
@@ -39,8 +39,7 @@ def list_receiving_ballots(parent: Council, question: bytes) -> list[Ballot]:
     """
     if question in parent.box.ballots:
         return [parent.box.ballots[question]]
-    instructing = list_instructing_ballots(parent, question)
-    accepted = [one for one in instructing if one.charter.behaviour.answers_follow_question and one.accepted()]
+    accepted = list_following_ballots(parent, question)
     return [one for one in accepted if one.opener is None] or accepted
 
 
