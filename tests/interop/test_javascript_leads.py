@@ -5,6 +5,8 @@ import shutil
 
 import pytest
 
+from node.formats.parsing.choice import normalize_choice
+from protocol.tellers.question_fields import BallotQuestion
 from scripts.npm import assemble
 from tests.support.federations.lead_laptops import BUDGET, ask, open_laptop, open_own_ballot
 from tests.support.nodes.example_programs import run_program
@@ -38,3 +40,22 @@ def test_a_program_joins_an_equal_budget_and_changes_its_answer_by_a_yes(tmp_pat
         done = run_program("node", *words, folder=tmp_path, home=laptop.home.path)
     assert done.returncode == 0, done.stderr
     assert json.loads(done.stdout) == [[[[[1, 3]], 3]], [[[[1, 3]], 2], [[[0, 1]], 1]]]
+
+
+def test_both_libraries_spell_a_choice_alike(tmp_path):
+    assemble(tmp_path / "folkmoot")
+    budget = [[0, 0], [1, 3]]
+    cases = [
+        ("equal-shares-points/1", budget, [[1, 3]]),
+        ("equal-shares-cost/1", budget, [[1, 1]]),
+        ("schulze-margins/1", [[2, 0], [1]], [[0, 2], [1]]),
+        ("majority-simple/1", "yes", "yes"),
+    ]
+    program = """
+    import { normalizeChoice } from "./folkmoot/choices.js";
+    console.log(JSON.stringify(JSON.parse(process.argv[1]).map(([rule, choice]) => normalizeChoice({ rule }, choice))));
+    """
+    done = run_program("node", "--input-type=module", "-e", program, json.dumps(cases), folder=tmp_path, home=tmp_path)
+    expected = [spelling for _, _, spelling in cases]
+    assert json.loads(done.stdout) == expected, done.stderr
+    assert [normalize_choice(BallotQuestion(rule), choice) for rule, choice, _ in cases] == expected
