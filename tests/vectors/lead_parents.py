@@ -145,6 +145,11 @@ def leads_endorsements_vector() -> dict[str, Any]:
         cases.count_seats(ballot)
         cases.expect(f"15.4, {shows}", outcome)
 
+    ballot = cases.ask_councils(texts[1])
+    cases.lead("yes", ballot)
+    cases.count_seats(ballot)
+    cases.expect("15.6, leads: they put no text into force that was returned", "returned")
+
     ballot = cases.ask_councils(texts[2])
     for name, fields in zip(_COMMUNES, ({"alone": True}, {"split": [[1, 2, "no"]]}, {}), strict=True):
         cases.report(name, cases.build_instruction(ballot, "no", **fields), cases.build_lead(ballot, "yes"))
@@ -178,6 +183,10 @@ def leads_relays_vector() -> dict[str, Any]:
     ):
         cases.count_seats(ballot, _COMMUNES)
         cases.expect(f"15.6, relays with leads: {shows}", outcome)
+    ballot = cases.relay("bridge")
+    cases.lead("no", ballot)
+    cases.count_seats(ballot)
+    cases.expect("15.6, relays with leads: leads for no do not undo a yes", COUNCILS_ANSWERED)
     _add_answer_ballots(cases)
     return cases.describe("Leads in relays, and in ballots on an `instruct` (15.6)")
 
@@ -254,4 +263,9 @@ def leads_older_parent_vector() -> dict[str, Any]:
         ballot, [*(cases.cast(who, ballot, "yes") for who in (ADA, Person("mill"))), cases.tell(ballot, "mill")]
     )
     cases.expect("A.8: a lead from before the change counts in a later ballot", "decision")
-    return cases.vector("A parent under `folkmoot/8` that absorbs leads, and its change to `folkmoot/9` (15.4, A.8).")
+    ballot = cases.ask_office("chair")
+    cases.enact(cases.amend(rules=[ANSWER_RULES]))
+    cases.lead("no", ballot, names=mill)
+    cases.count_seats(ballot, mill, "yes")
+    cases.expect("A.8: leads still press after a change back, and count in a ballot from before it", "decision")
+    return cases.vector("A parent under `folkmoot/8` that absorbs leads, and its changes of rules (15.4, A.8).")

@@ -161,6 +161,12 @@ def leads_ballots_vector() -> dict[str, Any]:
     cases.answer(_FIRST, "well", "abstain")
     cases.vote(cases.ask(_build_answer("well")), None, None, None, "yes")
     cases.expect("7.13, ballots: those who answer `abstain` are no opponents", "instruct")
+
+    cases.answer(_FIRST, "gate")
+    ballot = cases.ask(_build_answer("gate", split=[[2, 2, "yes"]]))
+    for who in _LAST:
+        cases.cast(who, ballot, "no")
+    cases.expect_leads("7.11: a vote against 2/2 is one against 1/1", "yes", ...)
     return cases.describe("Ballots beside a leading answer (7.13)")
 
 
@@ -293,7 +299,12 @@ def leads_older_vector() -> dict[str, Any]:
     cases.expect_leads("A.8: a member with two choices from before the change gives none")
     cases.answer([CYD], "ferry")
     cases.expect_leads("A.8: assents from before the change are answers", "yes")
-    cases.enact(cases.amend(rules=[ANSWER_RULES]))
-    cases.answer([ADA], "ferry", "no")
-    cases.expect_leads("A.8: a change to older rules ends no lead")
+    barn = cases.answer(_FIRST, "barn")
+    cases.answer(_FIRST, "well")
+    cases.carry(cases.amend(rules=[ANSWER_RULES]))
+    cases.expect("A.8: a change to older rules causes no count", "lead", "lead", "charter")
+    cases.answer([DAN], "ferry", "no")
+    cases.withdraw(ADA, barn[0])
+    cases.cast(FAY, cases.ask(_build_answer("well")), "abstain")
+    cases.expect_leads("A.8: the next count ends a lead from before the change", ..., ..., ...)
     return cases.vector("Answers under `folkmoot/8`, and across changes to and from `folkmoot/9` (7.13, A.8).")

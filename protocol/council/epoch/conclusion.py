@@ -32,6 +32,8 @@ def conclude_epoch(
     lapsed = sorted(old)[:MAX_LAPSES]
     effects.extend({"kind": "lapse", "why": lapse_reasons.TOO_OLD, "reason": motion} for motion in lapsed)
     state = replace(state, motions={k: v for k, v in state.motions.items() if k not in lapsed})
+    if previous.charter.behaviour.leads_count:
+        state = replace(state, had_leads_count=True)
     state, ended = end_mandates(state)
     state, second_readings = apply_second_readings(suspend_reviewer(state), previous.number + 1)
     state, released = release_endorsed(state, previous.number + 1)

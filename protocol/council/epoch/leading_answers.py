@@ -11,6 +11,8 @@ from dataclasses import dataclass, replace
 from heapq import heappop, heappush
 from typing import Final
 
+from msgspec import structs
+
 from ...codec import encode
 from ...ids import Membership
 from ...light_client.instruction import apply_lead
@@ -21,8 +23,18 @@ from .draft import EpochDraft
 from .effect_subjects import encode_normalized_effect, list_subjects
 from .record import EpochState, Motion
 from .rival_decisions import RivalDecisions
+from .state import DecidedEffect, ProposedEffect
 
-__all__ = ["AnswerCount", "LeadingAnswers", "can_have_leads", "count_fewest_answers", "is_answer", "is_lead_of_members"]
+__all__ = [
+    "AnswerCount",
+    "LeadingAnswers",
+    "can_have_leads",
+    "causes_count",
+    "count_fewest_answers",
+    "is_answer",
+    "is_lead_of_members",
+    "reduce_whole_share",
+]
 
 _FEWEST_ANSWERS: Final = 3
 _FEWEST_PART: Final = 6
@@ -55,9 +67,22 @@ class AnswerCount:
 
 def is_answer(state: EpochState, effect: object) -> bool:
     """Return whether an effect gives the council's whole vote above to one choice, under rules that record leads."""
-    if not isinstance(effect, Instruct) or not state.charter.behaviour.answers_lead:
+    return isinstance(effect, Instruct) and state.charter.behaviour.answers_lead and _is_whole(effect)
+
+
+def causes_count(state: EpochState, effect: object) -> bool:
+    """Return whether an assent to an effect, its withdrawal, or a vote on the effect can change a recorded lead."""
+    if not isinstance(effect, Instruct) or not _is_whole(effect):
         return False
-    return len(effect.split) == 1 and effect.split[0][0] == effect.split[0][1]
+    # After a return to older rules, no one could otherwise end a lead from before.
+    return state.charter.behaviour.answers_lead or (effect.parent, effect.ballot) in state.leads
+
+
+def reduce_whole_share(effect: ProposedEffect | DecidedEffect) -> ProposedEffect | DecidedEffect:
+    """Return an effect with 1/1 in place of a whole share such as 2/2."""
+    if isinstance(effect, Instruct) and _is_whole(effect):
+        return structs.replace(effect, split=[(1, 1, effect.split[0][2])])
+    return effect
 
 
 def can_have_leads(state: EpochState) -> bool:
@@ -141,7 +166,7 @@ class LeadingAnswers:
         cause: the id of the answer, withdrawal, vote or certificate that was just processed.
         """
         draft = self._draft
-        if not isinstance(effect, Instruct) or not is_answer(draft.state, effect):
+        if not isinstance(effect, Instruct) or not causes_count(draft.state, effect):
             return
         choice, supporters = self._find_lead(effect)
         recorded = draft.state.leads.get((effect.parent, effect.ballot))
@@ -205,8 +230,7 @@ class LeadingAnswers:
 
     def _list_refusing(self, supporters: _Supporters) -> set[Membership]:
         """Return the voters who voted, in a ballot of this council, against giving the answer of `supporters`."""
-        effect = self._get_effect(supporters)
-        encoded = encode_normalized_effect(Instruct(effect.parent, effect.ballot, [(1, 1, effect.split[0][2])]))
+        encoded = encode_normalized_effect(reduce_whole_share(self._get_effect(supporters)))
         return {member for member in self._draft.state.list_voters() if (member, encoded) in self._refused}
 
     def _update_index(self) -> None:
@@ -249,6 +273,10 @@ class LeadingAnswers:
         if motion is None or motion.after < self._draft.find_first_young():
             return False
         return assent in motion.assents and assent not in motion.withdrawn
+
+
+def _is_whole(effect: Instruct) -> bool:
+    return len(effect.split) == 1 and effect.split[0][0] == effect.split[0][1]
 
 
 def _encode_choice(answer: Instruct) -> bytes:

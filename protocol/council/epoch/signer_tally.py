@@ -12,7 +12,7 @@ from typing import Final
 from ...ids import Membership
 from ..federation.seats import absorb_carried_epochs
 from ..operations.kinds import Assent, Effect, Erasure, Invite, Move, Request, Uninvite, Withdraw, WithdrawProposal
-from .leading_answers import is_answer
+from .leading_answers import causes_count
 from .motions import count_assents
 from .state import BallotAcceptance, EffectVote, EpochState, GoverningOperation, Motion
 from .twins import compute_twin_key
@@ -51,9 +51,9 @@ class SignerTally:
         elif isinstance(body, Assent):
             self._add_signer(body.motion, fact.membership)
         elif isinstance(body, Withdraw):  # It can change a lead.
-            self.may_decide |= self._head.charter.behaviour.answers_lead
+            self.may_decide |= self._head.charter.behaviour.answers_lead or bool(self._head.leads)
         elif isinstance(body, EffectVote):
-            self.may_decide |= is_answer(self._head, body.effect)
+            self.may_decide |= causes_count(self._head, body.effect)
         else:
             self.may_decide |= type(body) not in _NEVER_DECIDING
 
@@ -65,4 +65,4 @@ class SignerTally:
         if key not in self._needed:  # Assents of absent members can only raise this number.
             self._needed[key] = count_assents(self._head, Motion(motion, self._head.number, effect, {})).needed
         self._signers[key].add(member)
-        self.may_decide = len(self._signers[key]) >= self._needed[key] or is_answer(self._head, effect)
+        self.may_decide = len(self._signers[key]) >= self._needed[key] or causes_count(self._head, effect)

@@ -58,7 +58,7 @@ def _find_recount_fault(
             is_met = is_endorsed(state, structs.replace(effect, given=is_met, yes=yes, asked=bound))
         return "" if is_met else lapse_reasons.TOO_FEW_AGREED
     follows_yes = isinstance(effect, EndorsementReply) and state.relayed.get((effect.parent, effect.ballot))
-    silent = bound - consent.voted
+    silent = bound - (consent.voted - effect.leads)  # A few members must not undo what their councils have decided.
     return lapse_reasons.COUNCILS_ANSWERED if follows_yes and is_enough(yes | silent, by_people=True) else ""
 
 

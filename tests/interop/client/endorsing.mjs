@@ -93,12 +93,12 @@ const suffice = (seats, { roll, weights }, [comparison, a, b]) => {
 export const answerOf = ({ body, epoch }, { result, equal }, { roll, weights, casts }) => {
   const adopted = [result, equal].every((count) => count?.elected.length > 0);
   const answer = { opened: epoch, adopted, asked: [...roll.keys()], yes: casts.filter(({ choice }) => choice === "yes").map(({ voter }) => voter) };
-  if ((body.effect ?? null) === null) return { ...answer, subject: hex(body.endorses), reply: null };
+  const leading = casts.filter(({ isLead }) => isLead).map(({ voter }) => voter);
+  const decided = answer.yes.filter((seat) => !leading.includes(seat));
+  const needsLeads = adopted && decided.length < answer.yes.length && !suffice(decided, { roll, weights }, body.question.settings.threshold);
+  if ((body.effect ?? null) === null) return { ...answer, subject: hex(body.endorses), leading, needsLeads, reply: null };
   const weightOf = ({ voter }) => weights.get(voter) ?? fraction(1);
   const [largest] = casts.filter(({ choice, why }) => !adopted && choice === "no" && why).sort((a, b) => compare(weightOf(b), weightOf(a)));
-  const leading = casts.filter(({ choice, isLead }) => choice === "yes" && isLead).map(({ voter }) => voter);
-  const decided = answer.yes.filter((seat) => !leading.includes(seat));
-  const needsLeads = adopted && leading.length > 0 && !suffice(decided, { roll, weights }, body.question.settings.threshold);
   return { ...answer, subject: null, leading, needsLeads, reply: { ...body.effect, split: [[1, 1, adopted ? "yes" : "no"]], why: largest?.why ?? "" } };
 };
 
@@ -133,7 +133,7 @@ export const endorse = (state, { subject, adopted, opened, reply = null, needsLe
     unless([...state.erased].some((target) => target.startsWith(subject)), "the text was erased");
     checkMatter(state, proposal, state.adopted.get(proposal).matter);
   } else if (adopted || !hasDoor(state.charter)) checkCharter(state, state.amendment);
-  if (!adopted) {
+  if (!adopted || (needsLeads && proposal !== null && state.referred.get(proposal).returned)) {
     change(state, proposal, { returned: true, endorsed: false });
     return { kind: "returned", version: unhex(subject) };
   }

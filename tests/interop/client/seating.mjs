@@ -195,7 +195,7 @@ export const leaveSeat = (state, seat) => {
   state.carried.delete(seat);
 };
 
-const reachOf = (state, link) => JSON.stringify([link.profile, link.tellers, link.nodes, [...link.mandates], describeTable(link.instructions), isNinth(state.charter) && describeTable(link.leads), [...link.matters].map(([parent, names]) => [parent, ...[...names].sort()]), scrutiny(state, link)].map((field) => field ?? null), (_, value) => (typeof value === "bigint" ? String(value) : value));
+const reachOf = (state, link) => JSON.stringify([link.profile, link.tellers, link.nodes, [...link.mandates], describeTable(link.instructions), (isNinth(state.charter) || state.wasNinth) && describeTable(link.leads), [...link.matters].map(([parent, names]) => [parent, ...[...names].sort()]), scrutiny(state, link)].map((field) => field ?? null), (_, value) => (typeof value === "bigint" ? String(value) : value));
 
 /**
  * Take in the carried epochs of the seated councils. Return their effects, and whether any of them justifies an epoch

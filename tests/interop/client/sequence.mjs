@@ -46,6 +46,7 @@ class Sequence {
     this.effects.push(effect);
     this.bytes += encode(effect).length;
     recordLead(state, effect);
+    state.wasNinth ||= this.hasLeads;
     // Members who joined or returned in this same epoch are counted in it only if they assent.
     if (ARRIVALS.includes(effect.kind) && isPrompt(this.previous.charter) && !isForming(this.previous)) this.fresh.add(hex(effect.membership ?? effect.seat));
     if (ages) state.decisionsIn = [...state.decisionsIn, this.number];
@@ -71,7 +72,8 @@ class Sequence {
   }
 
   name(effect) {
-    return nameOf(effect, isPrompt(this.previous.charter));
+    const reduced = this.hasLeads && isWhole(effect) ? { ...effect, split: [[1, 1, choiceOf(effect)]] } : effect;
+    return nameOf(reduced, isPrompt(this.previous.charter));
   }
 
   /** Count the people behind a decision. From `folkmoot/4` on, those who have left are not counted. */
@@ -204,8 +206,8 @@ class Sequence {
       const last = state.last.get(thing);
       if (last?.name === this.name(motion.effect)) state.last.set(thing, { ...last, behind: new Set(last.behind).add(who) });
     }
-    const isAnswer = this.hasLeads && isWhole(motion.effect) && !this.isOld(updated);
-    if (isAnswer && state.seats.size === 0) this.takeNewAnswer({ id, who, author }, motion.effect);
+    const isAnswer = isWhole(motion.effect) && !this.isOld(updated);
+    if (isAnswer && this.hasLeads && state.seats.size === 0) this.takeNewAnswer({ id, who, author }, motion.effect);
     this.decide(state.motions.get(name), id);
     if (isAnswer) this.count(motion.effect);
   }
@@ -354,7 +356,7 @@ class Sequence {
 
   /** If an effect is whole, count its question, and record a result that is new. */
   count(effect) {
-    const entry = this.hasLeads && isWhole(effect) ? leadEntry(this.state, effect, this.findLead(effect)) : null;
+    const entry = isWhole(effect) ? leadEntry(this.state, effect, this.hasLeads ? this.findLead(effect) : null) : null;
     if (entry === null) return;
     this.decisions += 1;
     this.add({ ...entry, reason: unhex(this.current) });

@@ -53,8 +53,8 @@ export const foundingState = (operation, charter) => {
     // For `folkmoot/7`: `begun` maps an accepted ballot to its start, and `pending` a subject to the effect that waits.
     // `relayed` maps the parents' ballots that a relay has answered to that answer.
     begun: new Map(), pending: new Map(), relayed: new Map(),
-    // For `folkmoot/9`: the recorded leads, by question.
-    leads: new Map(),
+    // For `folkmoot/9`: the recorded leads, by question, and whether an earlier epoch had these rules.
+    leads: new Map(), wasNinth: false,
   };
 };
 

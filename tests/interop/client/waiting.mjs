@@ -100,7 +100,7 @@ const recount = (state, answer, { asked, signers, voted }, bound) => {
     return isGiven(state, { ...answer, adopted, yes, asked: all }) ? null : TOO_FEW_AGREED;
   }
   if (answer.reply === null || state.relayed.get(questionOf(answer.reply)) !== "yes") return null;
-  const unopposed = bound.filter(({ membership }) => signers.has(membership) || !voted.has(membership));
+  const unopposed = bound.filter(({ membership }) => signers.has(membership) || !voted.has(membership) || answer.leading.includes(membership));
   return byCouncils(unopposed) && byPeople(unopposed) ? "the member councils have already answered" : null;
 };
 
@@ -117,9 +117,9 @@ export const whyNotEndorsed = (state, answer, consent) => {
   return state.charter.endorsement === undefined ? null : recount(state, answer, consent, bound);
 };
 
-/** Whether a relay's yes misses the threshold of its ballot, or the door, without the seats whose yes is a lead. */
+/** Whether the councils' yes misses the threshold of its ballot, or the door, without the seats whose yes is a lead. */
 export const needsLeads = (state, answer, consent) => {
-  if (answer.reply === null || !answer.adopted || answer.leading.length === 0) return false;
+  if (!answer.adopted || answer.leading.length === 0) return false;
   const signers = new Map([...consent.signers].filter(([seat]) => !answer.leading.includes(seat)));
   return answer.needsLeads || whyNotEndorsed(state, answer, { ...consent, signers }) !== null;
 };

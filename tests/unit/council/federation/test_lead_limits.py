@@ -7,6 +7,7 @@ from tests.support.councils.real_charters import DAY
 from tests.support.federations.lead_questions import Commune, Question
 from tests.support.federations.leads import (
     LEAD_RULES,
+    Cedar,
     answer,
     approve_through,
     build_answer,
@@ -80,6 +81,21 @@ def test_five_do_not_approve_what_twenty_have_voted_down(is_secret, answers_firs
     assert outcomes == [False, True]
 
 
+@pytest.mark.parametrize("is_secret", [False, True])
+def test_noes_count_however_the_ballot_writes_the_whole_vote(is_secret):
+    outcomes = []
+    for noes in (range(3, 12), range(11, 12)):
+        question = Question(Commune(12), is_approval=True)
+        commune = question.commune
+        ballot = commune.open_ballot({**question.build_answer("yes"), "split": [[2, 2, "yes"]]}, is_secret=is_secret)
+        for place in noes:
+            commune.cast(ballot, commune.people[place], "no")
+        commune.end(ballot)
+        question.answer(range(3), "yes")
+        outcomes.append(question.count())
+    assert outcomes == [False, True]
+
+
 def test_a_lead_ends_when_its_own_supporters_vote_against_it():
     counted = []
     for noes in ([0, 1, 2], [0]):
@@ -140,6 +156,43 @@ def test_a_commune_that_has_become_too_small_is_not_stuck_with_its_lead():
     assert counted == ["abstain", "yes"]
 
 
+@pytest.mark.parametrize("by", ["answer", "withdrawal", "vote"])
+def test_a_commune_that_returns_to_older_rules_is_not_stuck_with_its_lead(by):
+    us = Cedar(12)
+    signed = us.answer(range(3), "yes")
+    us.home.decide(us.home.build_charter_change(rules=["folkmoot/8"]))
+    assert us.council.head.leads
+    if by == "answer":
+        us.answer([3], "no")
+    elif by == "withdrawal":
+        us.withdraw(0, signed[0])
+    else:
+        us.hold_ballot("yes", yes=(), no=[3])
+    assert us.count("no") == "no"
+
+
+def test_the_tellers_notice_an_answer_that_ends_a_lead_under_older_rules():
+    us = Cedar(12)
+    us.answer(range(3), "yes")
+    us.home.decide(us.home.build_charter_change(rules=["folkmoot/8"]))
+    us.world.move(us.people[3], us.build_answer("no"))
+    assert us.council.fold.unabsorbed.method.may_be_due()
+
+
+def test_a_lead_can_still_be_changed_after_the_federation_has_returned_to_older_rules():
+    outcomes = []
+    for noes in (range(3, 9), ()):
+        commune = found_commune("Cedar", 12)
+        valley = federate(commune)
+        ballot = valley.ask(valley.adopt()[1], deadline=valley.world.clock + 5 * DAY)
+        answer(commune, range(3), build_answer(valley, ballot, "yes"))
+        assert valley.enact(valley.build_charter_change(rules=["folkmoot/8"]))["kind"] == "charter"
+        answer(commune, noes, build_answer(valley, ballot, "no"))
+        valley.world.clock += 4 * DAY
+        outcomes.append(hear(valley, ballot, 0))
+    assert outcomes == [False, True]
+
+
 # --- asking again ---
 
 
@@ -177,6 +230,14 @@ def test_one_delegate_and_a_few_friends_do_not_put_a_refused_text_into_force():
     assert hear(valley, ask(valley, valley.adopt(proposal)[1]), 3)
 
 
+def test_a_teller_who_asks_again_does_not_let_a_few_put_a_refused_text_into_force():
+    valley = found_valley()
+    _, text = valley.adopt()
+    assert not hear(valley, ask(valley, text), 9, "no")
+    assert not hear(valley, ask(valley, text), 3)
+    assert hear(valley, ask(valley, text), 7)
+
+
 def test_a_few_friends_do_not_approve_within_a_minute():
     valley = found_valley(notice=0)
     assert not hear(valley, ask(valley, valley.adopt()[1], by_delegate=True, lasts=60_000), 3)
@@ -206,6 +267,23 @@ def test_a_second_relay_does_not_let_a_few_undo_the_no_of_the_majorities():
         outcomes.append(top.came_of(ballot)["kind"])
     assert outcomes == ["returned", "in-force"]
     assert approve_through(top, top.adopt()[1], [3, 3]) == "in-force"
+
+
+def test_a_second_relay_does_not_let_a_few_undo_the_yes_of_the_majorities():
+    outcomes = []
+    for number in (3, 7):
+        top = federate(found_valley(notice=0), name="Region")
+        (middle,) = top.below
+        _, text = top.adopt()
+        ballot = top.ask(text)
+        for terms in ((9, "yes"), (number, "no")):
+            relay = middle.ask(text, effect={"kind": "instruct", "parent": top.id, "ballot": ballot})
+            hear(middle, relay, *terms)
+            top.bring(0)
+            top.tells(0, ballot)
+        top.count(ballot)
+        outcomes.append(top.came_of(ballot)["kind"])
+    assert outcomes == ["in-force", "returned"]
 
 
 # --- what cannot be undone ---
