@@ -43,7 +43,7 @@ FAULTS = {
     "seats are ignored": _plant(can_have_leads, "not state.seats and ", ""),
     "a lead freezes": _plant(LeadingAnswers.recount, "effect):", "effect) or not self._can_lead(effect):"),
     "no count after a vote": _plant(OpenMotions.apply_effect_vote, "self.answers.recount(body.effect, vote)", ""),
-    "a vote makes no epoch": _plant(SignerTally.add, "is_answer(self._head, body.effect)", "False"),
+    "a vote makes no epoch": _plant(SignerTally.add, "causes_count(self._head, body.effect)", "False"),
     "no count after a secret ballot": _plant(certificates.apply_certificate, 'entry["kind"] == "decision"', "False"),
     "a full epoch goes on": _plant(EpochDraft.is_finished, ">= MAX_EPOCH_DECISIONS", "== MAX_EPOCH_DECISIONS"),
     "a secret no helps": _plant(certificates._is_outnumbered, "len(supporters & signers)", "0"),
@@ -60,6 +60,6 @@ FAULTS = {
         "in given.items():",
         "in ((who, dict([one])) for who in given for one in given[who].items()):",
     ),
-    "any choice fits": _plant(Standpoints._read_lead, "check_choice(self._lead_question, lead.choices[0])", "None"),
+    "any choice fits": _plant(Standpoints.read_lead, "check_choice(self._lead_question, lead.choices[0])", "None"),
     "older parents count": partial(patch.object, Rules, "leads_count", property(lambda rules: True)),
 }
