@@ -63,7 +63,8 @@ def _does_decision_count(setting, choice):
 
 def _do_leads_count(setting):
     if setting.is_approval:
-        return set(setting.above) == {LEAD_RULES} and setting.subject == "text" and setting.history != "refused"
+        is_first_by_teller = setting.history not in ("refused", "hurried")
+        return set(setting.above) == {LEAD_RULES} and setting.subject == "text" and is_first_by_teller
     if len(setting.above) == 1:
         return setting.above[0] == LEAD_RULES and setting.subject != "charter"
     # Limit: a middle tier cannot know what is asked above, nor under which rules.

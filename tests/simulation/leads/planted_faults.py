@@ -11,6 +11,7 @@ from protocol.council.epoch.draft import EpochDraft
 from protocol.council.epoch.leading_answers import LeadingAnswers, can_have_leads
 from protocol.council.epoch.open_motions import OpenMotions
 from protocol.council.epoch.signer_tally import SignerTally
+from protocol.council.federation import entry_into_force
 from protocol.council.federation.seat_votes import Standpoints
 from protocol.council.rules import Rules
 from protocol.council.teller_tasks import accepting_endorsements
@@ -53,6 +54,7 @@ FAULTS = {
     "leads erase": _plant(door.needs_decisions, "Erase | Resume", "Resume"),
     "leads roll back": _plant(door.needs_decisions, "Erase | Resume", "Erase"),
     "anyone may ask": _plant(all_ballots._do_leads_count, "teller.key == author", "True"),
+    "a teller asks again": _plant(entry_into_force._apply_endorsement, "pending.returned and effect.is_lead", "False"),
     "a delegate asks first": partial(patch.object, accepting_endorsements, "_displaces_leads", return_value=False),
     "leads change the charter": _plant(door.needs_decisions, "changes_who_decides(effect) or ", ""),
     "both devices count": _plant(

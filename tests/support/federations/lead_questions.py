@@ -95,8 +95,9 @@ class Question:
     Each federation has four founders. In a middle tier they vote two against two, so that the commune decides.
 
     subject: `text` or `charter`. A vote can also be on `trees`, and an approval on `erase` or `resume`.
-    history: what came before an approval. If it was `refused`, the commune has decided on no, and is asked again, by a
-        delegate of the top or in a second relay. If it is `raced`, a delegate asks just before the teller.
+    history: what came before an approval. If it was `refused`, the commune has decided on no, and is asked again, by the
+        top's teller or in a second relay. If it is `raced`, a delegate asks just before the teller. If it is `hurried`,
+        only a delegate asks.
     """
 
     def __init__(self, commune, rules=(LEAD_RULES,), *, is_approval=False, subject="text", history=""):
@@ -144,13 +145,13 @@ class Question:
             asked = [top.ask(waiting, who=who, deadline=top.world.clock + DAY + HOUR) for who in (delegate, None)]
             self.id = next(id for id in asked if top.world.council.box.ballots[id].accepted())
         else:
-            self.id = top.ask(waiting)
+            self.id = top.ask(waiting, who=delegate if history == "hurried" else None)
         self.answered = self.id if self.parent is top else self._relay(waiting)
         if history == "refused":
             self.parent.answer(0, self.answered, "no")
             self.parent.count(self.answered)
             if self.parent is top:
-                self.id = self.answered = top.ask(waiting, who=delegate)
+                self.id = self.answered = top.ask(waiting)
             else:
                 self.answered = self._relay(waiting)
         self.ballots = {None: self.answered}
