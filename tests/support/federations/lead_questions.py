@@ -95,9 +95,9 @@ class Question:
     Each federation has four founders. In a middle tier they vote two against two, so that the commune decides.
 
     subject: `text` or `charter`. A vote can also be on `trees`, and an approval on `erase` or `resume`.
-    history: what came before an approval. If it was `refused`, the commune has decided on no, and is asked again, by the
-        top's teller or in a second relay. If it is `raced`, a delegate asks just before the teller. If it is `hurried`,
-        only a delegate asks.
+    history: what came before an approval. If it was `refused`, the commune has decided on no, and is asked again, by
+        the top's teller or in a second relay. If it is `raced`, a delegate asks just before the teller. If it is
+        `hurried`, only a delegate asks.
     """
 
     def __init__(self, commune, rules=(LEAD_RULES,), *, is_approval=False, subject="text", history=""):
