@@ -102,17 +102,20 @@ class StallWatch:
         is_connected = self._check_peers(council, ballot)
         now = self._clock()
         until = now + 1000 * (self._listening_until - self._run_clock())
-        if ballot is None or is_connected is None or until <= ballot.current.deadline:
+        if ballot is None:  # An early end has to wait for the changed votes that a stall has held up.
+            is_sole = all(one.profile.n == 1 for one in council.box.running.values() if one.accepted())
+            return None if is_sole and now < until else is_connected
+        if is_connected is None or until <= ballot.current.deadline:
             return is_connected
         deadline = ballot.current.deadline
         ballots = _list_extendable_ballots(council, deadline)
         if ballot in ballots and self._has_held_up_departure(council, ballot):
             # Only a close that is late, like that of a teller that was off, goes by the departure's own time.
             return False if now >= deadline + ATTENDANCE_PERIOD else self._await_tick()
+        if ballots and now < min(until, deadline + ATTENDANCE_PERIOD):
+            return self._await_tick()  # Also if the extension is certain, since a removal may still arrive.
         if not is_connected:
             return False
-        if ballots and now < min(until, deadline + ATTENDANCE_PERIOD):
-            return self._await_tick()  # Also after a held-up vote, since a removal may follow it.
         if any(self._has_held_up_vote(council, one) or self._has_held_up_report(council, one) for one in ballots):
             log.warning("This node was busy or frozen near the end of a vote, and an answer arrived too late.")
             return False

@@ -159,6 +159,12 @@ def test_a_removal_applies_although_a_stall_holds_it_up():
     assert verdict.name == "held", verdict.details
 
 
+def test_a_removal_applies_although_a_stall_holds_it_up_while_the_gate_is_away():
+    outages = (replace(STALL, end=45 * SECOND), replace(SLEEP, how="no gate"))
+    verdict = check(replace(PHONES, acts=(*VOTES, *REMOVAL), outages=outages, has_gate=True))
+    assert verdict.name == "held", verdict.details
+
+
 def test_a_removal_applies_although_a_held_up_vote_is_read_first():
     vote = (END - 20 * SECOND, Act("vote_by_phone", ("Ada", "no")))
     stall = replace(STALL, begin=END - MINUTE)

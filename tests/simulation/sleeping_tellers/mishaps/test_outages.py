@@ -114,6 +114,13 @@ def test_secret_votes_count_although_a_stall_holds_them_up_for_over_a_minute(how
     assert (verdict.name, verdict.diary.outcome.result) == ("held", "rejected 3:4"), verdict.details
 
 
+@pytest.mark.parametrize("how", ["stall", "no line"])
+def test_an_early_end_waits_for_a_changed_answer_although_a_peer_in_the_house_stays_connected(how):
+    outage = replace(CHANGED_ANSWER.outages[0], how=how, sync_delay=SECOND // 2)
+    verdict = check(replace(CHANGED_ANSWER, outages=(outage,), has_steady_peer=True, is_peer_in_house=True))
+    assert (verdict.name, verdict.diary.outcome.result) == ("held", "adopted 3:1 3:1"), verdict.details
+
+
 def test_a_restart_does_not_cost_a_new_gate_its_extension():
     outage = replace(SHORT_CUT, end=2 * HOUR, restarts=(15 * MINUTE,))
     verdict = check(replace(SHORT_VOTE, outages=(outage,), gate_since=MINUTE))
