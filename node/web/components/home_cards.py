@@ -9,6 +9,7 @@ from typing import Final, NamedTuple
 from node.errors import Refused
 from node.support.white_space import collapse_spaces
 from node.views.messages import status
+from node.views.messages.federation.leads import describe_lead
 from node.views.messages.reader_context import StatusText
 from node.views.pending.overtaken_rules import STILL_AGREE
 from node.views.queries.ballots import ballots
@@ -69,6 +70,7 @@ class HomeCard(NamedTuple):
     answered: whether the reader has answered it since they opened the page.
     is_read_first: whether the link to its page is labelled "Read and answer".
     effect: the first rows of what its motion or vote would change.
+    lead: which answer leads, for the closed card, if only its form says so otherwise.
     """
 
     item: str
@@ -82,6 +84,7 @@ class HomeCard(NamedTuple):
     is_vote: bool = False
     is_read_first: bool = False
     effect: EffectView | None = None
+    lead: str = ""
 
     @property
     def place(self) -> str:
@@ -182,8 +185,10 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
         )
         text = f"{prefix} {text}"
     form = _build_form(visit, item.id, item) if has_form and item_visit is visit else None
-    if form is not None:
-        text = form.what.get("headline") or text
+    lead = ""
+    if form is not None and (headline := form.what.get("headline")):
+        text = headline
+        lead = "" if item.lead is None else describe_lead(item.lead.answer, item.lead.sides, reader.language)
     ballot = item_visit.council.box.ballots.get(parse_operation_id(item.id)) if item.kind in _VOTES else None
     if ballot is not None and ballot.body.committee is not None:
         text = f"{ballot.body.committee}: {text}"
@@ -199,6 +204,7 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
         is_vote=item.kind in _VOTES,
         is_read_first=item.kind in _READ_KINDS,
         effect=effect,
+        lead=lead,
     )
 
 

@@ -83,7 +83,9 @@ async def test_the_lead_of_an_approval_is_told_two_tiers_down(tmp_path):
         await submit(hall.node, all_envelopes(district.world))
         silent = home.people[SILENT]
         assert LEAD in read_request(hall, home.world.council.head.persons()[silent.key], format_operation_id(relay))
-        assert read_part(await hall.page(silent), "turns").count(LEAD) == 1
+        page = await hall.page(silent)
+        assert f'<small class="if-closed">{LEAD}</small>' in page
+        assert read_part(page, "turns").count(LEAD) == 2  # Once while the card is closed, and once while it is open.
 
 
 async def test_the_lead_of_a_passed_vote_is_told(tmp_path):
