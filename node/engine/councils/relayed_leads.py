@@ -9,7 +9,9 @@ from typing import Final
 from node.engine.councils.relayed_words import is_relay, list_relayed_ballots
 from node.engine.councils.visitor_view import CouncilSource
 from protocol.council.charter import Charter
+from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
+from protocol.light_client.instruction import Instruction
 from protocol.log.operation import Content
 
 LEAD_MARK: Final = Content(bytes(16), b"Leading answers count at every tier above.")
@@ -28,6 +30,17 @@ def do_leads_reach_top(service: CouncilSource, ballot: Ballot) -> bool:
     if not all(one.standpoints.counts_leads for one in chain):
         return False
     return not is_relay(chain[-1]) or has_lead_mark(service, chain[-1])
+
+
+def is_idle_lead(service: CouncilSource, ballot: Ballot, answer: Instruction | None) -> bool:
+    """Return whether a member council's answer is a lead that cannot help: a relay counts it, but a tier above not."""
+    return answer is not None and answer.is_lead and not do_leads_reach_top(service, ballot)
+
+
+def has_idle_result(service: CouncilSource, council: Council, relay: Ballot) -> bool:
+    """Return whether a relay's yes needed leads, and therefore does not count at some tier above."""
+    entries = (council.settled[id][1] for id in relay.certificates if id in council.settled)
+    return any(entry["kind"] == "lead" for entry in entries) and not do_leads_reach_top(service, relay)
 
 
 def needs_lead_mark(service: CouncilSource, charter: Charter, relayed: Ballot) -> bool:

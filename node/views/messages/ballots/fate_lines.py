@@ -108,7 +108,9 @@ def list_fate_sentences(last: LastAnswer, setting: FateSetting, reader: Reader) 
         decided = translate_choice(last.instruction, language)
         template = gettext_noop("%(council)s decided “%(answer)s”. That counts instead.")
         if last.is_lead and setting.is_over:
-            template = gettext_noop("“%(answer)s” led among the members of %(council)s. That counts instead.")
+            template = gettext_noop(
+                "%(council)s voted “%(answer)s”, by the answer that led among its members. That counts instead."
+            )
         elif last.is_lead:
             template = LEAD_NOTE
         yield language.gettext(template, council=last.council, answer=decided)

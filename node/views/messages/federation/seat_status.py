@@ -8,7 +8,7 @@ from node.views.messages.reader_context import Reader, StatusText
 from node.views.schemas.ballots import BallotAnswer, QuestionAnswer, SeatVote, VoterAnswer
 
 LEAD_NOTE: Final = gettext_noop(
-    "“%(answer)s” leads among the members of %(council)s. Your vote counts if no answer leads at the end."
+    "%(council)s votes “%(answer)s”, by the answer that leads among its members. Your vote counts if no answer leads at the end."
 )
 
 

@@ -8,6 +8,7 @@ from typing import Final
 
 import msgspec
 
+from node.engine.councils.relayed_leads import has_idle_result
 from node.engine.councils.relayed_words import read_relayed_words
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.endorsement_ballots import (
@@ -371,6 +372,8 @@ def _word_outcome(
     if outcome == "answered" and ballot is not None and ballot.final is not None:
         reply = ballot.effect(ballot.final)
         assert isinstance(reply, EndorsementReply)
+        if has_idle_result(service, council, ballot):
+            return "got no yes: too few member councils decided, and leading answers are not enough for this"
         return f"has its answer: the member councils say {'yes' if reply.given else 'no'}"
     if outcome == "endorsed" and subject.id in council.head.pending:
         return "has enough agreement, but waits for the decision on joining"

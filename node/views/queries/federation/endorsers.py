@@ -6,6 +6,7 @@ from typing import Literal, NamedTuple
 import msgspec
 
 from node.engine.councils.history_index import list_endorsements_about
+from node.engine.councils.relayed_leads import has_idle_result, is_idle_lead
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.inner_seats import list_inner_seats
 from node.support.white_space import collapse_spaces
@@ -28,6 +29,11 @@ from protocol.tellers.ballot_close import CastVote
 
 State = Literal["deciding", "yes", "no", "abstain", "silent"]
 _ANSWER_TEXTS: dict[State, str] = {"yes": "agrees", "no": "disagrees", "abstain": "abstains"}
+
+_IDLE_LEAD_TEXTS: dict[State, str] = {
+    "deciding": "has not decided yet, and a leading answer is not enough for this",
+    "silent": "did not decide, and a leading answer is not enough for this",
+}
 
 
 class _EndorsingBallot(NamedTuple):
@@ -103,18 +109,30 @@ def _build_endorser_answer(
                 if answer == given.split[0][1]:
                     state = answer
                     instruction = given
+    is_idle = is_idle_lead(service, ballot, instruction)
+    if is_idle:
+        state = "silent" if ballot.certified else "deciding"
+        instruction = None
     is_federation = has_seats(service, council, seat)
     is_lead = instruction is not None and instruction.is_lead
     too_few_agreed = state == "no" and (child_ballot is not None or is_federation)
     if too_few_agreed:
         status = "did not get enough agreement from its councils"
+    elif is_idle:
+        status = _IDLE_LEAD_TEXTS[state]
     elif is_lead:
         status = _describe_lead(service, council, ballot, seat, state)
     elif instruction is not None:
         status = _ANSWER_TEXTS.get(state, "answers")
-    elif (uncounted := find_latest_answer(service, council, child, ballot)) is not None:
+    elif (uncounted := find_latest_answer(service, council, child, ballot)) and not is_idle_lead(
+        service, ballot, uncounted
+    ):
         support = _format_support(service, child, ballot, uncounted.word) if uncounted.is_lead else ""
         status = _describe_uncounted_instruction(uncounted, support, is_over=state == "silent")
+    elif (
+        child_council is not None and child_ballot is not None and has_idle_result(service, child_council, child_ballot)
+    ):
+        status = "did not get enough decisions from its councils, and leading answers are not enough for this"
     elif state == "silent":
         status = "has no recorded answer"  # It may have given one that has not reached this node.
     elif child_council is None:

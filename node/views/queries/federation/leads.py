@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from node.engine.councils.history_index import list_entries
 from node.engine.councils.passed_questions import REPORT_MARGIN_MS
+from node.engine.councils.relayed_leads import do_leads_reach_top
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.lead_conditions import find_lead_ballot, get_lead_question
 from node.formats.parsing.ballot_question import format_threshold
@@ -58,6 +59,7 @@ def build_answer_standing(service: CouncilSource, home: Council, ballot: Ballot)
         lead_sides = count.sides
     elif recorded is not None:
         lead = _build_recorded(names, home, ballot, recorded)
+    has_counted = lead is not None and not progress.takes_votes and do_leads_reach_top(service, ballot)
     standing = AnswerStanding(
         decision=None if decision is None else _describe_decision(names, ballot, decision),
         lead=lead,
@@ -68,7 +70,7 @@ def build_answer_standing(service: CouncilSource, home: Council, ballot: Ballot)
         minimum=count_fewest_answers(home.coming()),
         threshold=_format_higher_threshold(home),
         deadline=compute_lead_deadline(progress.end, service.clock()) if progress.takes_votes else None,
-        counts=counting is not None or (lead is not None and not progress.takes_votes),
+        counts=counting is not None or has_counted,
     )
     if not standing.counts:
         return standing

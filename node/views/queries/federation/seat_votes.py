@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 import msgspec
 
+from node.engine.councils.relayed_leads import is_idle_lead
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.documents.instruction_text import describe_instruction, describe_split, quote_choice
 from node.formats.parsing.choice import format_choice
@@ -123,6 +124,8 @@ class SeatVotes:
             compliance = self._obedience.get(seat)
             child = self._roll[seat].person
             received = None if compliance is None else compliance.point.instruction
+            if is_idle_lead(self._service, ballot, received):
+                received = None
             later = _find_later_instruction(self._service, self._parent, ballot, seat, child, received)
             binding = received if later is None or self._is_over else later
             if not self._is_over and later is None and self._has_lead_ended(child, received):
@@ -304,6 +307,8 @@ def _find_later_instruction(
     seat, child: that council's membership and its id.
     """
     later = find_latest_answer(service, parent, child, ballot)
+    if is_idle_lead(service, ballot, later):
+        return None
     if later is None or received is None or later.number > received.number:
         return later
     if later == received:
@@ -455,7 +460,7 @@ def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool,
         else:
             fate = "which did not arrive there before the vote ended"
         later = (
-            f"{vote.later} began to lead among its members"
+            f"a new lead among its members means {vote.later}"
             if vote.is_later_lead
             else f"instructed to vote {vote.later}"
         )
@@ -465,15 +470,18 @@ def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool,
 
 
 def _describe_lead(vote: SeatVote, *, over: bool) -> list[str]:
-    """Describe the lead that a ballot has received, and the delegate's vote, which breaks no instruction."""
+    """Describe the lead that a ballot has received, and the delegate's vote, which breaks no instruction.
+
+    A ballot on one answer to a vote above takes a lead for another answer as a no, so the vote is not what leads.
+    """
     if over:
-        clauses = [f"{vote.told} led among its members, which counts as its vote"]
+        clauses = [f"voted {vote.told}, by the answer that led among its members"]
     elif vote.says is None:
-        clauses = [f"{vote.told} no longer leads among its members, but that news has not arrived there yet"]
+        clauses = [f"votes {vote.told} by an answer that no longer leads, as that news has not arrived there yet"]
     elif vote.later is not None:
-        clauses = [f"{vote.told} led among its members, which counts as its vote for now"]
+        clauses = [f"votes {vote.told} for now, by an answer that led among its members"]
     else:
-        clauses = [f"{vote.told} leads among its members, which counts as its vote"]
+        clauses = [f"votes {vote.told}, by the answer that leads among its members"]
     if vote.said is None:
         return clauses
     effect = "which was not needed" if over else "which counts only if no answer leads at the end"
