@@ -1,12 +1,15 @@
 """Commands, the API and the library tell the truth about an answer that leads, and never call it a decision."""
 
 import re
+from types import SimpleNamespace
 
 import pytest
 from folkmoot import Refused
 
 from node.engine.home.keystore import Secrets
 from protocol.ids import format_operation_id
+from tests.support.councils.real_charters import PLAIN
+from tests.support.federations.brought_traces import bring_traces_down
 from tests.support.federations.lead_laptops import BUDGET, ask, open_laptop, open_own_ballot
 from tests.support.federations.leads import Cedar
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE
@@ -48,6 +51,23 @@ def test_a_counted_lead_is_no_decision_and_its_late_supporter_learns_that_she_co
             f"/v1/councils/{laptop.valley}/operations/{format_operation_id(vote)}/progress", dict
         )
         assert progress["rule"] == "overridden"
+
+
+def test_a_title_that_fits_two_decisions_above_lists_them(tmp_path):
+    cedar = Cedar(6)
+    top = cedar.top
+    body = {"title": 0, "epoch": top.council.head.digest, "question": PLAIN, "deadline": cedar.ballot.body.deadline}
+    other = top.say(top.founder, "ballot.open", body, texts=("Paint the ferry?",))
+    cedar.run_until(1)
+    top.say(cedar.people[-1], "ballot.cast", {"ballot": other, "revision": 0, "choice": "no"}, (other,), device=5)
+    cedar.count(delegate="no")
+    floors = [SimpleNamespace(name="tellers", id=one.id, world=one.world) for one in (cedar.valley, cedar.home)]
+    bring_traces_down(tmp_path, SimpleNamespace(floors=floors))
+    with open_laptop(tmp_path, cedar, 0) as laptop:
+        refused = laptop.home.moot("trace", "ferry", "-c", laptop.council)
+        assert refused.code == 1
+        assert "('Buy a ferry?' in Valley)" in refused.err
+        assert "('Paint the ferry?' in Valley)" in refused.err
 
 
 @pytest.mark.parametrize(("is_reported", "state"), [(False, "pending"), (True, "done")])
