@@ -18,22 +18,37 @@ MEASURE_LABELS: Final = {
 VOTED_FIRST: Final = gettext_noop("%(name)s voted before our answers, and has not changed it.")
 
 
-def describe_totals(totals: AnswerTotals, question: BallotQuestion, language: Language) -> str:
-    """Return `AnswerTotals.summary`, such as `7 of us answered. Our advice: Battery. Cleo voted for Van.`"""
-    return " ".join(_list_sentences(totals, question, language)) if totals.answered and not totals.bound else ""
+def describe_totals(
+    totals: AnswerTotals, question: BallotQuestion, language: Language, *, counts_leads: bool = False
+) -> str:
+    """Return `AnswerTotals.summary`, such as `7 of us answered. Our advice: Battery. Cleo voted for Van.`
+
+    counts_leads: whether a member council's answer can be its members' lead, against its delegate's vote.
+    """
+    if not totals.answered or totals.bound:
+        return ""
+    return " ".join([_describe_turnout(totals, language, counts_leads), *_list_sentences(totals, question, language)])
+
+
+def _describe_turnout(totals: AnswerTotals, language: Language, counts_leads: bool) -> str:
+    number = totals.answered
+    if not totals.of_delegates:
+        return language.ngettext("One of us answered.", "%(number)s of us answered.", number, number=number)
+    if counts_leads:
+        return language.ngettext(
+            "One of our communes answered.", "%(number)s of our communes answered.", number, number=number
+        )
+    return language.ngettext(
+        "One of our delegates answered.", "%(number)s of our delegates answered.", number, number=number
+    )
 
 
 def _list_sentences(totals: AnswerTotals, question: BallotQuestion, language: Language) -> Iterator[str]:
-    number = totals.answered
     if totals.of_delegates:
-        yield language.ngettext(
-            "One of our delegates answered.", "%(number)s of our delegates answered.", number, number=number
-        )
         # The members of their communes read this too, and may have advised the opposite.
         advice = gettext_noop("Their advice: %(what)s.")
         earlier_advice = gettext_noop("Until then, their advice was: %(what)s.")
     else:
-        yield language.ngettext("One of us answered.", "%(number)s of us answered.", number, number=number)
         advice = gettext_noop("Our advice: %(what)s.")
         earlier_advice = gettext_noop("Until then, our advice was: %(what)s.")
     if totals.can_lead:

@@ -61,7 +61,12 @@ def build_passed_totals(passed: PassedQuestion) -> AnswerTotals:
     advice = compute_advice(question, choices, passed.id)
     totals = _build_totals(home, question, len(choices), advice)
     totals = _add_lead(replace(totals, bound=read_whole_answer(passed.instruction) is not None), passed.standing)
-    return replace(totals, summary=describe_totals(totals, question, PeopleNames(service, home).language))
+    return _add_summary(totals, home, question, PeopleNames(service, home))
+
+
+def _add_summary(totals: AnswerTotals, council: Council, question: BallotQuestion, names: PeopleNames) -> AnswerTotals:
+    counts_leads = council.charter.behaviour.leads_count
+    return replace(totals, summary=describe_totals(totals, question, names.language, counts_leads=counts_leads))
 
 
 def _add_lead(totals: AnswerTotals, standing: AnswerStanding | None) -> AnswerTotals:
@@ -139,7 +144,7 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
             unchanged=totals.voted_first and advice.choice not in (None, voted),
         )
     totals = _add_lead(totals, standing)
-    return replace(totals, summary=describe_totals(totals, question, names.language))
+    return _add_summary(totals, council, question, names)
 
 
 def _find_vote(service: CouncilSource, council: Council, ballot: Ballot) -> tuple[bool, Council, CastVote | None]:

@@ -7,6 +7,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language, gettext_noop
 from node.support.white_space import collapse_spaces
 from node.views.messages.federation.seat_status import translate_choice
+from node.views.queries.federation.question_standing import find_motion_standing
 from node.views.queries.federation.requested_instructions import describe_instruct_effect
 from node.views.queries.motions.assent_fate import AssentFate
 from node.views.queries.motions.assent_history import SignedAnswer, get_effect
@@ -76,7 +77,8 @@ def _list_answer_sentences(
         yield _describe_plain_answer(found, answers, language)
     else:
         standing = list_names(found.standing)
-        yield from _list_counting_sentences(found, standing, decided, language)
+        can_lead = find_motion_standing(service, council, get_effect(council, found.last[0].motion)) is not None
+        yield from _list_counting_sentences(found, standing, decided, language, can_lead=can_lead)
         void = [answer for answer in list_names(found.last) if answer not in (*standing, decided)]
         yield from _list_void_sentences(found, void, language)
 
@@ -90,18 +92,24 @@ def _describe_plain_answer(found: AssentFate, answers: list[str], language: Lang
 
 
 def _list_counting_sentences(
-    found: AssentFate, standing: list[str], decided: str | None, language: Language
+    found: AssentFate, standing: list[str], decided: str | None, language: Language, *, can_lead: bool
 ) -> Iterable[str]:
     """Say which of her answers were counted, and which count now.
 
     standing: the names of her answers that count now.
     decided: the name of the answer that the council has decided, if any.
+    can_lead: whether a lead counts, in which a member whose devices disagree has no answer.
     """
     if found.fate == "crossed" and (found.is_asked or found.used):
         yield language.gettext(_ELSEWHERE)
     if found.used:
         yield language.gettext("We decided “%(answer)s”, and your “%(answer)s” helped to decide it.", answer=decided)
-    if len(standing) > 1:
+    if len(standing) > 1 and can_lead:
+        yield language.gettext(
+            "Until you answer again, none of these helps an answer to lead: %(answers)s.",
+            answers=language.join_parts(standing),
+        )
+    elif len(standing) > 1:
         yield language.gettext("For now, each of these counts: %(answers)s.", answers=language.join_parts(standing))
     elif standing and decided:
         yield language.gettext("Your “%(answer)s” counts towards changing our answer.", answer=standing[0])

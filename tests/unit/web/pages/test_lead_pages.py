@@ -3,6 +3,7 @@
 import pytest
 
 from node.formats.parsing.choice import normalize_choice, read_choice
+from node.views.queries.federation.answer_totals import get_answer_totals
 from node.views.queries.federation.implied_answers import find_answer_in_vote
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import sign_motion
@@ -13,6 +14,7 @@ from tests.support.councils.small_councils import default_rules
 from tests.support.federations.lead_pages import open_cedar
 from tests.support.federations.leads import LEAD_RULES, Cedar
 from tests.support.pages.page_client import plain_page_text
+from tests.support.replication.log_writing import enrol_device
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
@@ -31,6 +33,23 @@ BUDGET = {"options": THREE, "settings": {"budget": 9, "costs": [3, 4, 5]}}
 async def test_the_sentence_has_its_variants(tmp_path, terms, words):
     async with open_cedar(tmp_path, Cedar(6, **terms)) as pages:
         assert words in await pages.read(0)
+
+
+async def test_a_member_whose_phones_disagree_is_told_that_neither_answer_helps(tmp_path):
+    cedar = Cedar(6)
+    member = cedar.people[2]
+    enrol_device(cedar.world, member, 1)
+    cedar.answer(range(2), "yes")
+    deps = cedar.council.draft(()).deps
+    for device, choice in enumerate(("yes", "no")):
+        cedar.world.move(member, cedar.build_answer(choice), deps=deps, device=device)
+    cedar.world.epoch()
+    async with open_cedar(tmp_path, cedar) as pages:
+        page = await pages.read(2)
+        assert "No answer is leading yet" in page
+        assert "Until you answer again, none of these helps an answer to lead: No, Yes." in page
+        cedar.answer([2], "yes")
+        assert "“Yes” is leading, with 3 of the 3" in await pages.read(2)
 
 
 async def test_the_sentence_follows_a_recall_and_promises_no_time_in_the_last_minutes(tmp_path):
@@ -99,6 +118,9 @@ async def test_a_question_from_two_tiers_up_has_the_sentence_and_the_lead(tmp_pa
             assert "that is our vote in North. Otherwise" in page
             assert "“Yes” is leading, with 3 of the 3 who take a side." in page
             assert "In North: 1 of 3 for “Yes”" in page
+            service = region.hall.node.service
+            totals = get_answer_totals(service, service.councils[mill.above.world.council.id], vote)
+            assert totals.summary.startswith("One of our communes answered.")
             assert "Riverland asks us" in await read("")
             record = await read(f"/federation/{mill.above.id}/delegate")
             assert "“Yes” is leading, with 3 of the 3" in record
