@@ -57,7 +57,8 @@ def _describe_waiting(standing: AnswerStanding, due: SupportedAnswer | None, lan
         )
         return f"{waiting} {outcome}"
     if standing.lead is not None and standing.sides:
-        return f"{waiting} {language.gettext('Then no answer will lead.')}"
+        outcome = language.gettext("Then no answer will lead.")
+        return f"{waiting} {outcome}"
     return waiting
 
 
