@@ -13,7 +13,8 @@ def describe_lead_entry(service: CouncilSource, council: Council, names: PeopleN
     """Say that an answer began to lead, or that none leads any more, as a sentence without its full stop."""
     language = names.language
     if "choice" not in entry:
-        title = CouncilFormats(service, council, names, entry, None).format_parent_title(entry["ballot"])
+        question = {"kind": "instruct", "parent": entry["parent"]}  # Only effects that members propose have formats.
+        title = CouncilFormats(service, council, names, question, None).format_parent_title(entry["ballot"])
         parent = names.council(entry["parent"])
         return language.gettext("no answer to %(title)s in %(parent)s led any more", title=title, parent=parent)
     effect = Instruct(entry["parent"], entry["ballot"], [(1, 1, entry["choice"])])

@@ -133,6 +133,7 @@ class SampleFederation:
             "revoke-node",
         )
         text = {"proposal": version, "version": version}
+        question = {"parent": self.sitting.parent.council.id, "ballot": self.vote}
         return [
             *({"kind": kind, "membership": me, "person": self.ada.key} for kind in members),
             {"kind": "adopt", **text}, {"kind": "adopt", **text, **waits, "matter": "roads"}, {"kind": "in-force", **text},
@@ -143,6 +144,8 @@ class SampleFederation:
             {"kind": "instruct", **Instruct(self.sitting.parent.council.id, self.vote, YES).data()},
             {"kind": "instruct", **Instruct(self.sitting.parent.council.id, self.vote, [], ["yes", "no"]).data()},
             {"kind": "instruct", **Instruct(self.elsewhere, self.vote, YES).data()},
+            {"kind": "lead", **question}, {"kind": "lead", **question, "choice": "yes", "assents": [bytes(32)] * 3},
+            {"kind": "lead", **question, "choice": "yes", "record": bytes(32)},
             {"kind": "decision", "ballot": self.vote}, {"kind": "decision", "ballot": self.vote, "committee": "Roads"},
             {"kind": "lapse", "ballot": self.vote, "why": "the council is full"}, {"kind": "lapse", "reason": version, "why": "too old"},
             {"kind": "form", "committee": "Roads", "remit": bytes(32), "members": [me]}, {"kind": "dissolve", "committee": "Roads"},
