@@ -281,3 +281,17 @@ def test_a_commune_that_leaves_during_a_relay_takes_its_decision_with_it():
         top.count(ballot)
         outcomes.append(top.came_of(ballot)["kind"])
     assert outcomes == ["in-force", "returned"]
+
+
+def test_a_delegates_answer_in_the_middle_tier_does_not_end_the_lead_of_its_relay():
+    middle = federate(found_commune("Cedar", 7))
+    top = federate(middle, name="Region")
+    _, text = top.adopt()
+    ballot = top.ask(text)
+    relay = middle.ask(text, effect={"kind": "instruct", "parent": top.id, "ballot": ballot})
+    assert hear_answers(middle, relay, [3]) == "lead"
+    answer(middle, [0], build_answer(top, ballot, "no"))
+    top.bring(0)
+    top.tells(0, ballot)
+    top.count(ballot)
+    assert top.came_of(ballot)["kind"] == "in-force"
