@@ -1,6 +1,6 @@
 """Tell whether a lead counts in an endorsement at every tier up to the council that asks.
 
-A commune may have no log above its parent's. So a relay has a mark if leads count in it and in all ballots above it.
+A commune may have no log above its parent's. So a relay that takes leads has a mark if they count in all above it.
 The teller who opens it sets the mark, and the others compare that with the tier above, as they do with its words.
 """
 
@@ -10,6 +10,8 @@ from node.engine.councils.relayed_words import is_relay, list_relayed_ballots
 from node.engine.councils.visitor_view import CouncilSource
 from protocol.council.charter import Charter
 from protocol.council.council import Council
+from protocol.council.operations.ballot_effects import read_effect
+from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.light_client.instruction import Instruction
 from protocol.log.operation import Content
@@ -27,7 +29,7 @@ def has_lead_mark(service: CouncilSource, relay: Ballot) -> bool:
 def do_leads_reach_top(service: CouncilSource, ballot: Ballot) -> bool:
     """Return whether leads count in a ballot, and in all that it relays. Beyond the logs here, a mark decides."""
     chain = list_relayed_ballots(service.councils, ballot)
-    if not all(one.standpoints.counts_leads for one in chain):
+    if any(not one.standpoints.counts_leads or _asks_again(service.councils[one.council], one) for one in chain):
         return False
     return not is_relay(chain[-1]) or has_lead_mark(service, chain[-1])
 
@@ -41,6 +43,19 @@ def has_idle_result(service: CouncilSource, council: Council, relay: Ballot) -> 
     """Return whether a relay's yes needed leads, and therefore does not count at some tier above."""
     entries = (council.settled[id][1] for id in relay.certificates if id in council.settled)
     return any(entry["kind"] == "lead" for entry in entries) and not do_leads_reach_top(service, relay)
+
+
+def _asks_again(council: Council, ballot: Ballot) -> bool:
+    """Return whether an endorsement follows an answer that only decisions can change (15.6).
+
+    A counted ballot is judged by the epoch before its result, since that result is such an answer itself.
+    """
+    counted = [council.settled[id][0] for id in ballot.certificates if id in council.settled]
+    link = council.branch.links[min(counted) - 1 if counted else -1]
+    effect = read_effect(ballot.body.effect)
+    if ballot.endorsing and isinstance(effect, Instruct):
+        return (effect.parent, effect.ballot) in link.relayed
+    return ballot.body.endorses in link.returned
 
 
 def needs_lead_mark(service: CouncilSource, charter: Charter, relayed: Ballot) -> bool:

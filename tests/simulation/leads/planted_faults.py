@@ -54,7 +54,7 @@ FAULTS = {
     "leads erase": _plant(door.needs_decisions, "Erase | Resume", "Resume"),
     "leads roll back": _plant(door.needs_decisions, "Erase | Resume", "Erase"),
     "anyone may ask": _plant(all_ballots._do_leads_count, "teller.key == author", "True"),
-    "a teller asks again": _plant(entry_into_force._apply_endorsement, "pending.returned and effect.is_lead", "False"),
+    "a teller asks again": _plant(entry_into_force._apply_endorsement, "effect.is_lead and", "False and"),
     "a delegate asks first": partial(patch.object, accepting_endorsements, "_displaces_leads", return_value=False),
     "leads change the charter": _plant(door.needs_decisions, "changes_who_decides(effect) or ", ""),
     "both devices count": _plant(

@@ -9,9 +9,19 @@ from node.engine.councils.relayed_leads import LEAD_MARK, has_lead_mark
 from node.engine.federation.lead_conditions import does_lead_count, find_lead_ballot
 from node.engine.storage.store import Store
 from node.engine.tellers.relayed_questions import check_relay
+from node.views.queries.federation.answer_ballots import needs_answer_ballot
 from tests.support.councils.small_councils import default_rules
-from tests.support.federations.leads import LEAD_RULES, Cedar
+from tests.support.federations.leads import (
+    LEAD_RULES,
+    Cedar,
+    answer,
+    build_answer,
+    federate,
+    found_commune,
+    hear_answers,
+)
 from tests.support.federations.relaying_towers import AskingTower
+from tests.support.federations.towers import DAY
 
 OLD_RULES = "folkmoot/8"
 
@@ -54,6 +64,64 @@ def test_no_lead_counts_after_a_decision(tmp_path):
         cedar.answer(range(3, 7), "yes")
         service.submit_at_once(cedar.world.said)
         assert not count_in(service, cedar.council.id, cedar.valley.id, cedar.question)
+
+
+def test_no_lead_counts_on_a_returned_text_until_it_is_adopted_anew(tmp_path):
+    commune = found_commune("Cedar", 7)
+    valley = federate(commune)
+    proposal, text = valley.adopt()
+    first = valley.ask(text)
+    valley.count(first)
+    second = valley.ask(text)
+    with open_service(tmp_path, commune.world, valley.world) as service:
+        assert [count_in(service, commune.id, valley.id, one) for one in (first, second)] == [True, False]
+        assert hear_answers(valley, second, [3]) == "returned"
+        third = valley.ask(valley.adopt(proposal)[1])
+        service.submit_at_once(valley.world.said)
+        assert [count_in(service, commune.id, valley.id, one) for one in (second, third)] == [False, True]
+
+
+@pytest.mark.parametrize(("yeses", "outcome"), [(0, "returned"), (3, "in-force")])
+def test_no_lead_counts_in_a_second_relay(tmp_path, yeses, outcome):
+    commune = found_commune("Cedar", 7)
+    valley = federate(commune)
+    top = federate(valley, name="Region")
+    _, text = top.adopt()
+    ballot = top.ask(text)
+    first = valley.ask(text, effect={"kind": "instruct", "parent": top.id, "ballot": ballot})
+    hear_answers(valley, first, [yeses])
+    second = valley.ask(text, effect={"kind": "instruct", "parent": top.id, "ballot": ballot})
+    with open_service(tmp_path, commune.world, valley.world, top.world) as service:
+        assert [count_in(service, commune.id, valley.id, one) for one in (first, second)] == [True, False]
+    answer(commune, range(3), build_answer(valley, second, "no" if yeses else "yes"))
+    hear_answers(valley, second, [0])
+    top.bring(0)
+    top.tells(0, ballot)
+    top.count(ballot)
+    assert top.came_of(ballot)["kind"] == outcome
+
+
+def test_an_answer_on_a_returned_text_opens_a_ballot(tmp_path):
+    commune = found_commune("Cedar", 7, ballots={"quorum": ["at_least", 1, 5]})
+    valley = federate(commune)
+    _, text = valley.adopt()
+    valley.count(valley.ask(text))
+    ballots = [valley.ask(one, deadline=valley.world.clock + 7 * DAY) for one in (valley.adopt()[1], text)]
+    with open_service(tmp_path, commune.world, valley.world) as service:
+        above = [service.councils[valley.id].box.ballots[one] for one in ballots]
+        assert [needs_answer_ballot(service, service.councils[commune.id], one, []) for one in above] == [False, True]
+
+
+@pytest.mark.trio
+async def test_a_relay_of_a_returned_text_has_no_mark(tmp_path):
+    with default_rules(LEAD_RULES):
+        tower = AskingTower(tmp_path, height=3)
+    commune, district, top = tower.tiers
+    assert top.hear(tower.ballots[2], {})["kind"] == "returned"
+    tower.ballots[2] = top.ask(tower.subject, deadline=top.world.clock + 27 * DAY)
+    await tower.pass_down(1)
+    async with tower.open_node(0, 1) as service:
+        assert not count_in(service, commune.id, district.id, tower.ballots[1])
 
 
 @pytest.mark.trio
