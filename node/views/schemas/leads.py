@@ -13,6 +13,7 @@ class SupportedAnswer(Answer, frozen=True):
     words: str
     """The same for people to read."""
     count: int
+    """How many members give it."""
 
 
 class LeadNotice(Answer, frozen=True):
