@@ -39,7 +39,8 @@ def finish(us: AssemblyCouncil, vote: bytes, choice: str) -> None:
 async def list_choices(hall: PageClient, call: bytes) -> dict[bytes, bool]:
     """Map each version that the chair is offered to whether it is preselected."""
     await hall.hears()
-    found = re.findall(r'name="version0" value="(\w+)" data-round="\d+"( checked)?', await hall.page(ADA, build_assembly_path(call)))
+    page = await hall.page(ADA, build_assembly_path(call))
+    found = re.findall(r'name="version0" value="(\w+)" data-round="\d+"( checked)?', page)
     return {parse_operation_id(id): bool(checked) for id, checked in found}
 
 
