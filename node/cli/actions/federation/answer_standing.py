@@ -8,13 +8,18 @@ from node.views.schemas.leads import AnswerStanding
 
 def fetch_standing(client: Client, council: str, ballot: str) -> AnswerStanding | None:
     """Return how a council's answers stand. None unless a lead counts in that ballot, and the logs are here."""
+    standing = fetch_any_standing(client, council, ballot)
+    return standing if standing is not None and standing.counts else None
+
+
+def fetch_any_standing(client: Client, council: str, ballot: str) -> AnswerStanding | None:
+    """Return how a commune's answers stand, even if no lead counts. None before `folkmoot/9`, or without the logs."""
     try:
-        standing = client.get(f"/v1/councils/{council}/standing/{ballot}", AnswerStanding)
+        return client.get(f"/v1/councils/{council}/standing/{ballot}", AnswerStanding)
     except Refused as refused:
         if refused.rule not in ("no-standing", "unknown-council"):
             raise
         return None
-    return standing if standing.counts else None
 
 
 def format_standing(standing: AnswerStanding | None, indent: str = "") -> list[str]:
