@@ -58,6 +58,8 @@ def _list_sentences(totals: AnswerTotals, question: BallotQuestion, language: La
         yield language.gettext(advice, what=format_choice(question, totals.choice, language))
     if totals.tied or totals.choice is None:
         yield language.gettext("There was a tie.")
+    if totals.can_lead and totals.of_delegates:
+        yield language.gettext("If enough of our communes give the same answer in time, that is our vote.")
     if totals.delegate is None:
         return
     ticks = read_ticks(totals.voted, len(question.options)) if is_election(question) else totals.voted

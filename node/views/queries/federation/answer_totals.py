@@ -61,7 +61,7 @@ def build_passed_totals(passed: PassedQuestion) -> AnswerTotals:
     advice = compute_advice(question, choices, passed.id)
     totals = _build_totals(home, question, len(choices), advice)
     totals = _add_lead(replace(totals, bound=read_whole_answer(passed.instruction) is not None), passed.standing)
-    return _add_summary(totals, home, question, PeopleNames(service, home))
+    return _add_summary(_add_tier_leads(totals, passed), home, question, PeopleNames(service, home))
 
 
 def _add_summary(totals: AnswerTotals, council: Council, question: BallotQuestion, names: PeopleNames) -> AnswerTotals:
@@ -74,7 +74,19 @@ def _add_lead(totals: AnswerTotals, standing: AnswerStanding | None) -> AnswerTo
     if standing is None:
         return totals
     is_bound = standing.lead is not None and standing.lead.choice is not None
-    return replace(totals, can_lead=True, bound=is_bound, differs=False, unchanged=False, voted_first=False)
+    return _allow_lead(replace(totals, bound=is_bound))
+
+
+def _add_tier_leads(totals: AnswerTotals, passed: PassedQuestion | None) -> AnswerTotals:
+    """Return a middle tier's totals as they are shown while its communes' leads can still bind its delegate."""
+    if passed is None or not passed.is_by_vote:
+        return totals
+    can_bind = any(one.ballot.standpoints.counts_leads and not one.ballot.certified for one in passed.ballots)
+    return _allow_lead(totals) if can_bind else totals
+
+
+def _allow_lead(totals: AnswerTotals) -> AnswerTotals:
+    return replace(totals, can_lead=True, differs=False, unchanged=False, voted_first=False)
 
 
 def _build_totals(council: Council, question: BallotQuestion, answered: int, advice: Advice) -> AnswerTotals:
@@ -144,7 +156,7 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
             unchanged=totals.voted_first and advice.choice not in (None, voted),
         )
     totals = _add_lead(totals, standing)
-    return _add_summary(totals, council, question, names)
+    return _add_summary(_add_tier_leads(totals, passed), council, question, names)
 
 
 def _find_vote(service: CouncilSource, council: Council, ballot: Ballot) -> tuple[bool, Council, CastVote | None]:

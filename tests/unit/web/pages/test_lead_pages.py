@@ -2,11 +2,14 @@
 
 import pytest
 
+from node.cli.actions.federation.answer_totals import format_totals
+from node.engine.councils.passed_questions import TIER_TITLE
 from node.formats.parsing.choice import normalize_choice, read_choice
 from node.views.queries.federation.answer_totals import get_answer_totals
 from node.views.queries.federation.implied_answers import find_answer_in_vote
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import sign_motion
+from tests.life.predictions.terminal import read_commands
 from tests.life.tiers.passed_votes import pass_down
 from tests.life.tiers.region import build_instruction, open_region
 from tests.support.councils.real_charters import HOUR, PLAIN
@@ -120,8 +123,18 @@ async def test_a_question_from_two_tiers_up_has_the_sentence_and_the_lead(tmp_pa
             assert "In North: 1 of 3 for “Yes”" in page
             service = region.hall.node.service
             totals = get_answer_totals(service, service.councils[mill.above.world.council.id], vote)
-            assert totals.summary.startswith("One of our communes answered.")
+            assert format_totals(totals)[0] == (
+                "Answers: One of our communes answered. Added up, our answers give: Yes."
+                " If enough of our communes give the same answer in time, that is our vote."
+            )
             assert "Riverland asks us" in await read("")
             record = await read(f"/federation/{mill.above.id}/delegate")
             assert "“Yes” is leading, with 3 of the 3" in record
             assert not any(word in page + record for word in ("advice", "We answered", "instruction prevails"))
+            check = [("mandate", "check", "-c", mill.id)]
+            piped = await read_commands(region.hall, mill.people[5], "Mill in North", check, is_piped=True)
+            said = " ".join(one.words for one in piped)
+            assert said.count("is leading, with 3 of the 3") == 1, said
+            assert "leading answer: Yes" in said
+            assert TIER_TITLE not in said
+            assert "advice" not in said.lower()
