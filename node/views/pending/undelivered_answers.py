@@ -88,7 +88,7 @@ def _describe_delivery(
     end = find_standing(snapshot.service, parent, delivery.ballot).end
     if snapshot.has_vote_ended(end):
         return language.gettext(_OVERDUE, council=name)
-    if not snapshot.has_passed(decided + _DELIVERY_MS):
+    if delivery.has_arrived or not snapshot.has_passed(decided + _DELIVERY_MS):
         return ""
     return language.gettext(
         _LEAD_WAITING if is_lead else _WAITING, council=name, until=language.until(end, snapshot.now)

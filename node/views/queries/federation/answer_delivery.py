@@ -26,10 +26,14 @@ _PRECEDENCE: Final[tuple[DeliveryState, ...]] = get_args(DeliveryState)
 
 
 class Delivery(NamedTuple):
-    """The state of an answer, and a ballot of the parent in which it has that state."""
+    """The state of an answer, and a ballot of the parent in which it has that state.
+
+    has_arrived: whether the parent has recorded the answer for that ballot. Its confirmation can come later.
+    """
 
     state: DeliveryState
     ballot: Ballot
+    has_arrived: bool = False
 
 
 def list_receiving_ballots(parent: Council, question: bytes) -> list[Ballot]:
@@ -71,27 +75,27 @@ def find_delivery(
             continue
         answering = None if ballot.id == entry["ballot"] else read_answer_ballot(ballot.body.effect)
         vote = own if answering is None else answering.convert(own)
-        deliveries.append(Delivery(_find_state(council, ballot, vote, is_latest=is_latest), ballot))
-    return min(deliveries, key=lambda one: _PRECEDENCE.index(one.state), default=None)
+        deliveries.append(_follow_into(council, ballot, vote, is_latest=is_latest))
+    return min(deliveries, key=lambda one: (_PRECEDENCE.index(one.state), one.has_arrived), default=None)
 
 
-def _find_state(council: Council, ballot: Ballot, vote: Instruction | None, *, is_latest: bool) -> DeliveryState:
+def _follow_into(council: Council, ballot: Ballot, vote: Instruction | None, *, is_latest: bool) -> Delivery:
     seat = next((id for id, member in ballot.roll.items() if member.seat and member.person == council.id), None)
     if seat is None or ballot.body.hidden:
-        return "no seat"
+        return Delivery("no seat", ballot)
     if vote is None or any(check_choice(ballot.body.question, choice) is not None for choice in vote.choices):
-        return "invalid"
+        return Delivery("invalid", ballot)
     compliance = ballot.obedience().get(seat)
     has_arrived = compliance is not None and _is_same(vote, compliance.point.instruction)
     if ballot.certified and has_arrived:
-        return "counted"
+        return Delivery("counted", ballot, has_arrived)
     if not is_latest:
-        return "overridden"
+        return Delivery("overridden", ballot, has_arrived)
     if ballot.certified:
-        return "omitted" if _was_confirmed(ballot, seat, vote) else "late"
+        return Delivery("omitted" if _was_confirmed(ballot, seat, vote) else "late", ballot)
     if compliance is not None and has_arrived and _is_confirmed(ballot, compliance.point):
-        return "confirmed"
-    return "sent"
+        return Delivery("confirmed", ballot, has_arrived)
+    return Delivery("sent", ballot, has_arrived)
 
 
 def _was_confirmed(ballot: Ballot, seat: Membership, vote: Instruction) -> bool:
