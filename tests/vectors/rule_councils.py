@@ -55,6 +55,7 @@ from tests.vectors.rider_rules import riders_assembly_vector, riders_vector
 from tests.vectors.sealed_vote_rules import sealed_vote_rules_vector
 from tests.vectors.secret_ballot_rules import secret_values_vector
 from tests.vectors.share_rules import secret_shares_vector, share_rules_vector
+from tests.vectors.term_rules import terms_older_vector, terms_vector
 from tests.vectors.turn_rules import turn_rules_vector
 from tests.vectors.twin_rules import twin_rules_vector, twin_seats_vector
 from tests.vectors.two_endings import endings_assembly_vector, endings_secret_vector, endings_vector
@@ -134,6 +135,8 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-leads-room": leads_room_vector,
     "rules-leads-seats": leads_seats_vector,
     "rules-leads-secret": leads_secret_vector,
+    "rules-terms": terms_vector,
+    "rules-terms-older": terms_older_vector,
     "limits-members": large_council_vector,
     "limits-promise": uncounted_ballot_vector,
     "limits-room": full_epoch_v1_vector,

@@ -15,6 +15,8 @@ from ..operations.seats import ElectDelegates, Mandated, Recall
 from .term_limits import TermHistory
 
 __all__ = [
+    "can_serve_in_term",
+    "continues_term",
     "end_mandates",
     "exceeds_term_limit",
     "give_mandate",
@@ -70,6 +72,27 @@ def exceeds_term_limit(charter: Charter, effect: object, decided_at: int) -> boo
     return effect.until - decided_at > charter.mandates.term * 1000
 
 
+def continues_term(state: EpochState, effect: Mandated, first: bytes) -> bool:
+    """Return whether a mandate only changes substitutes or keys, and so begins no new term.
+
+    first: the person who would be the delegate.
+    """
+    present = state.mandates.get(effect.parent)
+    if present is None or not state.charter.behaviour.mandates_continue_term:
+        return False
+    return (present.since, present.until, present.delegates[0][0]) == (effect.since, effect.until, first)
+
+
+def can_serve_in_term(state: EpochState, parent: bytes, person: bytes) -> bool:
+    """Return whether the limit of terms lets a mandate that continues the present term in `parent` name this person."""
+    return person in dict(state.mandates[parent].delegates) or _is_within_limit(state, state.rotations[parent], person)
+
+
+def _is_within_limit(state: EpochState, rotation: TermHistory, person: bytes) -> bool:
+    limits = state.charter.mandates
+    return limits is None or rotation.terms(person) <= limits.terms
+
+
 def give_mandate(state: EpochState, number: int, effect: Mandated) -> Step:
     """Let these delegates, and no one else, represent the council in a parent council.
 
@@ -86,8 +109,13 @@ def give_mandate(state: EpochState, number: int, effect: Mandated) -> Step:
     delegates = select_able_delegates(state, effect)
     if not delegates or len({delegate.person for delegate in delegates}) < len(delegates):
         raise LapsedEffect(lapse_reasons.DELEGATES_INVALID)
-    rotation = state.rotations.get(effect.parent, TermHistory()).after()
-    if limits is not None and any(rotation.terms(delegate.person) > limits.terms for delegate in delegates):
+    rotation = state.rotations.get(effect.parent, TermHistory())
+    if continues_term(state, effect, delegates[0].person):
+        is_allowed = all(can_serve_in_term(state, effect.parent, delegate.person) for delegate in delegates)
+    else:
+        rotation = rotation.after()
+        is_allowed = all(_is_within_limit(state, rotation, delegate.person) for delegate in delegates)
+    if not is_allowed:
         raise LapsedEffect(lapse_reasons.TERM_LIMIT_REACHED)
     mandate = Mandate(tuple((delegate.person, delegate.device) for delegate in delegates), effect.since, effect.until)
     record: EpochEntry = {

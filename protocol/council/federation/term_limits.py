@@ -11,8 +11,8 @@ class TermHistory:
     """The number of terms that a council's delegates have served in a row.
 
     before: person -> how many terms in a row they had served when the present one began.
-    spoke: the people who have represented the council in the present term. A mandate (the right to represent the
-        council for some time) counts as a term, however short. A substitute who never took over has not served.
+    spoke: the people who have represented the council in the present term. A term counts however short it is. A
+        substitute who never took over has not served.
     """
 
     before: Mapping[bytes, int] = field(default_factory=dict)
