@@ -10,7 +10,7 @@ import trio
 import trio.testing
 
 from node.engine.p2p import steady_peers
-from node.engine.p2p.steady_peers import ConnectionTimes
+from node.engine.p2p.connection_times import ConnectionTimes
 from node.engine.transport import Stream
 from node.engine.transport.identify import IDENTIFY
 from node.runtime.run import read_clock

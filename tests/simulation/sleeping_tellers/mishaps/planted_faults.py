@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 import pytest
 
-from node.engine.p2p import steady_peers
+from node.engine.p2p import gate_waits, steady_peers
 from node.engine.p2p.steady_peers import SteadyPeers
 from node.engine.tellers import member_clocks
 from node.engine.tellers.arrival_times import ArrivalTimes
@@ -121,16 +121,16 @@ def end_early_without_a_line(patch: pytest.MonkeyPatch) -> None:
 
 
 def extend_without_awaiting_the_gate(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(steady_peers, "_LONG_GATE_WAIT_MS", 0)
+    patch.setattr(gate_waits, "_LONG_GATE_WAIT_MS", 0)
 
 
 def forget_the_gate_in_a_restart(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(SteadyPeers, "_save_awaited_gates", lambda *_: None)
+    patch.setattr(gate_waits.GateWaits, "_save", lambda *_: None)
 
 
 def await_the_gate_in_a_settled_vote(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(SteadyPeers, "_is_undecided", lambda *_: True)
-    patch.setattr(steady_peers, "can_missing_votes_decide_extension", lambda *_: True)
+    patch.setattr(gate_waits, "can_missing_votes_decide_extension", lambda *_: True)
 
 
 def await_every_laptop(patch: pytest.MonkeyPatch) -> None:
