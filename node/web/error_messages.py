@@ -83,6 +83,7 @@ REFUSAL_MESSAGES: Final = {
     "bell-contact": gettext_noop(
         "Apple does not deliver notifications from this address. Ask the administrator for the server’s https address."
     ),
+    "book-close": gettext_noop("Only the author of a text can close the accounts with it. Write a report of your own."),
     "book-day": gettext_noop("That date does not exist. Choose one in the calendar."),
     "book-entry": PAGE_OUTDATED,
     "book-lines": PAGE_OUTDATED,

@@ -5,7 +5,7 @@ that no phone has, such as the teller's. The phone then signs the same content a
 which operation replaces which, so that a reply still refers to the right comment.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any, Final, Literal
 
 import msgspec
@@ -34,6 +34,7 @@ _REPEATABLE_GROUPS: Final = frozenset({"comment", "motion", "proposal", "talk"})
 
 Votes cannot, since their ballot and its keys may be gone.
 """
+_MONEY_KINDS: Final = ("book.entry", "book.bill")
 _ID_SIZE: Final = 32
 
 
@@ -59,10 +60,11 @@ async def repeat_operations(visit: VisitDependency, body: RawBody) -> list[Repea
     envelopes = decode(body, _MAX_BYTES)
     if not isinstance(envelopes, list) or not all(isinstance(envelope, bytes) for envelope in envelopes):
         raise Malformed("operations", "The body must be a list of envelopes.")
-    return [await _repeat_operation(visit, envelope) for envelope in envelopes]
+    offered = {_decode_own(visit, envelope).operation.id for envelope in envelopes}
+    return [await _repeat_operation(visit, envelope, offered) for envelope in envelopes]
 
 
-async def _repeat_operation(visit: Visit, data: bytes) -> RepeatedOperation:
+async def _repeat_operation(visit: Visit, data: bytes, offered: Collection[bytes]) -> RepeatedOperation:
     envelope = _decode_own(visit, data)
     operation = envelope.operation
     replaced = load_signed_again(visit.service, visit.council.id)
@@ -71,6 +73,9 @@ async def _repeat_operation(visit: Visit, data: bytes) -> RepeatedOperation:
     has_lost_data = find_backup_time(visit.hall) or find_past_rescue(visit.hall.local.service, visit.council.id)
     if not has_lost_data or not _is_repeatable(visit, envelope):
         return RepeatedOperation("ended")
+    if (twin := _find_stored_twin(visit, envelope, replaced, offered)) is not None:
+        _note_replacement(visit, operation, twin)
+        return RepeatedOperation("here")
     outcome = check_signed(visit.service, envelope) or visit.service.predict_outcome(data)
     if outcome is None:
         await submit_from_browser(visit.hall, [data])
@@ -116,12 +121,41 @@ async def _replace_once(visit: Visit, body: bytes) -> Accepted:
     if not old.operation.signed() or _normalize_content(old, replaced) != _normalize_content(new, {}):
         raise AccessDenied
     raise_if_rejected(*await submit_from_browser(visit.hall, envelopes[1:]))
-    # Other phones compare the two headers before they agree again (`repeated_decisions.js`).
-    header = encode([old.operation.header])
-    visit.hall.local.service.save_fact(LOST_HEADER_FACT + (visit.council.id + old.operation.id).hex(), header)
-    updated = load_signed_again(visit.service, visit.council.id) | {old.operation.id.hex(): new.operation.id.hex()}
-    visit.hall.local.service.save_fact(SIGNED_AGAIN_FACT + visit.council.id.hex(), msgspec.json.encode(updated))
+    _note_replacement(visit, old.operation, new.operation.id)
     return Accepted()
+
+
+def _note_replacement(visit: Visit, old: Operation, new: bytes) -> None:
+    # Other phones compare the two headers before they agree again (`repeated_decisions.js`).
+    header = encode([old.header])
+    visit.hall.local.service.save_fact(LOST_HEADER_FACT + (visit.council.id + old.id).hex(), header)
+    updated = load_signed_again(visit.service, visit.council.id) | {old.id.hex(): new.hex()}
+    visit.hall.local.service.save_fact(SIGNED_AGAIN_FACT + visit.council.id.hex(), msgspec.json.encode(updated))
+
+
+def _find_stored_twin(
+    visit: Visit, lost: Envelope, replaced: Mapping[str, str], offered: Collection[bytes]
+) -> bytes | None:
+    """Return the id of a stored entry or bill that is the same signing as `lost`, or None.
+
+    The web server's note of a replacement is missing after a crash, a repair or a further restore. Each stored
+    operation stands for one lost operation at most, since a press can sign equal ones in one millisecond.
+
+    offered: the ids of all that the phone resubmits, which are signings of their own.
+    """
+    operation = lost.operation
+    if operation.kind not in _MONEY_KINDS or not operation.signed():
+        return None
+    dag = visit.council.dag
+    taken = {*map(bytes.fromhex, replaced.values()), *operation.deps, *offered}
+    ids = [id for id, time in zip(dag.ids, dag.time, strict=True) if time == operation.time and id not in taken]
+    kept = [id for id in ids if dag.is_kept(dag.rows[id])]
+    expected = (operation.author, operation.kind, _replace_ids(operation.body, replaced), operation.contents)
+    for data in visit.service.load_envelopes(visit.council.id, kept, with_texts=False):
+        stored = decode_envelope(data).operation
+        if (stored.author, stored.kind, stored.body, stored.contents) == expected:
+            return stored.id
+    return None
 
 
 def _decode_own(visit: Visit, data: bytes) -> Envelope:

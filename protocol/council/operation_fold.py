@@ -55,7 +55,7 @@ class OperationFold(CoreFold):
         # This must not be a lambda, because the council is pickled for the next start.
         precedence = Precedence(dag, branch, charters, self._get_assents, self.box.closes_of)
         rights = AccountingRights(dag, standings, branch, charters, precedence)
-        self.intake = Intake(rights, Book(rights, ClosedPeriods(dag, branch, rights, self.box.ballots)))
+        self.intake = Intake(rights, Book(dag, rights, ClosedPeriods(dag, branch, rights, self.box.ballots)))
         self._register(self.rota, self.orders, self.quick, self.ideas, self.lists, self.archives, self.surveys)
         self._register(self.signups, self.postings, self.meetings, Accounting(self.intake, dag, standings))
 

@@ -18,7 +18,7 @@ from .discussion.proposals import CommentRecord
 
 __all__ = ["SUMMARY_VERSION", "ReplaySummary", "build_replay_summary", "restore_discussion"]
 
-SUMMARY_VERSION: Final = 4
+SUMMARY_VERSION: Final = 5
 """The version of the summaries.
 
 Increase it whenever `insert_simple_operations` has another result for the same operations, or the format of a summary

@@ -27,7 +27,7 @@ from protocol.council.operations.seats import ElectDelegates
 from protocol.ids import format_operation_id
 from tests.life.commune import MemoryService
 from tests.life.signed_fields import build_ballots, build_motions, build_riders, change, open_vote, replay
-from tests.support.councils.small_councils import Teller
+from tests.support.councils.small_councils import Teller, default_rules
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE, read_part
 from tests.support.federations.endorsing_federations import TieredWorld
 from tests.support.federations.federations import VALLEY, submit_application
@@ -256,7 +256,8 @@ def test_endorsements_of_texts_with_one_title_read_differently(tmp_path, place):
 
 def test_a_copy_with_a_rider_reads_differently_to_the_delegate_who_takes_it_up(tmp_path, monkeypatch):
     monkeypatch.setattr("node.engine.home.keystore.Secrets.delegate_seed", lambda *_: BEN.device_seed(DELEGATE_DEVICE))
-    start = Commune()
+    with default_rules("folkmoot/8"):  # Newer rules give no effect to a closing on the text of another.
+        start = Commune()
     start.decide(start.term(BEN))
     start.be_asked()
     parent = start.parent

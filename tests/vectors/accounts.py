@@ -19,7 +19,7 @@ from tests.support.councils.small_councils import World
 from tests.vectors.council_histories import charter_change, decide
 from tests.vectors.council_vectors import build_council_vector
 
-__all__ = ["accounts_vector", "unconfirmed_vector"]
+__all__ = ["accounts_vector", "describe_book", "unconfirmed_vector"]
 
 TILL, KITCHEN, FLAT = (PLACE_ACCOUNT, "till"), (COMMON_ACCOUNT, "Kitchen"), (HOUSEHOLD_ACCOUNT, "flat 07")
 
@@ -33,7 +33,7 @@ def accounts_vector() -> dict[str, Any]:
     assert isinstance(council, Council)
     for envelope in envelopes:
         council.insert(envelope)
-    return {**vector, "book": _describe_book(council)}
+    return {**vector, "book": describe_book(council)}
 
 
 def unconfirmed_vector() -> dict[str, Any]:
@@ -49,10 +49,11 @@ def unconfirmed_vector() -> dict[str, Any]:
     for envelope in envelopes:
         council.insert(envelope)
     unconfirmed = [one.id.hex() for one in council.book.entries() if council.book.is_unconfirmed(one.id)]
-    return {**vector, "book": {**_describe_book(council), "unconfirmed": unconfirmed}}
+    return {**vector, "book": {**describe_book(council), "unconfirmed": unconfirmed}}
 
 
-def _describe_book(council: Council) -> dict[str, Any]:
+def describe_book(council: Council) -> dict[str, Any]:
+    """Return the final state of a council's accounts, as the vectors store it under `book`."""
     ledger = council.book
     return {
         "balances": _balances({unit: Counter(ledger.balances(unit)) for unit in ledger.units()}),

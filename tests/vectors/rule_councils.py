@@ -57,6 +57,7 @@ from tests.vectors.secret_ballot_rules import secret_values_vector
 from tests.vectors.share_rules import secret_shares_vector, share_rules_vector
 from tests.vectors.term_rules import terms_older_vector, terms_vector
 from tests.vectors.turn_rules import turn_rules_vector
+from tests.vectors.twin_entries import older_book_vector, twin_entries_vector
 from tests.vectors.twin_rules import twin_rules_vector, twin_seats_vector
 from tests.vectors.two_endings import endings_assembly_vector, endings_secret_vector, endings_vector
 from tests.vectors.waiting_rules import waiting_limits_vector, waiting_texts_vector, waiting_vector
@@ -137,6 +138,8 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-leads-secret": leads_secret_vector,
     "rules-terms": terms_vector,
     "rules-terms-older": terms_older_vector,
+    "rules-book-twins": twin_entries_vector,
+    "rules-book-older": older_book_vector,
     "limits-members": large_council_vector,
     "limits-promise": uncounted_ballot_vector,
     "limits-room": full_epoch_v1_vector,

@@ -136,10 +136,10 @@ class _EntryValues(Generic[T]):
         changed = False
         needs_sorting = False
         self._number, ids = book.moved(self._number)
-        entries = sorted((entry for entry in map(book.entry, ids) if entry is not None), key=get_log_position)
-        for id in ids.difference(entry.id for entry in entries):  # These are no longer entries.
+        shown = {entry.id: entry for entry in map(book.entry, ids) if entry is not None}  # Twins are one entry.
+        for id in ids.difference(shown):  # These are no longer entries.
             changed = known.pop(id, None) is not None or changed
-        for entry in entries:
+        for entry in sorted(shown.values(), key=get_log_position):
             value = compute(book, entry)
             old_value = known.get(entry.id)
             if value == old_value:

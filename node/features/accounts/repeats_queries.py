@@ -13,6 +13,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.common_fund import COUNT_HEADING, TILL, find_movement
 from node.features.accounts.corrected_entries_queries import cached_by_standing_entry, is_in_transit
 from node.features.accounts.derived_values import cached_sum
+from node.features.accounts.doubled_entries_queries import map_doubled_entries
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING
 from node.features.accounts.repeats_schemas import BookName, EarlierEntryAnswer, RepeatAnswer
 from node.views.messages.discussion.attachments import attachment_text
@@ -218,10 +219,15 @@ def list_repeats(service: CouncilSource, council: Council, names: PeopleNames, i
 def list_recent_repeats(
     service: CouncilSource, council: Council, names: PeopleNames, me: Membership, book_name: BookName, now: int
 ) -> list[RepeatAnswer]:
-    """Return the warnings about what `me` has typed in the last three days, the newest first. `now` is in ms."""
+    """Return the warnings about what `me` has typed in the last three days, the newest first. `now` is in ms.
+
+    The warning about an entry that was signed again stays until it is undone.
+    """
     ids = dict[bytes, None]()
+    doubled = map_doubled_entries(council)
     for entry in reversed(_index_entries(council).by_author.get(me, [])):
-        if now - entry.time <= _RECENT_MS and entry.body.mark is None and _get_book_name(entry.body) == book_name:
+        is_due = now - entry.time <= _RECENT_MS or entry.id in doubled
+        if is_due and entry.body.mark is None and _get_book_name(entry.body) == book_name:
             bill = council.book.bill_of(entry)
             ids.setdefault(bill.id if bill is not None and bill.author == me else entry.id)
     return [repeat for id in islice(ids, _MAX_RECENT) for repeat in list_repeats(service, council, names, id)]

@@ -8,6 +8,7 @@ from typing import Final
 from node.features.accounts.common_fund import COUNT_HEADING
 from node.features.accounts.corrected_entries_queries import list_corrected_entries
 from node.features.accounts.derived_values import cached_by_entry
+from node.features.accounts.doubled_entries_queries import map_doubled_entries
 from node.features.accounts.opening_balances import find_bank_account, is_opening_balance
 from node.features.accounts.pairing import pair_off
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING, reverse_lines
@@ -39,7 +40,7 @@ def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
 
     repeatable = _select_repeatable_entry(council)
     aliases = _map_account_aliases([entry for entry in repeatable if book.counts(entry.id)])
-    duplicates = dict[bytes, SignedEntry[Entry]]()
+    duplicates = dict(map_doubled_entries(council))
     for mark, marked in book.marks().items():
         entries = marked | {mark} if book.entry(mark) else marked  # The copy of a cash payment has its id as a mark.
         if len(entries) > 1:

@@ -5,14 +5,20 @@ entry counts once those who received something have confirmed it. A confirmation
 is no longer asked to confirm it. Under the rules `folkmoot/5`, an entry also counts if no one disputes it for three
 days.
 
+Under the rules `folkmoot/9`, an entry or a bill can have twins (`twin_entries.py`). The book shows only the one that
+stands, answers for it whichever id is given, and puts its id into the entries that refer to any of them.
+
 Arguments of type `bytes` are the ids of operations, such as entries.
 """
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
-from typing import Final, TypeGuard, TypeVar
+from typing import Any, Final, TypeGuard, TypeVar
+
+from msgspec.structs import replace
 
 from ...ids import Membership
+from ...log.dag import Dag
 from ..operations.accounts import AccountingBody, Bill, Close, EntriesSeen, Entry, Even, Gift, Mark, Receipt, Sign
 from ..units import MINUTES, is_money
 from .accounts import MEMBER_ACCOUNT, Account, is_supported_entry
@@ -23,6 +29,7 @@ from .ledger import Ledger
 from .objection_period import EntryResponses, SilentTime, list_debtors, measure_silence
 from .permissions import AccountingRights
 from .signed_entry import SignedEntry, get_log_position
+from .twin_entries import TwinEntries
 
 __all__ = ["Book", "SignedEntry"]
 
@@ -33,7 +40,7 @@ _NO_IDS: Final = frozenset[bytes]()
 class Book:
     """A council's bookkeeping: its records of hours or money (entries), their confirmations, and the balances."""
 
-    def __init__(self, rights: AccountingRights, periods: ClosedPeriods) -> None:
+    def __init__(self, dag: Dag, rights: AccountingRights, periods: ClosedPeriods) -> None:
         self._rights = rights
         self._periods = periods
         self.changes = 0
@@ -50,8 +57,14 @@ class Book:
         self._referrers: defaultdict[bytes, set[bytes]] = defaultdict(set)
         self._entry_list: list[SignedEntry[Entry]] = []
         self._is_sorted = True
+        self._twins = TwinEntries(dag, rights, self._operations)
+        self._shown: tuple[tuple[int, int], list[SignedEntry[Entry]]] = ((0, 0), [])
         self._contents = BookContents(
-            self._entries, self._list_confirmations, self._list_references_to, self._list_responses_in_time
+            self._entries,
+            self._list_confirmations,
+            self._list_references_to,
+            self._list_responses_in_time,
+            self._twins.groups,
         )
         self._changed = ChangedEntries(rights)
         self._ledger = Ledger(self._contents, self._closes, rights, periods, self._changed.touch)
@@ -71,6 +84,7 @@ class Book:
                 self._marked[written.id] = [(written.id, written.body.mark)]
             if is_supported_entry(written.body):
                 self._entries[written.id] = written
+                self._twins.add(written)
                 if self._entry_list and get_log_position(written) < get_log_position(self._entry_list[-1]):
                     self._is_sorted = False  # This is rare, unless the author was offline.
                 self._entry_list.append(written)
@@ -83,6 +97,8 @@ class Book:
             self._note_changes(written.body.entries)
         elif _has_body_type(written, Bill):
             self._bills[written.id] = written
+            self._twins.add(written)
+            self._ledger.touch((written.id,))
         elif _has_body_type(written, Close):
             self._closes[written.id] = written
         elif _has_body_type(written, Even):
@@ -90,10 +106,16 @@ class Book:
         elif _has_body_type(written, Mark):
             self._marked[written.id] = written.body.marks
 
+    def finish_batch(self) -> None:
+        """Find the twins of the operations that were added before the log had them."""
+        self._twins.catch_up()
+
     def discard(self, operation: bytes) -> SignedEntry[AccountingBody]:
         """Remove an accounting operation that the log has dropped, and return it so that it can be added again."""
         self.changes += 1
         removed = self._operations.pop(operation)
+        if operation in self._entries or operation in self._bills:
+            self._ledger.touch([operation, *(twin.id for twin in self._twins.discard(removed))])
         references = _list_references(removed.body)
         for target in references:
             self._referrers[target].discard(operation)
@@ -143,7 +165,8 @@ class Book:
             for target in self._list_references_from(id):
                 # A member who disputes a share also disputes its bill.
                 affected |= {target, *self._list_references_from(target)}
-        return number, affected
+        standing = self._ledger.map_standing()
+        return number, affected | {standing[id] for id in affected & standing.keys()}
 
     def _list_references_from(self, id: bytes) -> Collection[bytes]:
         return _list_references(self._operations[id].body) if id in self._operations else ()
@@ -162,14 +185,41 @@ class Book:
         if not self._is_sorted:
             self._entry_list.sort(key=get_log_position)
             self._is_sorted = True
-        return self._entry_list
+        if not self._twins.groups:
+            return self._entry_list
+        state = (self.changes, self._rights.epoch)
+        if self._shown[0] != state:
+            self._shown = (state, self._show_all(self._entry_list))
+        return self._shown[1]
+
+    def _show_all(self, operations: Iterable[SignedEntry[Any]]) -> list[SignedEntry[Any]]:
+        """Return those of these entries or bills that stand, as `_show` presents them."""
+        standing = self._ledger.map_standing()
+        return [_rename(one, standing) for one in operations if standing.get(one.id, one.id) == one.id]
+
+    def _show(self, operations: Mapping[bytes, SignedEntry[C]], id: bytes) -> SignedEntry[C] | None:
+        """Return the entry or bill that stands for `id`, with the standing ids of those that it refers to."""
+        if not self._twins.groups:
+            return operations.get(id)
+        standing = self._ledger.map_standing()
+        written = operations.get(standing.get(id, id))
+        return None if written is None else _rename(written, standing)
+
+    def _show_ids(self, ids: frozenset[bytes]) -> frozenset[bytes]:
+        standing = self._ledger.map_standing()
+        twins = standing.keys() & ids
+        return ids - twins | {standing[id] for id in twins} if twins else ids
 
     def entry(self, id: bytes) -> SignedEntry[Entry] | None:
         """Return the record of hours or money (entry) with this id.
 
         Return None if there is none, or if only a newer program can read it.
         """
-        return self._entries.get(id)
+        return self._show(self._entries, id)
+
+    def can_have_twins(self, id: bytes) -> bool:
+        """Return whether an entry was written under rules that recognize it if it is signed again."""
+        return self._rights.can_have_twins(id)
 
     def is_gift(self, entry: SignedEntry[Entry]) -> bool:
         """Return whether a time bank entry records that members gave away hours from their own balances.
@@ -188,7 +238,8 @@ class Book:
 
     def bills(self) -> list[SignedEntry[Bill]]:
         """Return the bills in money that someone paid for several people, in the order of the log."""
-        return sorted((bill for bill in self._bills.values() if is_money(bill.body.unit)), key=get_log_position)
+        bills = self._show_all(bill for bill in self._bills.values() if is_money(bill.body.unit))
+        return sorted(bills, key=get_log_position)
 
     def parts(self, bill: SignedEntry[Bill]) -> list[SignedEntry[Entry]]:
         """Return the entries that record members' shares of a bill (an expense that one member paid), in log order.
@@ -197,19 +248,20 @@ class Book:
         member who owes it has confirmed it. As soon as one counts, the amount paid is the bill's `paid`. The payer's
         own share is the remainder. The entries can add up to more than the bill, which the web pages then point out.
         """
-        candidates = [self.entry(id) for id in self._referrers.get(bill.id, ())]
-        return sorted(
-            (entry for entry in candidates if entry is not None and _is_bill_share(entry.body, bill.body)),
-            key=get_log_position,
-        )
+        candidates = self._show_all(filter(None, map(self._entries.get, self._list_references_to(bill.id))))
+        return sorted((entry for entry in candidates if _is_bill_share(entry.body, bill.body)), key=get_log_position)
 
     def bill(self, id: bytes) -> SignedEntry[Bill] | None:
         """Return the bill (an expense in money or hours that several people share) with this id, or None."""
-        return self._bills.get(id)
+        return self._show(self._bills, id)
+
+    def list_purposes(self, bill: SignedEntry[Bill]) -> set[bytes]:
+        """Return the ids of what a bill belongs to. There are several if its order was signed again with it."""
+        return {twin.body.on for twin in self._twins.groups.get(bill.id, [bill]) if twin.body.on is not None}
 
     def bill_of(self, entry: SignedEntry[Entry]) -> SignedEntry[Bill] | None:
         """Return the bill (a shared expense that one member paid) of which `entry` is someone's share, or None."""
-        bill = self._bills.get(entry.body.on or b"")
+        bill = self.bill(entry.body.on or b"")
         return bill if bill is not None and _is_bill_share(entry.body, bill.body) else None
 
     def receipts(self, id: bytes) -> list[tuple[bytes, int]]:
@@ -220,7 +272,7 @@ class Book:
         """
         later = [
             operation
-            for operation in map(self._operations.__getitem__, self._referrers.get(id, ()))
+            for operation in map(self._operations.__getitem__, self._list_references_to(id))
             if isinstance(operation.body, Receipt)
         ]
         operations = [self._operations[id], *sorted(later, key=get_log_position)]
@@ -234,12 +286,17 @@ class Book:
         A line has several entries if two people imported it independently. Only imports by treasurers are included, and
         no entry that its author has withdrawn.
         """
+        standing = self._ledger.map_standing()
+        marked = {
+            (standing.get(entry, entry), standing.get(mark, mark))
+            for operation, marks in self._marked.items()
+            if self._rights.holds(operation, keeper=True)
+            for entry, mark in marks
+        }
         entries = defaultdict[bytes, set[bytes]](set)
-        for operation, marks in self._marked.items():
-            if self._rights.holds(operation, keeper=True):
-                for entry, mark in marks:
-                    if self.counts(entry) or self._operations[entry].author not in self.said(entry, no=True):
-                        entries[mark].add(entry)
+        for entry, mark in marked:
+            if self.counts(entry) or self._operations[entry].author not in self.said(entry, no=True):
+                entries[mark].add(entry)
         return dict(entries)
 
     # --- confirmations --------------------------------------------------------------------------
@@ -265,7 +322,7 @@ class Book:
 
         They are in log order, and include disputed ones.
         """
-        return sorted((self._entries[id] for id in self._ledger.waiting()), key=get_log_position)
+        return sorted(self._show_all(self._entries[id] for id in self._ledger.waiting()), key=get_log_position)
 
     def said(self, id: bytes, no: bool = False) -> set[Membership]:
         """Return the members who have confirmed a record of hours or money (an entry), its author included.
@@ -352,7 +409,8 @@ class Book:
         rights = self._rights
         if not all(rights.can_object(name, rights.epoch) for name in list_debtors(entry.body)):
             return None
-        return {time.latest.author: time for time in measure_silence(entry, self._list_responses_in_time(id), rights)}
+        responses = self._list_responses_in_time(id).select(id)
+        return {time.latest.author: time for time in measure_silence(entry, responses, rights)}
 
     def objection_end(self, id: bytes) -> int | None:
         """Return the deadline (ms) for objecting to a record of hours or money, or None if it is not known yet.
@@ -417,12 +475,13 @@ class Book:
         if among is None:
             return self.counted_before(even.id)
         self._ledger.closed()
-        return self._periods.select_counted(even.id, self._contents, among)
+        twins = self._contents.map_standing(among, self._periods.has_booked)
+        return self._show_ids(self._periods.select_counted(even.id, self._contents, among.union(twins)))
 
     def counted_before(self, operation: bytes) -> frozenset[bytes]:
         """Return the ids of the entries that count if only the past of an operation is considered."""
         self._ledger.closed()
-        return self._periods.counted_before(operation, self._contents)
+        return self._show_ids(self._periods.counted_before(operation, self._contents))
 
     # --- closed periods -------------------------------------------------------------------------
 
@@ -467,26 +526,29 @@ class Book:
     # --- helpers --------------------------------------------------------------------------------
 
     def _list_responses(self, id: bytes, no: bool = False) -> list[SignedEntry[AccountingBody]]:
-        operations = [self._operations[other_id] for other_id in self._referrers.get(id, ())]
+        operations = [self._operations[other_id] for other_id in self._list_references_to(id)]
         responses: list[SignedEntry[AccountingBody]] = [
             operation for operation in operations if _has_body_type(operation, Sign) and operation.body.no == no
         ]
-        return responses if no else [self._operations[id], *responses]
+        return responses if no else [*self._twins.groups.get(id, [self._operations[id]]), *responses]
 
     def _list_objections(self, id: bytes) -> list[bytes]:
         return [objection.id for objection in self._list_responses(id, no=True)]
 
     def _list_responses_in_time(self, id: bytes) -> EntryResponses:
-        operations = [self._operations[other_id] for other_id in self._referrers.get(id, ())]
+        operations = [self._operations[other_id] for other_id in self._list_references_to(id)]
         seen = [operation for operation in operations if _has_body_type(operation, EntriesSeen)]
         return EntryResponses(seen, self._list_objections(id) if seen else ())
 
     def _list_references_to(self, id: bytes) -> Collection[bytes]:
-        """Return the ids of the operations that refer to the operation `id`.
+        """Return the ids of the operations that refer to the operation `id`, or to a twin of it.
 
         This is a method and not a lambda, because the whole `Book` is pickled.
         """
-        return self._referrers.get(id, ())
+        twins = self._twins.groups.get(id)
+        if twins is None:
+            return self._referrers.get(id, ())
+        return {other for twin in twins for other in self._referrers.get(twin.id, ())}
 
     def _list_confirmations(self, id: bytes) -> list[Confirmation]:
         return [(response.id, response.author) for response in self._list_responses(id)]
@@ -495,6 +557,16 @@ class Book:
 def _has_body_type(operation: SignedEntry[AccountingBody], body_type: type[C]) -> TypeGuard[SignedEntry[C]]:
     # `isinstance` takes ten times as long for a Struct, and this runs for each operation in a book.
     return type(operation.body) is body_type
+
+
+def _rename(written: SignedEntry[Any], standing: Mapping[bytes, bytes]) -> SignedEntry[Any]:
+    """Return an entry or a bill whose fields name the twins that stand. It is only for showing."""
+    body = written.body
+    if body.on in standing:
+        body = replace(body, on=standing[body.on])
+    if type(body) is Entry and body.mark is not None and body.mark in standing:
+        body = replace(body, mark=standing[body.mark])
+    return written if body is written.body else replace(written, body=body)
 
 
 def _is_bill_share(body: Entry, bill: Bill) -> bool:

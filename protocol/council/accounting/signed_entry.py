@@ -21,6 +21,7 @@ class SignedEntry(msgspec.Struct, Generic[B], frozen=True, gc=False):
     id: its id.
     time: when it was signed, by its author's clock, ms.
     author: the member who signed it or, if a teller did, the teller's key.
+    attached: the hashes of its attachments, joined.
     """
 
     id: bytes
@@ -28,6 +29,7 @@ class SignedEntry(msgspec.Struct, Generic[B], frozen=True, gc=False):
     time: int
     author: Membership
     body: B
+    attached: bytes = b""
 
 
 def get_log_position(written: SignedEntry[AccountingBody]) -> tuple[int, bytes]:

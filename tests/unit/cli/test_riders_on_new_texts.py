@@ -7,6 +7,7 @@ import pytest
 from node.engine.councils.council_service import CouncilService
 from protocol.ids import format_operation_id
 from protocol.log.operation import decode_envelope
+from tests.support.councils.small_councils import default_rules
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE
 from tests.support.federations.federations import VALLEY
 from tests.support.pages.signing_scenes import BEN, CLEO, Commune, type_command
@@ -18,7 +19,8 @@ pytestmark = pytest.mark.slow
 def scene(monkeypatch):
     """Return a commune with Ben as its delegate, and the id of a text that he is asked to take up."""
     monkeypatch.setattr("node.engine.home.keystore.Secrets.delegate_seed", lambda *_: BEN.device_seed(DELEGATE_DEVICE))
-    us = Commune()
+    with default_rules("folkmoot/8"):  # Newer rules give no effect to a closing on the text of another.
+        us = Commune()
     us.decide(us.term(BEN))
     us.decide({"kind": "hand-up", "parent": us.parent.council.id, "matter": "seeds", "handed": True})
     us.be_asked()

@@ -78,7 +78,7 @@ def test_council_restored_from_summaries_equals_the_original(world: World) -> No
     assert list(restored.items) == list(replayed.items)
     assert restored.heads() == replayed.heads()
     assert vars(restored.dag).keys() == vars(replayed.dag).keys()
-    for name in vars(replayed.dag).keys() - {"_items"}:
+    for name in vars(replayed.dag).keys() - {"_items", "_pasts"}:
         assert getattr(restored.dag, name) == getattr(replayed.dag, name), name
     assert restored.talk.remarks == replayed.talk.remarks
     assert restored.talk.thread == replayed.talk.thread
@@ -95,7 +95,7 @@ def test_a_changed_summary_format_needs_a_new_version(world: World) -> None:
     _, summaries = load_council(world)
     # Old summaries are on users' disks. If this fails, raise SUMMARY_VERSION and update both values. If only the
     # fixture changed, the format is the same: update just the digest.
-    assert (SUMMARY_VERSION, digest(msgspec.msgpack.encode(summaries)).hex()[:16]) == (4, "d0bf9c63956e983a")
+    assert (SUMMARY_VERSION, digest(msgspec.msgpack.encode(summaries)).hex()[:16]) == (5, "af900c5fac5e02ba")
 
 
 def test_a_copy_of_a_council_is_independent_of_the_original(world: World) -> None:

@@ -124,7 +124,7 @@ def test_a_report_with_wrong_balances_or_predecessor_closes_no_period(world: Wor
     adopt(world, wrong)
     not_after, _ = write_report(world, after=close)
     adopt(world, not_after)
-    bare = world.proposal(BEN)
+    bare = world.proposal(ADA)
     before = tuple(world.council.heads())
     _, close = write_report(world, text=bare)
     assert book.would_close(close) is not None

@@ -1,0 +1,71 @@
+"""Find the entries that count twice because a phone signed them again after a restore, and the original turned up.
+
+Older rules count both, so someone has to undo one.
+"""
+
+from collections import defaultdict
+from collections.abc import Hashable
+from typing import Final
+
+from node.features.accounts.corrected_entries_queries import list_corrected_entries
+from node.features.accounts.derived_values import cached_by_entry, cached_sum
+from node.features.accounts.queries import cached_by_book
+from protocol.council.accounting.book import Book
+from protocol.council.accounting.signed_entry import SignedEntry
+from protocol.council.council import Council
+from protocol.council.operations.accounts import Entry
+
+_MAX_DEPTH_APART: Final = 200
+"""How far apart in the log the entries of one millisecond can be. It limits the search, since anyone can sign many."""
+
+
+@cached_by_entry
+def _describe_signing(book: Book, entry: SignedEntry[Entry]) -> tuple[Hashable, SignedEntry[Entry]] | None:
+    """Return what an entry that counts has in common with its copy, and the entry."""
+    if not book.counts(entry.id):
+        return None
+    body = entry.body
+    named = (_describe_reference(book, body.on), _describe_reference(book, body.mark))
+    return (entry.author, entry.time, entry.attached, body.day, body.unit, body.heading, *named, *body.lines), entry
+
+
+def _describe_reference(book: Book, id: bytes | None) -> Hashable:
+    """Return what stays the same if the entry or bill with this id was signed again too."""
+    target = book.entry(id or b"") or book.bill(id or b"")
+    return id if target is None else (target.author, target.time, target.attached, getattr(target.body, "mark", None))
+
+
+@cached_sum(_describe_signing)
+def _group_alike(signings: list[tuple[Hashable, SignedEntry[Entry]]]) -> list[list[SignedEntry[Entry]]]:
+    alike = defaultdict[Hashable, list[SignedEntry[Entry]]](list)
+    for signing, entry in signings:
+        alike[signing].append(entry)
+    return [entries for entries in alike.values() if len(entries) > 1]
+
+
+@cached_by_book
+def map_doubled_entries(council: Council) -> dict[bytes, SignedEntry[Entry]]:
+    """Return, by id, the entries to undo so that each signing counts once."""
+    corrected = list_corrected_entries(council)
+    cancelled = {*corrected, *corrected.values()}
+    doubled = dict[bytes, SignedEntry[Entry]]()
+    for entries in _group_alike(council):
+        if all(council.book.can_have_twins(entry.id) for entry in entries):
+            continue  # The rules have told them apart.
+        copies = _list_copies(council, entries)
+        standing = [entry for entry in entries if entry.id not in cancelled]
+        surplus = len(standing) - (len(entries) - len(copies))
+        doubled |= {entry.id: entry for entry in standing[::-1][: max(surplus, 0)]}
+    return doubled
+
+
+def _list_copies(council: Council, entries: list[SignedEntry[Entry]]) -> list[SignedEntry[Entry]]:
+    """Return those of these equal entries whose author did not know the one before. The others were meant."""
+    meant, *later = entries
+    copies = []
+    for entry in later:
+        if entry.depth - meant.depth <= _MAX_DEPTH_APART and council.dag.builds_on(entry.id, [meant.id]):
+            meant = entry
+        else:
+            copies.append(entry)
+    return copies
