@@ -145,6 +145,7 @@ def determine_outcome(
     *,
     secret: bool = False,
     lasting: bool = False,
+    can_lapse: bool = False,
 ) -> ExtendedBallot | LapsedBallot | CountedCasts:
     """Decide whether a ballot is counted, extended or abandoned, from the tellers' agreed lists of timely votes.
 
@@ -156,13 +157,14 @@ def determine_outcome(
     secret: whether the ballot is secret. A vote then counts if a single list has it. Otherwise f + 1 dishonest tellers
         could leave out everyone but one voter, and decrypting would reveal her vote.
     lasting: whether the rules are `folkmoot/5`. If so and `f` is 0, the ballot is extended at most once, then counted.
+    can_lapse: whether such a ballot lapses instead, unless a teller attends.
     """
-    never_lapses = lasting and f == 0
+    has_one_extension = lasting and f == 0
     if sum(1 for close in closes if close.attended) < 2 * f + 1:
-        if instance < (min(1, extensions) if never_lapses else extensions):
+        if instance < (min(1, extensions) if has_one_extension else extensions):
             close_times = sorted((close.at for close in closes), reverse=True)
             return ExtendedBallot(close_times[f] + extension)
-        if not never_lapses:
+        if can_lapse or not has_one_extension:
             return LapsedBallot()
     tellers_by_list: dict[frozenset[bytes], set[bytes]] = {}  # most tellers list the same votes
     for close in closes:

@@ -12,6 +12,12 @@ from tests.vectors.answer_rules import (
     rescues_charter_vector,
     rescues_vector,
 )
+from tests.vectors.assembly_lapses import (
+    lapses_older_vector,
+    lapses_three_tellers_vector,
+    lapses_unextended_vector,
+    lapses_vector,
+)
 from tests.vectors.decision_rules import decision_rules_vector
 from tests.vectors.door_elections import door_elections_vector
 from tests.vectors.door_rules import (
@@ -123,6 +129,10 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-answers-tellers": answers_tellers_vector,
     "rules-rescues": rescues_vector,
     "rules-rescues-charter": rescues_charter_vector,
+    "rules-lapses": lapses_vector,
+    "rules-lapses-older": lapses_older_vector,
+    "rules-lapses-three": lapses_three_tellers_vector,
+    "rules-lapses-unextended": lapses_unextended_vector,
     "rules-leads": leads_vector,
     "rules-leads-age": leads_age_vector,
     "rules-leads-ballots": leads_ballots_vector,

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD, allows_late_attendance
+from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD, allows_late_attendance, is_last_chance
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.close_attempt import CloseAttempt
 from protocol.council.voting.lost_keys import list_awaited_key_holders
@@ -23,7 +23,8 @@ def was_online(ballot: Ballot, attempt: CloseAttempt, close: TellerClose) -> boo
 
     In an extension of a ballot that could lapse, a teller that slept may attend too. Its close is then late.
     """
-    return close.attended and (not allows_late_attendance(ballot, attempt) or is_punctual(attempt, close))
+    may_be_late = allows_late_attendance(ballot, attempt) or is_last_chance(ballot, attempt)
+    return close.attended and (not may_be_late or is_punctual(attempt, close))
 
 
 def is_count_delayed(ballot: Ballot, now: int) -> bool:

@@ -69,6 +69,10 @@ class ConnectionTimes:
                 return True
         return 0 < _STEADY_SHARE * ran <= present
 
+    def measure_presence(self, peer: bytes) -> int:
+        """Return for how long a peer was connected in all, in ms."""
+        return sum(present for _, present in self._peers.get(peer.hex(), {}).values())
+
     def was_present(self, peer: bytes, since: int) -> bool:
         """Return whether a peer was connected on the day of `since` (ms since 1970), or on a later one."""
         days = self._peers.get(peer.hex(), {})

@@ -25,13 +25,15 @@ from protocol.time_units import DAY_MS, HOUR_MS
 _FACT_NAME: Final = "awaited gates"
 PHONE_RETRY_MS: Final = 30_000
 """The longest pause of a phone that tries to send a vote (`vote_queue.js`)."""
-_GATE_WAIT_MS: Final = 600_000
+ROOM_WAIT_MS: Final = 600_000
 """For how long after the deadline a sole teller holds back an assembly's close while its phones' gateway is away."""
 _LONG_GATE_WAIT_MS: Final = 3 * DAY_MS
 """The same for a ballot that no room waits for, if the gateway is steady and the missing voters could decide."""
 _GATE_RETURN_MS: Final = HOUR_MS
 """For how long the gateway has to be back to end that longer wait. By then, most phones are locked and try rarely."""
 _GATE_RETRY_SECONDS: Final = 5.0
+_WAKING_SECONDS: Final = 60.0
+"""The time in which a computer that has woken reaches a gateway that works."""
 
 
 @dataclass(slots=True)
@@ -100,7 +102,7 @@ def plan_gate_wait(
             continue
         if ballot.assembly is not None:
             if gates & asked:
-                ends[ballot.id] = ballot.current.deadline + _GATE_WAIT_MS
+                ends[ballot.id] = ballot.current.deadline + ROOM_WAIT_MS
         elif steady_gates and not _is_answer(ballot) and is_undecided(ballot):
             ends[ballot.id] = ballot.current.deadline + _LONG_GATE_WAIT_MS
     return GateWait(ends, {*gates, *steady_gates}, steady_gates) if ends else GateWait()
@@ -134,11 +136,23 @@ class GateWaits:
         """Return the gateways that were steady, but silent, at a deadline."""
         return {gate for gate, end in self._awaited if end == deadline}
 
-    def begin(self, wait: GateWait, deadline: int, nursery: IsolatedNursery) -> None:
-        """Remember the silent gateways of a wait, and watch for their return."""
+    def begin(self, wait: GateWait, deadline: int, nursery: IsolatedNursery, slept_with: Set[bytes]) -> None:
+        """Remember the silent gateways of a wait, and watch for their return.
+
+        slept_with: if this computer slept through the deadline, the peers that were connected when it fell asleep.
+        """
         self._save(wait.silent_gates & wait.steady_gates, deadline)
         for gate in wait.silent_gates:
             nursery.start_isolated(self._keep_asking, wait, gate)
+        for gate in wait.silent_gates.intersection(slept_with):
+            nursery.start_isolated(self._ask_after_sleep, wait, gate)
+
+    async def _ask_after_sleep(self, wait: GateWait, gate: bytes) -> None:
+        """Stop waiting for a gateway that answers right after a sleep, since only this computer was away."""
+        with trio.move_on_after(_WAKING_SECONDS):
+            while gate not in self._host.list_connected_peers() or not await self._ask_peer(gate):  # noqa: ASYNC110  # Nothing tells when a stale connection has been replaced.
+                await trio.sleep(_GATE_RETRY_SECONDS)
+            wait.silent_gates.discard(gate)
 
     def _save(self, gates: Set[bytes], deadline: int) -> None:
         recent = {(gate, end) for gate, end in self._awaited if end > deadline - _LONG_GATE_WAIT_MS}

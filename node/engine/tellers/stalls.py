@@ -16,7 +16,7 @@ import trio
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
 from protocol.council.federation.epochs_to_carry import list_unreported_seats
-from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD, can_be_extended
+from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD, can_be_extended, can_be_repeated
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership
 
@@ -170,11 +170,11 @@ def _list_answers(council: Council, ballot: Ballot) -> list[bytes]:
 
 
 def _list_extendable_ballots(council: Council, deadline: int) -> list[Ballot]:
-    """Return the ballots that end at `deadline` and can be extended.
+    """Return the ballots that end at `deadline` and can be extended, or repeated at an assembly.
 
     Empty if any has several tellers: one test serves them all, and the other tellers wait only briefly for a close.
     """
     ending = [one for one in council.box.running.values() if one.current.deadline == deadline and one.accepted()]
     if any(one.profile.n > 1 for one in ending):
         return []
-    return [one for one in ending if can_be_extended(one, one.current)]
+    return [one for one in ending if can_be_extended(one, one.current) or can_be_repeated(one, one.current)]

@@ -1,7 +1,7 @@
 """Judge whether votes that have not reached a teller could matter, and so whether it has to test its connection.
 
 The node makes that test: see `node/engine/p2p/steady_peers.py`. It can only delay a result, or let an endorsement
-lapse. The count itself never depends on anything here.
+or an assembly's vote lapse. The count itself never depends on anything here.
 """
 
 from collections.abc import Callable, Set
@@ -16,22 +16,23 @@ from ..federation.seat_votes import list_weighted_votes
 from ..voting.ballot import Ballot
 from ..voting.decision_record import encode_decision_record, find_due_effect, is_decision_adopted, read_decision
 from ..voting.endorsement import meets_threshold
-from .proposed_closes import allows_late_attendance, can_be_extended
+from .proposed_closes import allows_late_attendance, can_be_extended, is_last_chance
 
-__all__ = ["can_missing_votes_decide", "can_missing_votes_decide_extension", "needs_connection_test"]
+__all__ = ["can_missing_votes_decide", "can_missing_votes_decide_extension", "needs_connection_test", "predict_outcome"]
 
 
 def needs_connection_test(council: CoreCouncil, ballot: Ballot, received: Callable[[bytes], int | None]) -> bool:
     """Return whether a teller's close of a ballot's current attempt depends on its connection.
 
-    A sole teller's does if it can cause an extension. At an endorsement's last deadline it does if the missing answers
-    decide, since a lapse is then truer than a rejection.
+    A sole teller's does if it can cause an extension. Where it can cause a lapse, it does if the missing voters could
+    decide, since a lapse is then truer than a count.
 
     received: returns when an operation reached the teller, ms.
     """
     if ballot.profile.n > 1 or can_be_extended(ballot, ballot.current):
         return True
-    return allows_late_attendance(ballot, ballot.current) and can_missing_votes_decide(council, ballot, received)
+    can_lapse = allows_late_attendance(ballot, ballot.current) or is_last_chance(ballot, ballot.current)
+    return can_lapse and can_missing_votes_decide(council, ballot, received)
 
 
 def can_missing_votes_decide(council: CoreCouncil, ballot: Ballot, received: Callable[[bytes], int | None]) -> bool:
@@ -57,9 +58,9 @@ def can_missing_votes_decide(council: CoreCouncil, ballot: Ballot, received: Cal
     if not missing or ballot.secret or ballot.body.hidden or not rule.answers or _has_other_voters(council, ballot):
         return bool(missing)
     # Every condition of these rules is a threshold, so the extremes are those in which all give the same answer.
-    present = _predict_outcome(ballot, firm)
+    present = predict_outcome(ballot, firm)
     additions = ([CastVote(b"", voter, b"", 0, 0, answer) for voter in missing] for answer in rule.answers)
-    return any(_predict_outcome(ballot, [*firm, *added]) != present for added in additions)
+    return any(predict_outcome(ballot, [*firm, *added]) != present for added in additions)
 
 
 def can_missing_votes_decide_extension(council: CoreCouncil, ballot: Ballot) -> bool:
@@ -85,7 +86,12 @@ def _has_other_voters(council: CoreCouncil, ballot: Ballot) -> bool:
     return bool(ballot.comings.gone(council.head.members) or ballot.comings.came(council.branch.links[began].members))
 
 
-def _predict_outcome(ballot: Ballot, casts: list[CastVote]) -> tuple[Any, ...]:
-    """Return whether these votes make a quorum, adopt the question, and bring about its effect."""
+def predict_outcome(ballot: Ballot, casts: list[CastVote]) -> tuple[Any, ...]:
+    """Return whether these votes make a quorum, adopt the question, and bring about its effect, and who wins.
+
+    The lots that are drawn here are not the real ones, so an outcome that needs a lot differs from one that does not.
+    """
     record = read_decision(encode_decision_record(ballot, 0, ballot.id, [], CountedCasts(frozenset()), casts))
-    return record["outcome"], is_decision_adopted(record), find_due_effect(ballot, record, casts) is None
+    result = record.get("result", {})
+    winners = (frozenset(result.get("elected", ())), result.get("ties"))
+    return record["outcome"], is_decision_adopted(record), find_due_effect(ballot, record, casts) is None, winners

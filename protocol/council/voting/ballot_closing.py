@@ -52,6 +52,8 @@ class BallotClosing(BallotCount):
         )
         # In an endorsement, silence would count as a no.
         lasting = self.charter.behaviour.timely_votes_always_count and not self.endorsing
+        # Only a chair can repeat a vote at once. Elsewhere, a lapse would let a lying teller void its own recall.
+        is_sole_at_assembly = self.profile.n == 1 and self.assembly is not None
         return CloseAttempt(
             number,
             deadline,
@@ -59,6 +61,7 @@ class BallotClosing(BallotCount):
             self.charter.durations,
             secret=self.secret,
             lasting=lasting,
+            can_lapse=is_sole_at_assembly and self.charter.behaviour.sole_teller_can_lapse,
             short_extension=None if self.assembly is None else self.assembly.vote,
         )
 

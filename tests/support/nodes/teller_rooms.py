@@ -156,14 +156,14 @@ class Computer:
 class Room:
     """A council of Ada and `others`. Its votes need a quarter of the members, and assemblies an hour's notice."""
 
-    def __init__(self, folder: Path, nursery: trio.Nursery, others: str, halls: tuple[Teller, ...]) -> None:
+    def __init__(self, folder: Path, nursery: trio.Nursery, others: str, halls: tuple[Teller, ...], rules: str) -> None:
         self.folder = folder
         self.nursery = nursery
         self.world, self.people = found_with_members(
             *others.split(),
             halls=halls,
             durations={"discussion": 0, "notice": 0},
-            rules=[NEWEST_RULES, ASSEMBLY_RULES],
+            rules=[rules, ASSEMBLY_RULES],
             assembly={**RULES, "notice": HOUR, "vote": MINUTE, "quorum": ["at_least", 1, 4]},
         )
         self.id = self.world.council.id
@@ -261,12 +261,13 @@ def play(
     story: Callable[[Room], Awaitable[Any]],
     others: str = "Ben Cyd Dov Eve",
     halls: tuple[Teller, ...] = (HALL,),
+    rules: str = NEWEST_RULES,
 ) -> Any:
     """Run a story, and return its result."""
 
     async def main() -> Any:
         async with trio.open_nursery() as nursery:
-            result = await story(Room(folder, nursery, others, halls))
+            result = await story(Room(folder, nursery, others, halls, rules))
             nursery.cancel_scope.cancel()
         return result
 

@@ -196,7 +196,9 @@ class BallotRecords {
 // Return whether the outcome is impossible for this number of voters (docs/protocol.md, 10.2 and 17.2).
 export function contradictsTurnout({ file: { charter, tellers }, record: { outcome, voted, people }, opening: { body }, item, proxies }) {
   if (body.endorses || body.question.rule === "sortition/1") return false;
-  if (outcome === "lapsed") return tellers.length === 1 && charter.rules.some((name) => Number(/^folkmoot\/(\d+)$/.exec(name)?.[1]) >= 5);
+  const version = Math.max(0, ...charter.rules.map((name) => Number(/^folkmoot\/(\d+)$/.exec(name)?.[1] ?? 0)));
+  const canSoleTellerLapse = version < 5 || (version >= 9 && Boolean(item));
+  if (outcome === "lapsed") return tellers.length === 1 && !canSoleTellerLapse;
   // A secret vote needs three signers, and those who only voted for others are not counted here.
   if (item?.needed.shares || (body.secret && proxies && voted - proxies < 3)) return false;
   const isEnough = (item ? voted >= item.needed.people : meets(charter.ballots.quorum, voted, people)) && (!body.secret || voted >= 3);

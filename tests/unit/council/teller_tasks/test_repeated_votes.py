@@ -1,0 +1,118 @@
+"""Tests: only an assembly's vote lapses at a sole teller, and no way of asking again gets round its votes."""
+
+import pytest
+
+from protocol.council.assembly.assembly_file import verify_assembly
+from protocol.council.teller_tasks.next_action import TellerTasks
+from tests.attacks.councils import found_with_members, membership
+from tests.support.assemblies.assembly_evenings import count_in_another_order, describe_result
+from tests.support.assemblies.assembly_evidence import build_file
+from tests.support.assemblies.lapsed_evenings import ALL_SIX, CHANGE, TWO_STOPS, LapsingEvening, play_repetition
+from tests.support.councils.real_charters import TimedWitness
+from tests.vectors.council_histories import cast_in_ballot, open_ballot, run_tellers
+
+WAYS = {
+    "the same": {},
+    "in secret": {"again": "secret"},
+    "a changed text": {"between": CHANGE},
+    "secret twice": {"first": "secret", "again": "secret"},
+    "open after secret": {"first": "secret"},
+}
+
+
+def list_results(evening, item="house"):
+    return [describe_result(evening.council, id) for id in evening.votes[item]]
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_the_three_who_lost_cannot_win_alone(way):
+    assert list_results(play_repetition("Ana,Ben,Cleo", **WAYS[way])) == ["lapsed", "lapsed"]
+
+
+@pytest.mark.parametrize("way", list(WAYS)[:4])
+def test_the_same_six_can_decide_again_and_other_nodes_and_the_proof_accept_that(way):
+    evening = play_repetition(ALL_SIX, **WAYS[way])
+    assert list_results(evening) == ["lapsed", "adopted 6:0"]
+    other = count_in_another_order(evening, 1)
+    assert [describe_result(other, id) for id in evening.votes["house"]] == ["lapsed", "adopted 6:0"]
+    assert not any(verify_assembly(build_file(evening, casts=casts)).problems for casts in (False, True))
+
+
+def test_a_minority_cannot_block_a_secret_repetition_by_leaving():
+    assert list_results(play_repetition("Ana,Ben,Cleo,Dov", **WAYS["secret twice"])) == ["lapsed", "adopted 4:0"]
+
+
+def test_a_vote_that_a_proxy_had_cast_is_not_undone():
+    votes = ["0 19:00 Finn gives Eve", "0 20:06 Ana,Ben,Cleo vote house yes", "0 20:06 Dov,Eve vote house no"]
+    evening = play_repetition("Ana,Ben,Cleo", votes=[*votes, "0 20:07 Eve votes house no for Finn"])
+    assert list_results(evening) == ["lapsed", "lapsed"]
+
+
+@pytest.mark.parametrize(
+    ("ticks", "counts"),
+    [
+        pytest.param("Dov", False, id="the loser would win"),
+        pytest.param("Dov+Eve", False, id="a lot would decide"),
+        pytest.param("Eve", True, id="the winner wins again"),
+    ],
+)
+def test_an_election_is_not_overturned(ticks, counts):
+    story = [
+        "-21 18:00 Ana calls board=election",
+        "0 20:05 Ana opens board 5 Dov/Eve/nobody",
+        "0 20:06 Ana,Ben vote board Dov",
+        "0 20:06 Cleo,Eve,Finn,Gil vote board Eve",
+        *TWO_STOPS,
+        "0 20:40 Ana opens board 5 Dov/Eve/nobody",
+        f"0 20:41 Ana,Ben vote board {ticks}",
+    ]
+    first, second = list_results(LapsingEvening(story, quorum=["at_least", 1, 4]), "board")
+    assert (first, second != "lapsed") == ("lapsed", counts), second
+
+
+def test_a_withdrawn_repetition_does_not_lapse():
+    story = [
+        "-21 18:00 Ana calls house=ordinary",
+        "0 20:05 Ana opens house 5",
+        "0 20:06 Ana,Ben vote house yes",
+        *TWO_STOPS,
+        "0 20:40 Ana opens house 5",
+        "0 20:41 Ana withdraws house",
+    ]
+    evening = LapsingEvening(story, quorum=["at_least", 1, 4])
+    repetition = evening.council.box.ballots[evening.votes["house"][1]]
+    assert (repetition.listed(), repetition.current.number) == (frozenset(), 0)
+
+
+def test_a_lapse_without_votes_holds_up_no_repetition():
+    evening = play_repetition("Ana,Ben,Cleo", votes=[], first="secret")
+    assert list_results(evening) == ["lapsed", "adopted 3:0"]
+
+
+class AbsentTeller:
+    """A sole teller that lists every vote, but claims at each deadline that it was cut off."""
+
+    def __init__(self, tasks):
+        self._tasks = tasks
+
+    def __getattr__(self, name):
+        return getattr(self._tasks, name)
+
+    def poll(self, now):
+        action = self._tasks.poll(now)
+        if action is not None and action.kind == "teller.close":
+            action.body["attended"] = False
+        return action
+
+
+def test_a_sole_teller_cannot_void_a_removal_by_claiming_an_outage():
+    durations = {"notice": 0, "discussion": 0}
+    world, people = found_with_members("Ben", "Cyd", "Dov", "Eve", durations=durations, rules=["folkmoot/9"])
+    tellers = [AbsentTeller(TellerTasks(world.council, world.teller.seed, TimedWitness(world)))]
+    eve = membership(world, people[4])
+    ballot = open_ballot(world, tellers, {"rule": "majority-simple/1"}, effect={"kind": "remove", "membership": eve})
+    for person in people:
+        cast_in_ballot(world, ballot, person, "no" if person is people[4] else "yes")
+    run_tellers(world, tellers, 5 * 86_400)
+    assert describe_result(world.council, ballot) == "adopted 4:1"
+    assert eve not in world.council.head.members
