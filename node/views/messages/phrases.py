@@ -42,13 +42,18 @@ def format_task(office: str, language: Language) -> str:
     return language.gettext(TASKS[office]) if office in TASKS else collapse_spaces(office)
 
 
+def is_endless(since: int, until: int) -> bool:
+    """Return whether a delegate's term, given in ms, is so long that it is shown without an end."""
+    return until - since >= 1000 * _MAX_TERM
+
+
 def format_term(since: int, until: int, language: Language) -> str:
     """Format how long someone represents a council in another, within a sentence: `for 30 days` or `with no end date`.
 
     since, until: the beginning and the end of the term, in ms.
     """
     seconds = (until - since) / 1000
-    if seconds >= _MAX_TERM:
+    if is_endless(since, until):
         return language.gettext("with no end date")
     if language.is_precise:
         return language.gettext("for %(time)s", time=format_duration(seconds))

@@ -65,6 +65,11 @@ class MandateAnswer(Answer, frozen=True):
     """People who have had as many terms in a row as the charter allows, and cannot have the next one."""
     spent: list[str]
     """Keys of earlier delegates and substitutes. They cannot be used in this parent council again."""
+    offers: list[str] = msgspec.field(default_factory=list)
+    """The signed offers of `delegates`, if substitutes and keys can change without a new term.
+
+    Empty if no term is running, if it is longer than the charter now allows, and before `folkmoot/9`.
+    """
 
 
 class MandateEndAnswer(Answer, frozen=True):

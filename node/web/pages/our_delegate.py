@@ -26,7 +26,7 @@ from node.views.queries.federation.mandate_renewal import (
     plan_term,
     select_substitutes,
 )
-from node.views.queries.federation.mandates import MANDATE_WARNING_MS, list_delegates, list_retired_keys
+from node.views.queries.federation.mandates import MANDATE_WARNING_MS, can_keep_dates, list_delegates, list_retired_keys
 from node.views.queries.federation.reading_passes import list_readings
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.motions.motion_drafts import build_motion_plan
@@ -92,11 +92,8 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
     name = delegate.name if delegate else ""
     reappointment = find_reappointment(visit.service, visit.council, id)
     retired = {format_did_key(key) for key in list_retired_keys(visit.service, visit.council, id)}
-    substitutes = [
-        one
-        for one in consents[1:]
-        if format_did_key(one.device) not in retired and format_did_key(one.person) not in mandate.resting
-    ]
+    staying = [one for one in consents[1:] if format_did_key(one.device) not in retired]
+    substitutes = [one for one in staying if format_did_key(one.person) not in mandate.resting]
     now = visit.service.clock()
     current = Term(mandate.since or 0, mandate.until or 0)
     substitutes = select_substitutes(visit.council, visit.person, substitutes, now)
@@ -127,6 +124,8 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
         higher_mandates=describe_dependent_mandates(visit.service, visit.council, id, visit.names.language),
         rests=me in mandate.resting,
         others=encode_delegates(substitutes),
+        staying=encode_delegates(staying),
+        keeps_dates=can_keep_dates(visit.council, id, [one.person for one in staying]),
         beside=encode_delegates(consents) if _can_step_in(visit, council, mandate) else None,
         retired=retired,
         renewal=Term(renewal.since, renewal.until) if renewal else None,
@@ -142,14 +141,13 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
 def _can_step_in(visit: Visit, parent: Council | None, mandate: MandateAnswer) -> bool:
     """Return whether the reader can be added as a substitute for our delegate without any other change.
 
-    Adding someone starts a new term for the delegate, so this is not possible if our rules limit the number of terms.
-
     parent: the parent council, None if its log is not on this node.
     """
+    substitutes = [*(parse_did_key(one.person) for one in mandate.delegates[1:]), visit.person]
     return (
         mandate.state == "running"
         and not mandate.void
-        and mandate.limits is None
+        and can_keep_dates(visit.council, parse_operation_id(mandate.parent), substitutes)
         and 0 < len(mandate.delegates) < MAX_DELEGATES
         and limit_mandate_end(visit.council, [visit.person], mandate.until or 0) == mandate.until
         and all(delegate.person != format_did_key(visit.person) for delegate in mandate.delegates)

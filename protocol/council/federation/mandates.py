@@ -1,6 +1,6 @@
 """Grant and end mandates: the rights of this council's delegates to vote for it in parent councils."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 import msgspec
@@ -15,11 +15,10 @@ from ..operations.seats import ElectDelegates, Mandated, Recall
 from .term_limits import TermHistory
 
 __all__ = [
-    "can_serve_in_term",
-    "continues_term",
     "end_mandates",
     "exceeds_term_limit",
     "give_mandate",
+    "has_terms_left",
     "list_eligible_delegates",
     "recall_delegate",
     "select_able_delegates",
@@ -72,7 +71,7 @@ def exceeds_term_limit(charter: Charter, effect: object, decided_at: int) -> boo
     return effect.until - decided_at > charter.mandates.term * 1000
 
 
-def continues_term(state: EpochState, effect: Mandated, first: bytes) -> bool:
+def _continues_term(state: EpochState, effect: Mandated, first: bytes) -> bool:
     """Return whether a mandate only changes substitutes or keys, and so begins no new term.
 
     first: the person who would be the delegate.
@@ -83,14 +82,25 @@ def continues_term(state: EpochState, effect: Mandated, first: bytes) -> bool:
     return (present.since, present.until, present.delegates[0][0]) == (effect.since, effect.until, first)
 
 
-def can_serve_in_term(state: EpochState, parent: bytes, person: bytes) -> bool:
-    """Return whether the limit of terms lets a mandate that continues the present term in `parent` name this person."""
-    return person in dict(state.mandates[parent].delegates) or _is_within_limit(state, state.rotations[parent], person)
+def _advance_terms(state: EpochState, effect: Mandated, first: bytes) -> TermHistory:
+    """Return the counts of terms as they are in the term that a mandate begins or continues."""
+    rotation = state.rotations.get(effect.parent, TermHistory())
+    return rotation if _continues_term(state, effect, first) else rotation.after()
 
 
-def _is_within_limit(state: EpochState, rotation: TermHistory, person: bytes) -> bool:
+def has_terms_left(state: EpochState, effect: Mandated, people: Sequence[bytes]) -> bool:
+    """Return whether the charter's limit of terms in a row allows a mandate with the parent and times of `effect`.
+
+    people: the delegate, and then the substitutes.
+    """
     limits = state.charter.mandates
-    return limits is None or rotation.terms(person) <= limits.terms
+    if limits is None:
+        return True
+    checked = set(people)
+    if _continues_term(state, effect, people[0]):
+        checked -= dict(state.mandates[effect.parent].delegates).keys()
+    rotation = _advance_terms(state, effect, people[0])
+    return all(rotation.terms(person) <= limits.terms for person in checked)
 
 
 def give_mandate(state: EpochState, number: int, effect: Mandated) -> Step:
@@ -109,13 +119,7 @@ def give_mandate(state: EpochState, number: int, effect: Mandated) -> Step:
     delegates = select_able_delegates(state, effect)
     if not delegates or len({delegate.person for delegate in delegates}) < len(delegates):
         raise LapsedEffect(lapse_reasons.DELEGATES_INVALID)
-    rotation = state.rotations.get(effect.parent, TermHistory())
-    if continues_term(state, effect, delegates[0].person):
-        is_allowed = all(can_serve_in_term(state, effect.parent, delegate.person) for delegate in delegates)
-    else:
-        rotation = rotation.after()
-        is_allowed = all(_is_within_limit(state, rotation, delegate.person) for delegate in delegates)
-    if not is_allowed:
+    if not has_terms_left(state, effect, [delegate.person for delegate in delegates]):
         raise LapsedEffect(lapse_reasons.TERM_LIMIT_REACHED)
     mandate = Mandate(tuple((delegate.person, delegate.device) for delegate in delegates), effect.since, effect.until)
     record: EpochEntry = {
@@ -125,6 +129,7 @@ def give_mandate(state: EpochState, number: int, effect: Mandated) -> Step:
         "since": effect.since,
         "until": effect.until,
     }
+    rotation = _advance_terms(state, effect, delegates[0].person)
     rotations = {**state.rotations, effect.parent: rotation.speaking(delegates[0].person)}
     return replace(state, mandates={**state.mandates, effect.parent: mandate}, rotations=rotations), record
 

@@ -1,10 +1,17 @@
 """Propose a council's delegates, or agree to those who were proposed, also together with joining the parent council."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from node.cli.actions.federation.application_steps import describe_missing_delegate
-from node.cli.actions.federation.delegate_offers import parse_candidates, preview_delegate_offer
+from node.cli.actions.federation.delegate_offers import (
+    NamedOffer,
+    OfferMaker,
+    check_new_term,
+    create_delegate_offer,
+    preview_delegate_offer,
+    read_offers,
+)
 from node.cli.actions.federation.delegate_options import suggest_delegate_options
 from node.cli.actions.federation.mandates import parse_mandate_end
 from node.cli.actions.federation.seats import describe_own_code, get_seats
@@ -12,15 +19,18 @@ from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.actions.motions.motions import propose_or_assent, show_motion_status, sign_in_favour, wait_for_decision
 from node.cli.actions.signing import Signer
 from node.cli.terminal.advice import is_read_at_terminal
+from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.dry_run import skip_in_dry_run
 from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.formatting import clean_text, format_deadline, now_ms, print_lines, print_notes
 from node.client.parent_motions import (
+    build_continued_mandate,
     build_joining,
     build_mandate,
     fetch_mandate,
     limit_to_own_mandates,
     list_offered_delegates,
+    should_keep_term,
     take_proposed_term,
 )
 from node.errors import Refused
@@ -28,7 +38,7 @@ from node.support.name_matching import find_by_name
 from node.views.schemas import MotionAnswer
 from node.views.schemas.mandates import MandateAnswer
 from protocol.council.operations.seats import Mandated
-from protocol.ids import format_operation_id
+from protocol.ids import format_did_key, format_operation_id
 
 if TYPE_CHECKING:
     from node.engine.serialization.key_offers import DelegateOffer
@@ -54,37 +64,81 @@ def pick_proposed_parent(signer: Signer, query: str) -> str | None:
 def choose_delegates(signer: Signer, mandate: MandateAnswer, who: Sequence[str], params: Mapping[str, Any]) -> Mandated:
     """Check the candidates whom a member has named, work out their term, and show the summary. Nothing is published.
 
-    A member who names no term takes that of an open motion for the same people.
+    A member who names no term takes that of an open motion for the same people. Otherwise see `_keeps_term`.
 
-    params: the options of the command: lasts, until.
+    params: the options of the command: lasts, until, and perhaps same_term.
     """
     since = now_ms()
     end = parse_mandate_end(since, params["lasts"], params["until"])
     hint = "To see them: moot motion list. Then add --for SPAN or --until TIME."
 
-    def build_and_show(candidates: "Sequence[tuple[str, DelegateOffer]]") -> Mandated:
-        effect = build_mandate(signer, mandate, candidates, since, end, hint, keeps_end=params["until"] is not None)
+    def build_and_show(make_offer: OfferMaker) -> tuple[Mandated, list[str]]:
+        named = read_offers(signer, mandate, who, make_offer)
+        offers = [one.offer for one in named]
+        if params.get("same_term") or (end is None and _keeps_term(signer, mandate, named)):
+            effect = build_continued_mandate(signer, mandate, offers)
+            name = mandate.delegates[0].name
+            ends = format_deadline(effect.until)
+            notes = [f"This continues {name}'s term, which ends on {ends}. For a new term, add --for SPAN."]
+        else:
+            candidates = check_new_term(signer, mandate, named)
+            effect = build_mandate(signer, mandate, candidates, since, end, hint, keeps_end=params["until"] is not None)
+            effect = take_proposed_term(signer, effect) if signer.asks else effect
+            name = candidates[0][0]
+            notes = [*_describe_cost(mandate, offers), *_describe_early_ends(signer, mandate, candidates, effect)]
         if signer.asks:
             from node.cli.actions.decision_summary import fetch_effect_words
 
-            effect = take_proposed_term(signer, effect)
             # The node may not know the parent's name yet.
-            title = format_title("mandate", name=candidates[0][0], parent=mandate.parent_name)
+            title = format_title("mandate", name=name, parent=mandate.parent_name)
             signer.show_summary({"Agree to": fetch_effect_words(signer, effect.data())._replace(title=title)})
-        return effect
+        return effect, [] if signer.caller.as_json else list(map(clean_text, notes))
 
-    if signer.asks:
-        # The signer's own offer needs the passphrase. Its summary is shown again only if it differs from this one.
-        build_and_show(parse_candidates(signer, mandate, who, preview_delegate_offer))
-    candidates = parse_candidates(signer, mandate, who)
-    effect = build_and_show(candidates)
-    for name, offer in [] if signer.caller.as_json else candidates:
-        if limit_to_own_mandates(signer, [(name, offer)], since, effect.until + 1) == effect.until:
-            note = (
-                f"This term ends on {format_deadline(effect.until)}, with {name}'s mandate in {mandate.council_name}."
-            )
-            print_notes([clean_text(f"{note} For a longer one, renew that mandate first.")])
+    # The signer's own offer needs the passphrase. The summary and the notes are shown again only if they then differ.
+    shown = build_and_show(preview_delegate_offer)[1] if signer.asks else []
+    print_notes(shown)
+    effect, notes = build_and_show(create_delegate_offer)
+    print_notes([note for note in notes if note not in shown])
     return effect
+
+
+def _keeps_term(signer: Signer, mandate: MandateAnswer, named: Sequence[NamedOffer]) -> bool:
+    """Return whether a member who names no term means the present one, because only substitutes or keys change.
+
+    A script means a new term, unless it names someone who has only offered to serve in the present one.
+    """
+    offers = [one.offer for one in named]
+    keys = [format_did_key(offer.delegate.device) for offer in offers]
+    present = [delegate.device for delegate in mandate.delegates]
+    if any(one.is_for_present_term for one in named):
+        is_meant = keys != present
+    else:
+        # A delegate renews her term with `me`, and leaves out the substitutes who have made no new offer.
+        is_renewal = keys == [key for key in present if key in keys]
+        is_meant = is_at_terminal(signer.caller) and not is_renewal
+    return should_keep_term(signer, mandate, offers, by_default=is_meant)
+
+
+def _describe_cost(mandate: MandateAnswer, offers: "Sequence[DelegateOffer]") -> Iterator[str]:
+    """Yield a note if the present delegate would use up a term while her substitutes or keys change."""
+    if mandate.state != "running" or format_did_key(offers[0].delegate.person) != mandate.delegates[0].person:
+        return
+    if [format_did_key(offer.delegate.device) for offer in offers] == [one.device for one in mandate.delegates]:
+        return
+    delegate = mandate.delegates[0]
+    count = "" if mandate.limits is None else f", number {delegate.terms + 1} of at most {mandate.limits['terms']}"
+    advice = " To continue the present one instead, use --same-term." if mandate.offers else ""
+    yield f"This begins another term for {delegate.name}{count}.{advice}"
+
+
+def _describe_early_ends(
+    signer: Signer, mandate: MandateAnswer, candidates: "Sequence[tuple[str, DelegateOffer]]", effect: Mandated
+) -> Iterator[str]:
+    """Yield a note for each candidate with whose own mandate in the signer's council the term ends."""
+    for name, offer in candidates:
+        if limit_to_own_mandates(signer, [(name, offer)], effect.since, effect.until + 1) == effect.until:
+            ends = format_deadline(effect.until)
+            yield f"This term ends on {ends}, with {name}'s mandate in {mandate.council_name}. For a longer one, renew that mandate first."
 
 
 def join_parent(signer: Signer, parent: str, delegates: Mandated | None, params: Mapping[str, Any]) -> None:

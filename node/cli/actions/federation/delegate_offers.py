@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple, NoReturn
 
 from node.cli.actions.members.agent_keys import list_agent_devices
 from node.cli.actions.signing import Signer
@@ -22,7 +22,17 @@ if TYPE_CHECKING:
 
 _LONGEST_NAME = 120
 """The length from which a candidate is read as a signed offer, in characters."""
-_OfferMaker = Callable[[Signer, MandateAnswer], "DelegateOffer"]
+OfferMaker = Callable[[Signer, MandateAnswer], "DelegateOffer"]
+
+
+class NamedOffer(NamedTuple):
+    """The offer of a candidate whom a member has named.
+
+    is_for_present_term: whether it is from the running mandate. Its author has not offered to serve any longer.
+    """
+
+    offer: "DelegateOffer"
+    is_for_present_term: bool = False
 
 
 def create_delegate_offer(signer: Signer, mandate: MandateAnswer, key: SigningKey | None = None) -> "DelegateOffer":
@@ -47,7 +57,8 @@ def preview_delegate_offer(signer: Signer, mandate: MandateAnswer) -> "DelegateO
     person = signer.caller.keystore().person(signer.name).person
     if (offer := _find_open_offer(signer, mandate, person, signer.name)) is not None:
         return offer
-    device = next((one.device for one in mandate.delegates if one.person == person), person)
+    usable = (one for one in mandate.delegates if one.device not in mandate.spent)
+    device = next((one.device for one in usable if one.person == person), person)
     unsigned = Delegate(parse_did_key(person), parse_did_key(device), bytes(64), bytes(64))
     return DelegateOffer(parse_operation_id(mandate.council), parse_operation_id(mandate.parent), unsigned, signer.name)
 
@@ -83,12 +94,14 @@ def _find_open_offer(signer: Signer, mandate: MandateAnswer, person: str, name: 
 
 
 def _find_offer(
-    signer: Signer, mandate: MandateAnswer, names: dict[str, str], query: str, make_offer: _OfferMaker
-) -> "DelegateOffer":
-    """Return the offer to be the delegate that the person called `query` has signed, from an open motion.
+    signer: Signer, mandate: MandateAnswer, names: dict[str, str], query: str, make_offer: OfferMaker
+) -> NamedOffer:
+    """Return the offer that the person called `query` has signed, from an open motion or the present mandate.
 
     names: the names of those who can be chosen, by `did:key`.
     """
+    from node.engine.serialization.key_offers import DelegateOffer
+
     # The name of a member council stands for its delegate.
     voices = signer.client.get(f"{signer.path}/voices", list[VoiceAnswer])
     represents = {voice.person: voice.council_name for voice in voices if voice.state == "speaks"}
@@ -105,30 +118,36 @@ def _find_offer(
         )
     (person,) = people
     if (offer := _find_open_offer(signer, mandate, person, names[person])) is not None:
-        return offer
+        return NamedOffer(offer)
     if person == signer.caller.keystore().person(signer.name).person:
-        return make_offer(signer, mandate)
+        return NamedOffer(make_offer(signer, mandate))
     chosen = [delegate.person for delegate in mandate.delegates]
     if mandate.state == "running" and not mandate.void and person in chosen:
-        role = "the delegate" if person == chosen[0] else "a substitute"
-        raise Refused(
-            "delegate-unoffered",
-            f"{names[person]} is already {role} in {mandate.parent_name}. To be chosen again, they make a new offer, by typing this command with 'me' in place of their name.",
-        )
+        if not mandate.offers:
+            _refuse_new_term(mandate, person)
+        return NamedOffer(DelegateOffer.parse(mandate.offers[chosen.index(person)]), is_for_present_term=True)
     raise Refused(
         "delegate-unoffered",
         f"No offer by {names[person]} to be the delegate has arrived here. They make one by typing this command with 'me' in place of their name.",
     )
 
 
-def parse_candidates(
-    signer: Signer, mandate: MandateAnswer, raw_offers: Sequence[str], make_offer: _OfferMaker = create_delegate_offer
-) -> "list[tuple[str, DelegateOffer]]":
-    """Parse the candidates for the role of delegate into `(name in the council, signed offer to serve)` pairs.
+def _refuse_new_term(mandate: MandateAnswer, person: str) -> NoReturn:
+    """Raise `Refused` because a delegate or substitute, given by `did:key`, has made no offer for a further term."""
+    delegate = next(one for one in mandate.delegates if one.person == person)
+    role = "the delegate" if delegate == mandate.delegates[0] else "a substitute"
+    raise Refused(
+        "delegate-unoffered",
+        f"{delegate.name} is already {role} in {mandate.parent_name}. To be chosen again, they make a new offer, by typing this command with 'me' in place of their name.",
+    )
 
-    Raise `Refused` for people who cannot be chosen.
 
-    raw_offers: each candidate's offer as text, the name of a candidate in an open motion, or `me` for the signer.
+def read_offers(
+    signer: Signer, mandate: MandateAnswer, raw_offers: Sequence[str], make_offer: OfferMaker
+) -> list[NamedOffer]:
+    """Return the offers of the candidates whom a member has named. Raise `Refused` if one has made none.
+
+    raw_offers: each candidate's offer as text, the name of someone who is proposed or serves, or `me` for the signer.
     make_offer: returns the signer's own offer.
     """
     from node.engine.serialization.key_offers import DelegateOffer
@@ -137,10 +156,27 @@ def parse_candidates(
     offers = []
     for text in map(read_pasted_text, raw_offers):
         if text.casefold() == "me":
-            offer = make_offer(signer, mandate)
+            offer = NamedOffer(make_offer(signer, mandate))
         elif len(text) > _LONGEST_NAME or "mootdelegate" in text:
-            offer = DelegateOffer.parse(text)
+            offer = NamedOffer(DelegateOffer.parse(text))
         else:
             offer = _find_offer(signer, mandate, names, text, make_offer)
         offers.append(offer)
-    return check_candidates(mandate, names, offers)
+    return offers
+
+
+def check_new_term(
+    signer: Signer, mandate: MandateAnswer, offers: Sequence[NamedOffer]
+) -> "list[tuple[str, DelegateOffer]]":
+    """Return `(name in the council, signed offer)` pairs. Raise `Refused` for people who cannot have a new term."""
+    for one in offers:
+        if one.is_for_present_term:
+            _refuse_new_term(mandate, format_did_key(one.offer.delegate.person))
+    return check_candidates(mandate, fetch_eligible_names(signer), [one.offer for one in offers])
+
+
+def parse_candidates(
+    signer: Signer, mandate: MandateAnswer, raw_offers: Sequence[str], make_offer: OfferMaker = create_delegate_offer
+) -> "list[tuple[str, DelegateOffer]]":
+    """Return what `check_new_term` makes of the results of `read_offers`."""
+    return check_new_term(signer, mandate, read_offers(signer, mandate, raw_offers, make_offer))

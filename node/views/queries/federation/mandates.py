@@ -8,12 +8,15 @@ import msgspec
 from node.engine.councils.history_index import fold_epochs, list_entries
 from node.engine.councils.representation import list_roles
 from node.engine.councils.visitor_view import CouncilSource, VisitorView
+from node.engine.serialization.key_offers import DelegateOffer
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.lost_delegate_keys import is_delegate_key_lost
 from node.views.schemas.mandates import DelegateAnswer, MandateAnswer, VoiceAnswer
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
+from protocol.council.federation.mandates import exceeds_term_limit, has_terms_left
 from protocol.council.federation.term_limits import TermHistory
+from protocol.council.operations.seats import Mandated
 from protocol.ids import Membership, format_did_key, format_operation_id
 from protocol.light_client.mandate import Delegate, Mandate
 from protocol.time_units import DAY_MS
@@ -77,7 +80,33 @@ def _build_mandate(service: CouncilSource, council: Council, names: PeopleNames,
             if limits is not None and rotation.after().terms(person) > limits.terms
         ],
         spent=[format_did_key(device) for device in sorted(spent)],
+        offers=_list_offers(service, council, parent) if state == "running" else [],
     )
+
+
+def _list_offers(service: CouncilSource, council: Council, parent: bytes) -> list[str]:
+    """List the offers of the delegate and the substitutes as texts. Empty unless their term can be continued."""
+    delegates = list_delegates(council, parent)
+    if not (council.charter.behaviour.mandates_continue_term and can_keep_dates(council, parent, [])):
+        return []
+    names = [get_delegate_name(service, council, council.id, one.person) for one in delegates]
+    return [DelegateOffer(council.id, parent, one, name).text() for one, name in zip(delegates, names, strict=True)]
+
+
+def can_keep_dates(council: Council, parent: bytes, substitutes: Sequence[bytes]) -> bool:
+    """Return whether the charter's limits allow a mandate with the present one's dates and delegate in `parent`.
+
+    Before `folkmoot/9`, such a mandate counts as another term.
+
+    substitutes: the people who would be her substitutes.
+    """
+    mandate = council.head.mandates.get(parent)
+    if mandate is None:
+        return False
+    effect = Mandated(parent, [], mandate.since, mandate.until)
+    if exceeds_term_limit(council.charter, effect, mandate.since):
+        return False
+    return has_terms_left(council.head, effect, [mandate.delegates[0][0], *substitutes])
 
 
 def list_retired_keys(service: CouncilSource, council: Council, parent: bytes) -> set[bytes]:
@@ -124,8 +153,7 @@ def list_delegates(council: Council, parent: bytes) -> list[Delegate]:
     latest: list[dict[str, bytes]] = next(
         (
             effect["delegates"]
-            for link in reversed(council.branch.links)
-            for effect in reversed(link.effects)
+            for _, effect in reversed(list_entries(council, "mandate"))
             if effect["kind"] == "mandate" and effect["parent"] == parent
         ),
         [],

@@ -104,11 +104,11 @@ def test_no_sequence_of_mandates_and_recalls_gives_a_further_term(terms):
 
 
 def test_the_search_finds_a_rule_that_ignores_the_times(monkeypatch):
-    continues_term = mandates.continues_term
+    continues_term = mandates._continues_term
 
     def ignore_times(state, effect, first):
         present = state.mandates.get(PARENT)
         return bool(present) and continues_term(state, Mandated(PARENT, [], present.since, present.until), first)
 
-    monkeypatch.setattr(mandates, "continues_term", ignore_times)
+    monkeypatch.setattr(mandates, "_continues_term", ignore_times)
     assert find_longest_run(Mill(1)) > 1

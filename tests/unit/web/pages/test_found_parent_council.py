@@ -203,7 +203,7 @@ async def test_the_founder_sees_the_parent_council_at_home_and_is_asked_to_hand_
 
 @pytest.mark.slow
 @pytest.mark.parametrize("limited", [False, True])
-async def test_standing_in_is_offered_only_without_term_limits(tmp_path: Path, limited: bool) -> None:
+async def test_standing_in_keeps_the_delegate_and_the_dates(tmp_path: Path, limited: bool) -> None:
     terms = {"term": 31_536_000, "terms": 2, "notice": 0, "petition": ["at_least", 1, 5]}
     parent, people = found_parent(name="Long Valley"), [Person("Otto"), Person("Nia"), Person("Tom")]
     otto, nia, tom = people
@@ -217,10 +217,8 @@ async def test_standing_in_is_offered_only_without_term_limits(tmp_path: Path, l
     async with open_pages(tmp_path / "hall", child) as hall:
         await hall.node.service.submit([wire(one) for one in parent.said])
         page = await hall.page(nia, place)
-        assert ("I’d stand in if Otto leaves or is recalled" in page) is not limited
+        assert "I’d stand in if Otto leaves or is recalled" in page
         assert "I’d stand in" not in await hall.page(otto, place)
-        if limited:
-            return
         form = unescape(re.search(r"<form[^>]* data-after [^>]*>", page)[0])
         assert f'data-since="{since}" data-until="{since + 10**10}"' in form
         (first,) = json.loads(re.search(r"data-others=\"(\[.*?\])\"", form)[1])
