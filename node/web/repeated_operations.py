@@ -5,7 +5,8 @@ that no phone has, such as the teller's. The phone then signs the same content a
 which operation replaces which, so that a reply still refers to the right comment.
 """
 
-from collections.abc import Collection, Iterator, Mapping
+from collections import defaultdict
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from typing import Any, Final, Literal
 
 import msgspec
@@ -36,6 +37,7 @@ Votes cannot, since their ballot and its keys may be gone.
 """
 _MONEY_KINDS: Final = ("book.entry", "book.bill")
 _ID_SIZE: Final = 32
+_StoredEntries = Mapping[Hashable, list[bytes]]
 
 
 class RepeatedOperation(msgspec.Struct, frozen=True):
@@ -60,20 +62,20 @@ async def repeat_operations(visit: VisitDependency, body: RawBody) -> list[Repea
     envelopes = decode(body, _MAX_BYTES)
     if not isinstance(envelopes, list) or not all(isinstance(envelope, bytes) for envelope in envelopes):
         raise Malformed("operations", "The body must be a list of envelopes.")
-    offered = {_decode_own(visit, envelope).operation.id for envelope in envelopes}
-    return [await _repeat_operation(visit, envelope, offered) for envelope in envelopes]
+    offered = [_decode_own(visit, envelope).operation for envelope in envelopes]
+    stored = _index_stored_entries(visit, offered)
+    return [await _repeat_operation(visit, envelope, stored) for envelope in envelopes]
 
 
-async def _repeat_operation(visit: Visit, data: bytes, offered: Collection[bytes]) -> RepeatedOperation:
+async def _repeat_operation(visit: Visit, data: bytes, stored: _StoredEntries) -> RepeatedOperation:
     envelope = _decode_own(visit, data)
     operation = envelope.operation
     replaced = load_signed_again(visit.service, visit.council.id)
     if operation.id in visit.council.dag.rows or operation.id.hex() in replaced:
         return RepeatedOperation("here")
-    has_lost_data = find_backup_time(visit.hall) or find_past_rescue(visit.hall.local.service, visit.council.id)
-    if not has_lost_data or not _is_repeatable(visit, envelope):
+    if not _has_lost_data(visit) or not _is_repeatable(visit, envelope):
         return RepeatedOperation("ended")
-    if (twin := _find_stored_twin(visit, envelope, replaced, offered)) is not None:
+    if (twin := _find_stored_twin(operation, replaced, stored)) is not None:
         _note_replacement(visit, operation, twin)
         return RepeatedOperation("here")
     outcome = check_signed(visit.service, envelope) or visit.service.predict_outcome(data)
@@ -133,29 +135,45 @@ def _note_replacement(visit: Visit, old: Operation, new: bytes) -> None:
     visit.hall.local.service.save_fact(SIGNED_AGAIN_FACT + visit.council.id.hex(), msgspec.json.encode(updated))
 
 
-def _find_stored_twin(
-    visit: Visit, lost: Envelope, replaced: Mapping[str, str], offered: Collection[bytes]
-) -> bytes | None:
+def _has_lost_data(visit: Visit) -> bool:
+    return bool(find_backup_time(visit.hall) or find_past_rescue(visit.hall.local.service, visit.council.id))
+
+
+def _index_stored_entries(visit: Visit, offered: Sequence[Operation]) -> _StoredEntries:
+    """Return the ids of the stored entries and bills that could be copies of those offered, by what they say.
+
+    offered: all that the phone resubmits. They are signings of their own, so they are left out.
+    """
+    dag = visit.council.dag
+    times = {operation.time for operation in offered if operation.kind in _MONEY_KINDS and operation.id not in dag}
+    if not times or not _has_lost_data(visit):
+        return {}
+    own = {operation.id for operation in offered}
+    ids = [dag.ids[row] for row, time in enumerate(dag.time) if time in times and dag.is_kept(row)]
+    stored = defaultdict[Hashable, list[bytes]](list)
+    for data in visit.service.load_envelopes(visit.council.id, ids, with_texts=False):
+        operation = decode_envelope(data).operation
+        if operation.kind in _MONEY_KINDS and operation.id not in own:
+            stored[_describe_signing(operation, {})].append(operation.id)
+    return stored
+
+
+def _find_stored_twin(lost: Operation, replaced: Mapping[str, str], stored: _StoredEntries) -> bytes | None:
     """Return the id of a stored entry or bill that is the same signing as `lost`, or None.
 
     The web server's note of a replacement is missing after a crash, a repair or a further restore. Each stored
     operation stands for one lost operation at most, since a press can sign equal ones in one millisecond.
-
-    offered: the ids of all that the phone resubmits, which are signings of their own.
     """
-    operation = lost.operation
-    if operation.kind not in _MONEY_KINDS or not operation.signed():
+    candidates = stored.get(_describe_signing(lost, replaced))
+    if not candidates or not lost.signed():
         return None
-    dag = visit.council.dag
-    taken = {*map(bytes.fromhex, replaced.values()), *operation.deps, *offered}
-    ids = [id for id, time in zip(dag.ids, dag.time, strict=True) if time == operation.time and id not in taken]
-    kept = [id for id in ids if dag.is_kept(dag.rows[id])]
-    expected = (operation.author, operation.kind, _replace_ids(operation.body, replaced), operation.contents)
-    for data in visit.service.load_envelopes(visit.council.id, kept, with_texts=False):
-        stored = decode_envelope(data).operation
-        if (stored.author, stored.kind, stored.body, stored.contents) == expected:
-            return stored.id
-    return None
+    taken = {*map(bytes.fromhex, replaced.values()), *lost.deps}
+    return next((id for id in candidates if id not in taken), None)
+
+
+def _describe_signing(operation: Operation, replaced: Mapping[str, str]) -> Hashable:
+    body = encode(_replace_ids(operation.body, replaced))
+    return operation.author, operation.time, operation.kind, body, operation.contents
 
 
 def _decode_own(visit: Visit, data: bytes) -> Envelope:

@@ -5,7 +5,6 @@ Older rules count both, so someone has to undo one.
 
 from collections import defaultdict
 from collections.abc import Hashable
-from typing import Final
 
 from node.features.accounts.corrected_entries_queries import list_corrected_entries
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
@@ -14,9 +13,7 @@ from protocol.council.accounting.book import Book
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
-
-_MAX_DEPTH_APART: Final = 200
-"""How far apart in the log the entries of one millisecond can be. It limits the search, since anyone can sign many."""
+from protocol.log.past_index import RowSet
 
 
 @cached_by_entry
@@ -52,20 +49,22 @@ def map_doubled_entries(council: Council) -> dict[bytes, SignedEntry[Entry]]:
     for entries in _group_alike(council):
         if all(council.book.can_have_twins(entry.id) for entry in entries):
             continue  # The rules have told them apart.
-        copies = _list_copies(council, entries)
         standing = [entry for entry in entries if entry.id not in cancelled]
-        surplus = len(standing) - (len(entries) - len(copies))
+        surplus = len(standing) - _count_signings(council, entries)
         doubled |= {entry.id: entry for entry in standing[::-1][: max(surplus, 0)]}
     return doubled
 
 
-def _list_copies(council: Council, entries: list[SignedEntry[Entry]]) -> list[SignedEntry[Entry]]:
-    """Return those of these equal entries whose author did not know the one before. The others were meant."""
-    meant, *later = entries
-    copies = []
-    for entry in later:
-        if entry.depth - meant.depth <= _MAX_DEPTH_APART and council.dag.builds_on(entry.id, [meant.id]):
-            meant = entry
-        else:
-            copies.append(entry)
-    return copies
+def _count_signings(council: Council, entries: list[SignedEntry[Entry]]) -> int:
+    """Return how many of these equal entries were meant: the most that were signed one after the other.
+
+    entries: in the order of the log.
+    """
+    signings = list[RowSet]()
+    for entry in entries:
+        row = council.dag.rows[entry.id]
+        number = council.dag.count_in_past(row, signings)
+        if number == len(signings):
+            signings.append(RowSet())
+        signings[number].toggle(row)
+    return len(signings)

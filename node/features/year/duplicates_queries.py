@@ -1,4 +1,4 @@
-"""Find payments or contributions that two treasurers both recorded while their computers were not connected."""
+"""Find payments or contributions that two treasurers both recorded while apart, or that a phone signed again."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
@@ -29,8 +29,8 @@ def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
 
     Duplicates record the same bank payment (even from different files), opening balance or count, ask
     the same households for the same month's
-    contribution, or reverse the same entry. Only entries that are included in the balances and were not undone are
-    considered.
+    contribution, reverse the same entry, or were signed again under older rules. Only entries that are included in the
+    balances and were not undone are considered.
     """
     book = council.book
     corrected = list_corrected_entries(council)

@@ -8,9 +8,7 @@ A copy never builds on its original. So an entry that builds on an equal one is 
 stood still. Such entries are numbered, and only those with the same number are twins.
 """
 
-from bisect import bisect_left
 from collections.abc import Hashable, Mapping, Sequence
-from dataclasses import dataclass, field
 from typing import Any
 
 from ...log.dag import Dag
@@ -22,16 +20,18 @@ from .signed_entry import SignedEntry
 __all__ = ["TwinEntries"]
 
 
-@dataclass(slots=True)
-class _Signing:
+class _Signing(RowSet):
     """The alike operations that have one number.
 
     name: the id of the one that arrived first. It is only compared, so the order of arrival changes no result.
     """
 
-    name: bytes
-    twins: list[SignedEntry[Any]] = field(default_factory=list)
-    rows: RowSet = field(default_factory=RowSet)
+    __slots__ = ("name", "twins")
+
+    def __init__(self, name: bytes) -> None:
+        super().__init__()
+        self.name = name
+        self.twins: list[SignedEntry[Any]] = []
 
 
 class TwinEntries:
@@ -77,13 +77,12 @@ class TwinEntries:
     def _index(self, written: SignedEntry[Any]) -> None:
         alike = self._alike.setdefault(self._describe(written), [])
         row = self._dag.rows[written.id]
-        # An operation that builds on one number also builds on all lower ones.
-        number = bisect_left(alike, True, key=lambda signing: not self._dag.builds_on_any(row, signing.rows))
+        number = self._dag.count_in_past(row, alike)
         if number == len(alike):
             alike.append(_Signing(written.id))
         signing = alike[number]
         signing.twins.append(written)
-        signing.rows.toggle(row)
+        signing.toggle(row)
         self._signings[written.id] = signing
         if len(signing.twins) > 1:
             self.groups[signing.twins[0].id] = signing.twins
@@ -97,7 +96,7 @@ class TwinEntries:
         if signing is None:
             return ()
         signing.twins.remove(written)
-        signing.rows.toggle(self._dag.rows[written.id])
+        signing.toggle(self._dag.rows[written.id])
         self.groups.pop(written.id, None)
         return signing.twins
 
