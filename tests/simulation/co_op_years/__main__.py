@@ -11,6 +11,7 @@ from tests.support.harness.libsodium_cache import cache_libsodium
 from .co_op import CoOp
 from .history import HABITS, draw_habits, invent_history
 from .releases import check_book, run_release, save_book
+from .restores import Restores
 from .treasurers import TREASURERS
 from .years import Outcome, play_year
 
@@ -21,6 +22,7 @@ def main() -> int:
     parser.add_argument("--years", type=int, default=20)
     parser.add_argument("--treasurers", nargs="+", choices=TREASURERS, default=list(TREASURERS))
     parser.add_argument("--habits", nargs="*", choices=HABITS, help="by default, the seed decides")
+    parser.add_argument("--restores", action="store_true", help="restore the server several times in each year")
     parser.add_argument("--verbose", action="store_true", help="print each step and its output")
     parser.add_argument("--release", metavar="COMMIT", help="play with the program of this commit")
     parser.add_argument("--save", type=Path, metavar="FOLDER", help="save each book that ends right")
@@ -51,7 +53,7 @@ def _play_years(options: argparse.Namespace) -> int:
         comparisons = {}
         for manner, years in outcomes.items():
             co_op = CoOp(comparisons)
-            outcome = play_year(history, manner, co_op)
+            outcome = play_year(history, manner, co_op, Restores(co_op, seed) if options.restores else None)
             if options.verbose:
                 print(*outcome.diary, sep="\n\n")
             years.append(outcome)

@@ -7,6 +7,8 @@ from msgspec.structs import replace
 
 from node.features.year import bank_command, bank_doubts_queries, bank_messages
 from node.features.year.bank_book_queries import BankBook
+from protocol.council.accounting.permissions import AccountingRights
+from protocol.council.accounting.twin_entries import TwinEntries
 
 
 def overlook_cash_entries() -> AbstractContextManager:
@@ -52,3 +54,12 @@ def count_open_lines_as_recorded() -> AbstractContextManager:
 
 def forget_payers() -> AbstractContextManager:
     return patch.object(BankBook, "guess_payers", lambda *_: {})
+
+
+def overlook_twins() -> AbstractContextManager:
+    return patch.object(AccountingRights, "can_have_twins", lambda *_: False)
+
+
+def overlook_renamed_references() -> AbstractContextManager:
+    """Only an entry that belongs to another lost entry counts twice."""
+    return patch.object(TwinEntries, "_name_target", lambda _, on: on)

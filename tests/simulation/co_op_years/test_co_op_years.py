@@ -4,12 +4,14 @@ import pytest
 
 from node.features.year.bank_book_queries import BankBook
 from protocol.council.accounting.book import Book
+from tests.support.councils.small_councils import default_rules
 from tests.support.harness.repetitions import repetitions
 
 from . import planted_faults
 from .co_op import CoOp
 from .history import HABITS, draw_habits, invent_history
 from .releases import VERSION_0_4_0, check_book, run_release
+from .restores import Restores
 from .treasurers import TREASURERS
 from .years import import_again, play_year
 
@@ -63,6 +65,26 @@ def test_a_law_finds_a_planted_fault(fault, manner, habits, law):
     with fault():
         outcome = play_year(invent_history(0, habits.split()), manner, CoOp({}))
     assert law in outcome.broken
+
+
+def play_with_restores(seed, manner, habits):
+    with default_rules("folkmoot/9"):
+        co_op = CoOp({})
+    outcome = play_year(invent_history(seed, habits), manner, co_op, Restores(co_op, seed))
+    assert co_op.copies
+    return outcome
+
+
+@pytest.mark.parametrize("seed", repetitions(range(30), quick=0, long=3))
+def test_a_year_with_restores_keeps_the_laws(seed):
+    assert play_with_restores(seed, list(TREASURERS)[seed % 3], draw_habits(seed) if seed else HABITS).broken == {}
+
+
+@pytest.mark.parametrize("fault", [planted_faults.overlook_twins, planted_faults.overlook_renamed_references])
+def test_a_year_with_restores_finds_a_planted_fault(fault):
+    with fault():
+        outcome = play_with_restores(0, "truthful", ["typed", "refunds"])
+    assert "restored" in outcome.broken
 
 
 def test_importing_again_changes_a_book_only_if_its_entries_are_overlooked(monkeypatch):

@@ -89,8 +89,8 @@ class Treasurer:
 
     def _find_payment(self, entry: str, place: str) -> Line | None:
         """Return the payment of this bank account for which an entry was written, if there is one."""
-        if entry in self._transfers:
-            return self._transfers[entry]
+        if (original := self._co_op.find_original(entry)) in self._transfers:
+            return self._transfers[original]
         body = self._co_op.world.council.book.entry(parse_operation_id(entry)).body
         is_here = any((sort, name) == ("place", place.encode()) for sort, name, _ in body.lines)
         return self._marked[place, body.mark.hex()] if is_here else None

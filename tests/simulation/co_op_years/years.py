@@ -7,6 +7,7 @@ from node.errors import Refused
 from .co_op import CoOp
 from .history import History, TypedEntry
 from .laws import MATCH, Breaches, find_differences, judge_import, judge_open_end, judge_truthful_end
+from .restores import Restores
 from .treasurers import Treasurer
 
 
@@ -31,11 +32,13 @@ class Outcome:
         self.broken = dict(breaches) | self.broken
 
 
-def play_year(history: History, manner: str, co_op: CoOp) -> Outcome:
+def play_year(history: History, manner: str, co_op: CoOp, restores: Restores | None = None) -> Outcome:
     outcome = Outcome()
     treasurer = Treasurer(manner, co_op)
     left_open = set()
     for step in history.list_steps():
+        if restores is not None:
+            outcome.add(restores.advance())
         outcome.diary.append(step)
         if isinstance(step, TypedEntry):
             treasurer.type_entry(step)
@@ -51,6 +54,8 @@ def play_year(history: History, manner: str, co_op: CoOp) -> Outcome:
         outcome.matches += MATCH in seen.output
         left_open -= {(step.place, line) for line in step.lines}
         left_open |= {(step.place, line) for line in seen.left_open}
+    if restores is not None:
+        outcome.add(restores.finish())
     if manner == "truthful":
         outcome.add(judge_truthful_end(history, co_op))
     else:
