@@ -135,6 +135,7 @@ def _take_first_steps(browser: Browser, village: DemoNetwork) -> str:
     ana.get_by_label("Council’s name").fill("Mill Street")
     ana.locator("#begin").get_by_label("Your name").fill("Ana")
     ana.get_by_label("How many people?").fill("12")
+    ana.get_by_label("The usual rules").check()
     _shoot(ana, "start")
     _press(ana, "Start")
     words = _write_down_words(ana)

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from node.cli.terminal.formatting import print_notes
+from node.cli.terminal.prompts import ask_number
 from node.errors import Refused
 from node.views.schemas import CharterAnswer
 
@@ -28,6 +29,35 @@ def add_voters_terms(terms: dict[str, dict[str, Any]], params: dict[str, Any]) -
     thresholds = [f"{matter}={sort}:{a}/{b}" for matter, (sort, a, b) in chosen.pop("thresholds").items()]
     params["thresholds"] = (*thresholds, *params["thresholds"])
     terms |= {part: values | terms[part] for part, values in chosen.items()}
+
+
+def has_turnout_terms(terms: Mapping[str, Mapping[str, Any]], params: Mapping[str, Any]) -> bool:
+    """Return whether a command's options set a value that `--voters-decide` sets too."""
+    matters = {threshold.partition("=")[0].strip() for threshold in params["thresholds"]}
+    return "quorum" in terms["ballots"] or "notice" in terms["durations"] or bool(matters & {"charter", "removal"})
+
+
+def ask_who_decides(charter: "Charter", people: int) -> bool:
+    """Show both prices to a founder who expects this many people, and return whether those who vote are to decide.
+
+    There is no default: a council that cannot reach its quorum cannot lower it either. Ask nothing, and return False,
+    if the choice is not offered to such a council.
+    """
+    from node.formats.i18n.english import TERMINAL_LANGUAGE
+    from node.views.messages.motions.charter_prices import NEEDS_MOST_MEMBERS, describe_prices
+
+    prices = describe_prices(charter, people, TERMINAL_LANGUAGE)
+    if prices is None:
+        return False
+    print_notes(
+        [
+            "What if few of you take part?",
+            f"1. The usual rules. {prices.kept}",
+            f"2. Those who vote decide. {prices.chosen}",
+            NEEDS_MOST_MEMBERS,
+        ]
+    )
+    return ask_number("Choose 1 or 2", 1, 2) == 2
 
 
 def check_voters_decide(charter: "Charter") -> None:

@@ -1,12 +1,17 @@
 """Say what a council gives up when it lets fewer members decide, and what it costs not to."""
 
 from collections.abc import Mapping
-from typing import Any, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from node.engine.councils.voters_decide import has_low_quorum, is_choice_offered, is_choice_suitable, let_voters_decide
-from node.formats.i18n.languages import Language
+from node.formats.i18n.languages import Language, gettext_noop
 from protocol.council.charter import Charter, Threshold, UnknownRules, parse_charter
 from protocol.errors import Malformed
+
+NEEDS_MOST_MEMBERS: Final = gettext_noop(
+    "Either way, joining a federation or changing these rules takes a yes from most of all members, not only from most of those who vote."
+)
+"""What founders read below both prices."""
 
 
 class ChoicePrices(NamedTuple):
