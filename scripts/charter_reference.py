@@ -17,6 +17,7 @@ from node.formats.parsing.answer_days import ANSWER_DAYS
 from node.views.messages.motions.charter_sentences import format_amount, format_share, word_charter
 from node.web.pages.found_parent_council import ENDORSEMENT_THRESHOLD, NewParentCouncil
 from protocol.council.charter import MATTERS, NEWEST_RULES, TELLER_PROFILES, Charter, Size, Threshold, parse_charter
+from protocol.council.teller_tasks.tiers_notice import TIERS_NOTICE
 from protocol.ids import format_operation_id
 from protocol.time_units import DAY_SECONDS
 from scripts.links import ROOT
@@ -302,6 +303,7 @@ def _describe_defaults() -> dict[str, object]:
         ("a vote, if those who vote decide", f"at least {_format_time(_LOWERED.durations.notice)}"),
         ("a motion", f"until it passes, or {_USUAL.durations.motion_epochs} other decisions have been made"),
         ("a vote among a federation's delegates", f"at least {_format_time(_FEDERATION.durations.notice)}"),
+        ("the same, if a member is a federation itself", f"at least {_format_time(TIERS_NOTICE)}"),
         ("the communes' time to answer a federation", _format_time(_FEDERATION.endorsement.notice)),
         *((f"the same, as suggested for {n} tiers", f"{days} days") for n, days in enumerate(ANSWER_DAYS[1:], 3)),
     ]

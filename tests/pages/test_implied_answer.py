@@ -1,4 +1,4 @@
-"""In a browser, a yes to the delegates' answer is the member's own too, and the form warns of a short vote."""
+"""In a browser, a yes to the delegates' answer is the member's own too, and the form offers no short vote."""
 
 import time
 
@@ -27,7 +27,7 @@ async def found_region(folder):
         return region, vote, asking
 
 
-def test_a_yes_replaces_the_members_answer_and_a_short_vote_is_warned_of(browser, tmp_path, real_time_moot):
+def test_a_yes_replaces_the_members_answer_and_no_short_vote_is_offered(browser, tmp_path, real_time_moot):
     with default_rules(FEDERATION_RULES):
         region, vote, asking = trio.run(found_region, tmp_path)
     mill = region.communes[0]
@@ -51,7 +51,6 @@ def test_a_yes_replaces_the_members_answer_and_a_short_vote_is_warned_of(browser
         for tier in (mill.above, top):
             phone.evaluate(KEEP, [f"above {tier.id}", list(delegate.device_seed(tier.get_device(delegate)))])
         phone.goto(f"{hall.phones.url}/c/{top.id}/new")
-        warning = phone.get_by_text("too soon for some of the communes")
-        expect(warning).to_be_hidden()
         phone.get_by_label("Until when?").select_option(index=0)
-        expect(warning).to_be_visible()
+        expect(phone.get_by_text("too soon for some of the communes")).to_be_hidden()
+        expect(phone.get_by_text("Allow at least a week")).to_be_visible()

@@ -15,6 +15,7 @@ from node.views.messages.effects import build_effects
 from node.views.messages.federation.referrals import find_waiting
 from node.views.messages.people import PeopleNames
 from node.views.messages.readers import describe_other_readers
+from node.views.queries.federation.vote_time import suggest_vote_days
 from node.views.queries.motions.twins import group_twins
 from node.views.queries.readers import find_readers
 from node.views.queries.tellers.paused_teller import describe_resuming
@@ -297,6 +298,7 @@ def build_charter_answer(service: CouncilSource, council: Council, config: Confi
         reviewer=None if charter.check is None else PeopleNames(service, council).council(charter.check.id),
         coming=None if coming == charter else coming.data(),
         other_readers=describe_other_readers(find_readers(service, council, config), TERMINAL_LANGUAGE),
+        vote_days=suggest_vote_days(service, council),
     )
 
 

@@ -71,6 +71,8 @@ class CharterAnswer(Answer, frozen=True):
     """The charter that is decided and waits for the tellers; null if there is none. New changes build on it."""
     other_readers: str = ""
     """Who can read the council besides its members, in sentences; empty if no one can."""
+    vote_days: int | None = None
+    """The days to allow for a vote, so that member federations can ask their communes; null if none are required."""
 
 
 class OfficeAnswer(Answer, frozen=True):

@@ -14,9 +14,10 @@ from tests.support.councils.small_councils import Person
 FERRY = "A ferry?"
 
 
-def open_vote(top: Tier, days: int, question: dict[str, Any] | None = None, title: str = FERRY) -> bytes:
+def open_vote(top: Tier, days: float, question: dict[str, Any] | None = None, title: str = FERRY) -> bytes:
     """Open a vote among the region's delegates, by default for yes or no."""
-    body = {"title": 0, "question": question or {"rule": "majority-simple/1"}, "deadline": top.world.clock + days * DAY}
+    deadline = top.world.clock + round(days * DAY)
+    body = {"title": 0, "question": question or {"rule": "majority-simple/1"}, "deadline": deadline}
     return open_planned_ballot(top, top.list_acting()[-1], body, {"needs": [], "texts": [title]})
 
 

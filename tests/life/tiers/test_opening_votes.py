@@ -21,6 +21,7 @@ from node.engine.tellers.answer_checks import check_answer_ballot
 from node.errors import Refused
 from node.views.queries.ballots.ballot_checks import find_obstacle
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft
+from node.views.queries.ballots.ballots import build_ballot_answer
 from node.views.queries.federation.instructions import list_proposed_instructions
 from node.views.queries.federation.tier_drafts import plan_tier_votes
 from node.views.queries.federation.vote_time import VoteTime, describe_short_vote, find_vote_time
@@ -102,13 +103,54 @@ async def test_the_time_for_a_vote_comes_from_the_logs_below_or_else_serves_five
     )
     assert find_vote_time(alone, top) == VoteTime(ANSWER_MARGIN_MS, 9)
     assert describe_short_vote(alone, top, 4 * DAY).endswith("to be asked. Allow at least 9 days.")
-    form = await region.read(region.mill.people[0], "/new", region.top)
-    marks = {
-        int(one.attributes["value"]): "data-short" in one.attributes
-        for one in form.select("#until")[0].select("option")
-    }
-    assert marks == {end: end - region.now < 108 * HOUR for end in marks}
-    assert set(marks.values()) == {True, False}
+
+
+async def test_forms_above_a_middle_tier_offer_no_end_within_five_days(region):
+    async def find_shortest(path, tier):
+        form = await region.read(region.mill.people[0], path, tier)
+        return min(int(one.attributes["value"]) for one in form.select("#until")[0].select("option")) - region.now
+
+    assert 5 * DAY < await find_shortest("/new", region.top) < 7 * DAY
+    assert await find_shortest("/new", region.north) < 5 * DAY
+
+
+async def test_a_short_vote_is_refused_with_its_reason_and_a_command_that_works(region):
+    await region.wait(2 * DAY)  # The next Sunday is now between three and five days away.
+    opening = f"""moot ballot open "A ferry, isn't it (soon)?" --dry-run -c {region.top.id}"""
+
+    def act(home):
+        def type_in(line):
+            return type_line(Home(home), "me", line, sign=True)
+
+        for end in ("--in 4d", "--in=1h", "--deadline tomorrow"):
+            refused = type_in(f"{opening} {end}")
+            reason, command = refused.screen.splitlines()[-1].split(" To allow enough time: ")
+            assert reason.endswith("at least 5 days here, so that the communes of member federations can answer.")
+            repeated = type_in(command)
+            assert repeated.end == "done", repeated.screen
+            assert "A ferry, isn't it (soon)?" in repeated.screen
+        assert type_in(f"{opening} --in 5d").end == "done"
+        default = type_in(opening)
+        assert (default.end, "too soon" in default.screen) == ("done", False)
+
+    await use_api(region, region.top.list_acting()[0], act)
+
+
+async def test_a_declined_vote_names_the_communes_and_its_repetition_is_long_enough(region):
+    top = region.top
+    delegate = top.list_acting()[0]
+    body = {"epoch": top.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
+    opening = sign(top, delegate, "ballot.open", {**body, "deadline": region.now + 4 * DAY}, texts=["A ferry?"])
+    ballot = format_operation_id(opening)
+    await region.wait()
+    copy = region.service.councils[top.council.id]
+    answer = build_ballot_answer(region.service, copy, copy.box.ballots[opening])
+    assert "the communes of member federations" in answer.words
+    assert "charter" not in answer.words
+    page = await region.read(region.mill.people[0], f"/b/{ballot}", top)
+    assert "need at least five days to answer" in " ".join(page.read())
+    repeated = await region.plan(region.mill.people[0], f"/b/{ballot}/anew", top)
+    assert repeated["deadline"] > region.now + 5 * DAY
 
 
 async def test_each_further_tier_needs_36_hours():

@@ -70,12 +70,12 @@ async def count_north(region, vote):
 
 
 async def test_members_leave_their_delegate_time_and_read_her_deadline_before_they_sign(region):
-    for days in (5, 7, 10, 30):
+    for days in (5.01, 7, 10, 30):
         vote = open_vote(region.top, days)
         await region.wait()
         hers = get_request(region, region.north, region.barn.seat, vote).until
         theirs = get_request(region, region.barn, region.barn.council.head.persons()[region.reader.key], vote).until
-        assert region.now < theirs <= hers - (DAY if days > 5 else 5 * HOUR)
+        assert region.now < theirs <= hers - (DAY if days > 6 else 5 * HOUR)
         assert f"{mark_end(hers)}. Only then can 2 of us insist" in await read(region, region.reader, get_path(vote))
 
 

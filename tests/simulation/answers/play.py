@@ -98,6 +98,11 @@ class _Play:
 
     async def run(self):
         story, tower = self._story, self._tower
+        if story.is_too_short():
+            await tower.wait()
+            if tower.top.is_accepted(self._question):
+                raise BrokenLaw("guarantee", f"a vote of {story.hours} hours was accepted above a middle tier")
+            return Ending(None, None)
         deadlines = [_Deadline(story.get_deadline(tier + 1) - 1, tier) for tier in range(story.top)]
         for step in sorted([*story.steps, *deadlines], key=lambda step: step.at):
             if step.at != AT_ONCE:

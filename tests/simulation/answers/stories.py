@@ -97,6 +97,10 @@ class Story:
     def get_deadline(self, tier):
         return self.hours - MARGIN_HOURS * (self.top - tier)
 
+    def is_too_short(self):
+        """Return whether the top's tellers have to decline the vote."""
+        return self.top > 0 and self.notice >= 72 and self.hours < 120
+
     def has_time(self, tier):
         """Return whether the vote is long enough for a tier's notice."""
         return self.get_deadline(tier) > self.notice

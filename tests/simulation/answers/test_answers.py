@@ -93,9 +93,9 @@ def test_communes_can_change_their_answer_after_endorsing_a_motion(hours):
 @pytest.mark.parametrize(
     ("story", "counted"),
     [
-        (Story((Answer(0, 0, (0, 1), "yes"),), communes=4, hours=110), "no"),
+        (Story((Answer(0, 0, (0, 1), "yes"),), communes=4, hours=122), "no"),
         (Story((Answer(0, 0, (0, 1), "yes"),), communes=3, founder_stays=True), "no"),
-        (Story((MOST_SAY_YES,), hours=107), "no"),
+        (Story((MOST_SAY_YES,), hours=131, notice=96), "no"),
         (Story((MOST_SAY_YES, Answer(1, 0, (0,), None))), "no"),
         (Story((MOST_SAY_YES, Answer(204, 0, ALL, "no"))), "yes"),
     ],

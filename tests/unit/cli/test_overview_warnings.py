@@ -36,8 +36,8 @@ def build_laptop(folder, tower):
 
 @pytest.mark.parametrize("has_answered", [True, False])
 def test_a_lost_answer_reads_otherwise_than_none_and_the_commands_work(tmp_path, has_answered):
-    tower = AnsweringTower(tmp_path, 2, start=read_clock() - 5 * DAY)
-    tower.open_vote(days=4)
+    tower = AnsweringTower(tmp_path, 2, start=read_clock() - 7 * DAY)
+    tower.open_vote(days=6)
     if has_answered:
         tower.home.decide({"kind": "instruct", "parent": tower.top.id, "ballot": tower.vote, "split": [[1, 1, "no"]]})
     tower.count(1)

@@ -19,7 +19,7 @@ from protocol.council.epoch.motions import can_decide_while_forming
 from protocol.council.epoch.state import EpochState
 from protocol.council.operations.kinds import CharterChange, Remove
 from protocol.council.operations.seats import Believe, Suspend
-from protocol.council.voting.ballot_terms import get_notice_period
+from protocol.council.teller_tasks.tiers_notice import compute_shortest_vote
 from protocol.tellers.teller_profiles import TELLER_PROFILES
 from protocol.time_units import DAY_SECONDS
 
@@ -226,7 +226,7 @@ def takes_rescue_ballot(parent: Council, margin: FederationMargin | None, effect
 
 def suggest_ballot_days(parent: Council, effect: SeatDecision) -> int:
     """Return how many days a ballot on an effect should last."""
-    return get_notice_period(effect, parent.charter) // DAY_SECONDS + _EXTRA_DAYS
+    return compute_shortest_vote(parent.head, effect) // DAY_SECONDS + _EXTRA_DAYS
 
 
 def find_way(parent: Council, margin: FederationMargin, effect: SeatDecision) -> Literal["motion", "ballot"] | None:

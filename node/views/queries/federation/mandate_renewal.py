@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from node.engine.councils.notice_margin import get_notice_margin
+from node.engine.councils.notice_margin import compute_safe_span
 from node.engine.councils.representation import limit_mandate_end, list_dependent_mandates
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language
@@ -23,7 +23,7 @@ from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.ballots import MAX_SUPPORTERS
 from protocol.council.operations.seats import Mandated, Part, Recall
-from protocol.council.voting.ballot_terms import get_notice_period, get_petition_threshold
+from protocol.council.voting.ballot_terms import get_petition_threshold
 from protocol.ids import format_did_key, format_operation_id
 from protocol.light_client.mandate import Delegate
 from protocol.time_units import DAY_MS, DAY_SECONDS
@@ -188,4 +188,4 @@ def list_recall_warnings(service: CouncilSource, council: Council, recall: Recal
 
 def get_voting_time(council: Council, effect: Mandated | Recall) -> int:
     """Return how long members vote on a renewal or a recall, in seconds: five days, or more for a long notice."""
-    return max(5 * DAY_SECONDS, get_notice_period(effect, council.charter) + get_notice_margin(council.charter))
+    return max(5 * DAY_SECONDS, compute_safe_span(council, effect))

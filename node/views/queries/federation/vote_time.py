@@ -11,8 +11,9 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.views.queries.federation.endorsers import has_seats
 from protocol.council.charter import FEDERATION_NOTICE
 from protocol.council.council import Council
+from protocol.council.teller_tasks.tiers_notice import waits_for_tiers
 from protocol.ids import Membership
-from protocol.time_units import DAY_MS, HOUR_MS
+from protocol.time_units import DAY_MS, DAY_SECONDS, HOUR_MS
 
 _MAX_MIDDLE_TIERS: Final = 3
 _MIN_DAYS: Final = 7
@@ -48,6 +49,15 @@ def find_vote_time(service: CouncilSource, council: Council) -> VoteTime | None:
         return None
     assumed = max(assumed for _, assumed in needs) + _TELLERS_SLACK_MS
     return VoteTime(max(least for least, _ in needs), max(_MIN_DAYS, -(-assumed // DAY_MS)))
+
+
+def suggest_vote_days(service: CouncilSource, council: Council) -> int | None:
+    """Return how many days to propose for a vote, or None unless tellers require time for the tiers below."""
+    if not waits_for_tiers(council.head):
+        return None
+    time = find_vote_time(service, council)
+    days = _MIN_DAYS if time is None else time.days
+    return max(days, council.charter.durations.notice // DAY_SECONDS + 1)
 
 
 def describe_short_vote(service: CouncilSource, council: Council, span: int) -> str:

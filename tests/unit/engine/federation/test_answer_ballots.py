@@ -45,6 +45,8 @@ LONG_TEXT = "A ferry. " * (MAX_INLINE // 8)
 CUT_TEXT = LONG_TEXT[:MAX_CARRIED_BYTES] + OMISSION_MARK
 FOUR = {"liar": "silent"}
 LASTS = 10 * DAY
+HASTY = {"notice": 2 * 86_400}
+"""The terms of a top tier whose tellers accept a vote that is too short for the tiers below."""
 
 
 @pytest.fixture
@@ -324,7 +326,7 @@ async def test_tellers_decline_a_duplicate_of_their_ballot(run, mock_clock):
 
 @pytest.mark.parametrize(("lasts", "pause"), [(LASTS, HOUR), (3 * DAY + MARGIN + 40 * MINUTE, 21 * MINUTE)])
 async def test_a_declined_ballot_is_opened_again_after_a_pause_and_in_time(run, mock_clock, lasts, pause):
-    async with run({}, {}) as tower:
+    async with run({}, HASTY) as tower:
         valley = tower.tiers[0]
         teller = valley.tasks.pop()
         question = tower.ask(lasts)
@@ -339,7 +341,7 @@ async def test_a_declined_ballot_is_opened_again_after_a_pause_and_in_time(run, 
 
 
 async def test_a_vote_that_is_too_short_is_left_to_the_delegates_with_any_deadline(run, mock_clock):
-    async with run({}, {}) as tower:
+    async with run({}, HASTY) as tower:
         valley, top = tower.tiers
         question = tower.ask(4 * DAY)
         await tower.wait()
@@ -430,7 +432,7 @@ async def test_a_delegate_cannot_put_her_own_reasons_into_the_federations_answer
 
 @pytest.mark.parametrize("lasts", [LASTS, 4 * DAY], ids=["with the tellers' ballots", "without"])
 async def test_the_communes_answers_count_under_no_words_of_a_delegate(run, mock_clock, lasts):
-    async with run({}, {}) as tower:
+    async with run({}, HASTY) as tower:
         valley = tower.tiers[0]
         question = tower.ask(lasts)
         await tower.wait()
@@ -451,7 +453,7 @@ async def test_the_communes_answers_count_under_no_words_of_a_delegate(run, mock
 
 @pytest.mark.parametrize(("lasts", "is_allowed"), [(LASTS, False), (4 * DAY, True)])
 async def test_supporters_can_back_a_proposal_for_an_answer_if_tellers_do_not_ask(run, mock_clock, lasts, is_allowed):
-    async with run({"ballots": {"supporters": 2}}, {}) as tower:
+    async with run({"ballots": {"supporters": 2}}, HASTY) as tower:
         valley = tower.tiers[0]
         question = tower.ask(lasts)
         await tower.wait()
