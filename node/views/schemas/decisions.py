@@ -553,6 +553,8 @@ class ProposalAnswer(Answer, frozen=True):
     """The running ballots on any of its versions, the one that ends first at the start."""
     vote_warnings: dict[str, list[str]] = msgspec.field(default_factory=dict)
     """Each open version -> sentences about any votes, blocks or committee that agreeing to it would overrule."""
+    deciding_votes: dict[str, str] = msgspec.field(default_factory=dict)
+    """Each open version to which no one can agree for now -> the id of the running ballot that decides on it."""
     handover: HandoverAnswer | None = None
     """The committee that decides on the proposal, or is proposed for that."""
 

@@ -156,7 +156,7 @@ def test_a_terminal_shows_the_text_and_asks_first(group: Group, warm_moot: Prelo
     group.sign("eve", "assent", "Hedge", "--withdraw")
     assert group.count("Hedge") == [0, 1, 0]
 
-    group.sign("ana", "ballot", "open", "Dig?", "--proposal", rival, "--adopt", "--in", "1h", *WAIT)
+    group.sign("ana", "ballot", "open", "Dig?", "--proposal", rival, "--adopt", "--in", "60d", *WAIT)
     overrule = ["Agree in spite of the vote? [y/N]: y"]
     for command, answers in ((f"assent {motion}", overrule), ("ballot cast 'Dig?' yes", [])):
         terminal.run(Step(f"moot --as ida {command}", answers))
@@ -177,7 +177,9 @@ def test_a_terminal_asks_before_signing_for_a_missing_file(group, warm_moot, tmp
     monkeypatch.setattr("node.client.signer.submit_operation", withhold_file)
     version = group.sign("ana", "propose", "Gutter", "--text", "As offered.", "--attach", str(offer))["proposal"]
     motion = group.sign("ana", "assent", version)["motion"]
-    vote = group.sign("ana", "ballot", "open", "Mend?", "--proposal", version, "--adopt", "--in", "1h", *WAIT)["ballot"]
+    vote = group.sign("ana", "ballot", "open", "Mend?", "--proposal", version, "--adopt", "--in", "60d", *WAIT)[
+        "ballot"
+    ]
     terminal = open_terminal(group, warm_moot)
     for command in (f"assent Gutter --version {version}", f"assent {motion}", f"ballot cast {vote} yes"):
         terminal.run(Step(f"moot --as eve {command}", ["A part is missing. Continue anyway? [y/N]: n"]), 1)
@@ -236,9 +238,25 @@ def test_a_vote_and_a_lookalike_show_the_change_before_the_text(group: Group) ->
 
 
 @pytest.mark.slow
-def test_a_block_is_printed_before_anyone_agrees_to_its_text(group: Group) -> None:
-    first = group.propose("Shifts", "We begin at 04:30.")
+def test_no_one_can_agree_to_a_text_during_its_vote(group: Group) -> None:
+    first = group.propose("Ovens", "We bake at 03:30.")
+    motion = group.sign("ana", "assent", first)["motion"]
     terms = ("--proposal", first, "--adopt", "--rule", "consent", "--in", "1h")
+    vote = group.sign("hugo", "ballot", "open", "Earlier?", *terms)["ballot"]
+    group.sign("ida", "ballot", "cast", vote, "block")
+    for words in (("assent", first), ("assent", motion), ("motion", "adopt", first)):
+        refused = group.run("eve", *words)
+        assert (refused.code, f"Give your answer in that vote: moot show {vote}" in refused.err) == (1, True), words
+    shown = group.show("eve", first)
+    assert ("To see the vote on it" in shown, "To agree" in shown) == (True, False)
+    assert group.run("ana", "assent", first, "--withdraw").code == 0
+    assert group.run("ana", "assent", first).code == 1
+
+
+@pytest.mark.slow
+def test_a_block_is_printed_before_anyone_overrules_a_vote_that_lasts_for_months(group: Group) -> None:
+    first = group.propose("Shifts", "We begin at 04:30.")
+    terms = ("--proposal", first, "--adopt", "--rule", "consent", "--in", "60d")
     vote = group.sign("hugo", "ballot", "open", "Later?", *terms)["ballot"]
     group.sign("ida", "ballot", "cast", vote, "block", "--reason", "The bread would be late.")
     block = "Blocked in a vote by ida: The bread would be late."

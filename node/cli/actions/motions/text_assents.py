@@ -212,6 +212,7 @@ def show_rivals(signer: Signer, proposal: ProposalAnswer, version: str, heading:
     groups = [[current.version, *current.copies]] if current.why == "proposed" else []
     groups += [[one.version, *one.copies] for one in proposal.alternatives]
     rivals = [proposal.get_version(group[0]) for group in groups if version not in group]
+    rivals = [one for one in rivals if one.version not in proposal.deciding_votes]
     rivals = [one for one in rivals if signer.me.membership not in one.agree][:_MAX_RIVALS]
     if rivals:
         label = _get_label(signer, proposal)

@@ -20,7 +20,7 @@ from node.views.queries import hooks
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.handovers import build_handover_answer, find_deciding_committee
 from node.views.queries.ballots.strongly_affected import list_affected_by_proposal
-from node.views.queries.ballots.text_votes import format_vote_warnings, map_version_ballots
+from node.views.queries.ballots.text_votes import find_deciding_vote, format_vote_warnings, map_version_ballots
 from node.views.queries.cache import cached_by_texts
 from node.views.queries.discussion.alternatives import carries_data, is_same_wording
 from node.views.queries.discussion.comments import list_comments
@@ -46,7 +46,7 @@ from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.epoch.motions import MotionCount
 from protocol.council.operations.annotations import SayInApp
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 
 
 def list_proposals(
@@ -176,6 +176,7 @@ def build_proposal_answer(
     motions: dict[bytes, list[str]] = {}
     for fact in adoptions:
         motions.setdefault(get_adoption(fact).version, []).append(format_operation_id(fact.id))
+    vote_warnings = {} if brief else _map_vote_warnings(service, council, statuses, proposal)
     return ProposalAnswer(
         proposal=format_operation_id(proposal.id),
         council=format_operation_id(council.id),
@@ -256,7 +257,12 @@ def build_proposal_answer(
         ],
         votes=[_build_vote(service, council, one) for one in statuses.list_votes(proposal)],
         handover=None if brief else build_handover_answer(service, council, proposal),
-        vote_warnings={} if brief else _map_vote_warnings(service, council, statuses, proposal),
+        vote_warnings=vote_warnings,
+        deciding_votes={
+            id: format_operation_id(ballot.id)
+            for id in vote_warnings
+            if (ballot := find_deciding_vote(service, council, parse_operation_id(id)))
+        },
         suggestions=[
             build_suggestion_answer(service, council, names, *suggestion)
             for suggestion in (() if brief else list_suggestions(council, proposal))

@@ -12,6 +12,7 @@ from node.views.messages.motions.motion_details import preview_assent_count
 from node.views.messages.people import PeopleNames
 from node.views.messages.tellers.key_checks import check_effect_keys
 from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
+from node.views.queries.ballots.text_votes import find_deciding_vote
 from node.views.queries.discussion.proposal_status import is_reserved
 from node.views.queries.federation.mandates import list_retired_keys
 from node.views.queries.federation.parent_membership import find_prior_join_motion, list_join_motions
@@ -41,7 +42,7 @@ def check_motion_plan(
     *,
     dry_run: bool,
 ) -> None:
-    """Raise `Refused` if `plan` would support joining, a mandate, a seat, an instruction or a recall in vain.
+    """Raise `Refused` if `plan` would support a change in vain, or go past the vote on a text.
 
     dry_run: whether to accept any new mandate, because neither its offers nor the motion to join were really signed.
     """
@@ -49,6 +50,8 @@ def check_motion_plan(
         _check_instruction(service, council, effect)
     if plan.effect is None and not plan.assent:
         return
+    if isinstance(effect, Adopt):
+        check_not_in_vote(service, council, effect.version, plan)
     if isinstance(effect, Join) and effect.parent == council.id:
         raise Refused("seat-self", "A council cannot join itself.")
     if isinstance(effect, SeatChild):
@@ -75,6 +78,7 @@ def check_assent_plan(service: CouncilSource, council: Council, target: bytes, m
         raise Refused(
             "assembly-text", "Only an assembly can adopt this text: it is on an agenda, or an assembly has voted on it."
         )
+    check_not_in_vote(service, council, target, plan)
     if motion is None:
         return
     answer = build_motion_answer(service, council, PeopleNames(service, council), council.motions[motion.id])
@@ -91,6 +95,27 @@ def check_assent_plan(service: CouncilSource, council: Council, target: bytes, m
         raise Refused("mandate-early", _TOO_EARLY)
     if isinstance(effect, Instruct) and plan.assent:
         _check_instruction(service, council, effect)
+
+
+def check_not_in_vote(service: CouncilSource, council: Council, target: bytes, plan: AgreeingAnswer) -> None:
+    """Raise `Refused` if `plan` would agree to a text on which a vote is deciding, where a member may have blocked it.
+
+    Those who have agreed already get their plan, since they need it to withdraw.
+
+    target: the id of what the member agrees to. For a proposal, the version in `plan` applies.
+    """
+    if plan.given or plan.crossed or (plan.effect is None and not plan.assent):
+        return
+    motion = council.pending().motions.get(group_twins(council).get_lead(target))
+    if motion is not None and isinstance(motion.effect, Adopt):
+        version = motion.effect.version
+    else:
+        version = parse_operation_id(plan.version) if plan.version else target
+    if version in council.talk.proposal_of and (ballot := find_deciding_vote(service, council, version)):
+        raise Refused(
+            "text-in-vote",
+            f"We are voting on this text. Give your answer in that vote: moot show {format_operation_id(ballot.id)}",
+        )
 
 
 def add_key_warnings(service: CouncilSource, council: Council, effect: object, plan: AgreeingAnswer) -> AgreeingAnswer:
