@@ -97,12 +97,16 @@ class MemberClocks:
             evidence.disputed_since = uptime if is_disputed else None
             self._save(council.id)
 
-    def is_ahead(self, council: Council) -> bool:
-        """Return whether most members say that this clock is ahead, and have not done so for too long."""
-        if (self.find_offset(council) or 0) >= 0:
-            return False
+    def find_time_ahead(self, council: Council) -> int | None:
+        """Return how far most members say that this clock is ahead, in ms.
+
+        None if they do not say so, or have done so for too long.
+        """
+        offset = self.find_offset(council) or 0
+        if offset >= 0:
+            return None
         since = self._get_evidence(council.id).disputed_since
-        return since is None or self._clock.read_uptime() - since < MEMBER_CLOCK_LIFETIME_MS
+        return -offset if since is None or self._clock.read_uptime() - since < MEMBER_CLOCK_LIFETIME_MS else None
 
     def confirm(self, councils: list[bytes]) -> None:
         """Forget the reports, and ignore new ones for a while, because a person has confirmed this clock."""

@@ -3,7 +3,7 @@
 The numbers are those of the protocol's own count (leading_answers.py).
 """
 
-from typing import Any, Final
+from typing import Any
 
 from msgspec.structs import replace
 
@@ -27,9 +27,6 @@ from protocol.council.epoch.leading_answers import count_fewest_answers
 from protocol.council.voting.ballot import Ballot
 from protocol.light_client.instruction import Instruction, apply_lead
 from protocol.tellers.ballot_question import check_choice
-
-_LEAD_MARGIN_MS: Final = REPORT_MARGIN_MS
-"""The time in which the tellers record a lead, and it reaches the ballot."""
 
 
 def build_answer_standing(service: CouncilSource, home: Council, ballot: Ballot) -> AnswerStanding | None:
@@ -86,7 +83,7 @@ def find_lead_standing(service: CouncilSource, home: Council, ballot: Ballot) ->
 
 def compute_lead_deadline(end: int, now: int) -> int:
     """Return the deadline that members see where a lead counts. Latecomers can try until the ballot's `end` (ms)."""
-    early = end - _LEAD_MARGIN_MS
+    early = end - REPORT_MARGIN_MS  # The tellers have to record the lead, and it has to reach the ballot.
     return early if now < early else end
 
 
