@@ -16,8 +16,16 @@ from node.formats.i18n.english import Language
 from node.formats.parsing.answer_days import ANSWER_DAYS
 from node.views.messages.motions.charter_sentences import format_amount, format_share, word_charter
 from node.web.pages.found_parent_council import ENDORSEMENT_THRESHOLD, NewParentCouncil
-from protocol.council.charter import MATTERS, NEWEST_RULES, TELLER_PROFILES, Charter, Size, Threshold, parse_charter
-from protocol.council.teller_tasks.tiers_notice import TIERS_NOTICE
+from protocol.council.charter import (
+    MATTERS,
+    NEWEST_RULES,
+    TELLER_PROFILES,
+    TIERS_NOTICE,
+    Charter,
+    Size,
+    Threshold,
+    parse_charter,
+)
 from protocol.ids import format_operation_id
 from protocol.time_units import DAY_SECONDS
 from scripts.links import ROOT

@@ -53,4 +53,4 @@ def test_a_yes_replaces_the_members_answer_and_no_short_vote_is_offered(browser,
         phone.goto(f"{hall.phones.url}/c/{top.id}/new")
         phone.get_by_label("Until when?").select_option(index=0)
         expect(phone.get_by_text("too soon for some of the communes")).to_be_hidden()
-        expect(phone.get_by_text("Allow at least a week")).to_be_visible()
+        expect(phone.get_by_text("or the communes may not be asked")).to_be_visible()

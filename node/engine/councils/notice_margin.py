@@ -16,4 +16,4 @@ def get_notice_margin(charter: Charter) -> int:
 
 def compute_safe_span(council: CoreCouncil, effect: BallotEffect) -> int:
     """Return the seconds that a new vote of all members needs: its shortest time, and the margin."""
-    return compute_shortest_vote(council.head, effect) + get_notice_margin(council.charter)
+    return compute_shortest_vote(council, effect) + get_notice_margin(council.charter)

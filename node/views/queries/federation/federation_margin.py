@@ -226,7 +226,7 @@ def takes_rescue_ballot(parent: Council, margin: FederationMargin | None, effect
 
 def suggest_ballot_days(parent: Council, effect: SeatDecision) -> int:
     """Return how many days a ballot on an effect should last."""
-    return compute_shortest_vote(parent.head, effect) // DAY_SECONDS + _EXTRA_DAYS
+    return compute_shortest_vote(parent, effect) // DAY_SECONDS + _EXTRA_DAYS
 
 
 def find_way(parent: Council, margin: FederationMargin, effect: SeatDecision) -> Literal["motion", "ballot"] | None:

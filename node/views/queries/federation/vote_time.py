@@ -53,7 +53,7 @@ def find_vote_time(service: CouncilSource, council: Council) -> VoteTime | None:
 
 def suggest_vote_days(service: CouncilSource, council: Council) -> int | None:
     """Return how many days to propose for a vote, or None unless tellers require time for the tiers below."""
-    if not waits_for_tiers(council.head):
+    if not waits_for_tiers(council):
         return None
     time = find_vote_time(service, council)
     days = _MIN_DAYS if time is None else time.days

@@ -2,10 +2,20 @@
 
 import pytest
 
+from protocol.council.charter import FEDERATION_NOTICE, TIERS_NOTICE
 from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.teller_tasks.tiers_notice import TIERS_NOTICE, compute_shortest_vote
+from protocol.council.teller_tasks.tiers_notice import compute_shortest_vote
 from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.federations.answering_tiers import build_instruction, found_tiers, run_tower, seat_tiers
+from tests.support.federations.federations import (
+    VALLEY,
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_parent,
+    found_test_commune,
+    seat_council,
+)
 
 pytestmark = pytest.mark.trio
 IDLE_EFFECTS = [
@@ -68,7 +78,7 @@ async def test_only_real_instructions_and_recalls_are_exempt():
     def is_exempt(effect):
         parsed = read_effect(effect)
         assert parsed is not None
-        return compute_shortest_vote(head, parsed) < TIERS_NOTICE
+        return compute_shortest_vote(third.council, parsed) < TIERS_NOTICE
 
     instruction = build_instruction(top, bytes(32), "no")
     recall = {"kind": "recall", "parent": top.council.id, "person": delegate}
@@ -78,3 +88,17 @@ async def test_only_real_instructions_and_recalls_are_exempt():
     assert not is_exempt({**instruction, "parent": bytes(32)})
     assert not is_exempt({**recall, "person": bytes(32)})
     assert not is_exempt({"kind": "elect", "office": "ferry", "candidates": [bytes(32)]})
+
+
+async def test_a_members_first_seat_counts_as_soon_as_it_is_reported_and_until_that_member_is_suspended():
+    top = found_parent(name="Region", durations={"notice": FEDERATION_NOTICE})
+    middle = found_parent()
+    seat = seat_council(top, middle, VALLEY)
+    assert compute_shortest_vote(top.council) == FEDERATION_NOTICE
+    known = middle.council.head.number
+    seat_council(middle, *found_test_commune("Mill", "Mia", "Max"))
+    deliver_epochs(top, top.teller.seed, seat, epochs_from(middle, known + 1))
+    assert top.council.head.seats[seat].number == known
+    assert compute_shortest_vote(top.council) == TIERS_NOTICE
+    decide(top, VALLEY, {"kind": "suspend", "seat": seat, "suspended": True})
+    assert compute_shortest_vote(top.council) == FEDERATION_NOTICE
