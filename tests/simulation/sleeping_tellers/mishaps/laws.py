@@ -7,26 +7,29 @@ late: no vote counts that was cast after the last deadline, beyond the allowed d
 confirmed: a confirmed vote that counts in the calm run also counts here.
 same: the result and the counted votes are those of the calm run.
 told: so are the fate and the reason that each voter is shown.
+repeat: an assembly's vote lapses only if the missing voters could decide. If all vote again, one repetition is enough.
+undo: a repetition has the outcome that it would have with the confirmed votes of those who did not vote again.
 
 The calm run has no extension. What members did during one, they do there before the deadline.
 """
 
-from collections.abc import Collection
+from collections import Counter
+from collections.abc import Collection, Mapping
 from itertools import combinations
 from typing import NamedTuple
 
 from node.support.clock_limits import MAX_OFFSET_MS
 
-from .delays import find_allowed_delay
+from .delays import find_allowed_delay, is_settled_by
 from .limits import find_limit
 from .play import Diary, play
 from .story import MINUTE, SECOND, Act, Story
 
-LAWS = ("ends", "prompt", "why", "late", "confirmed", "same", "told")
+LAWS = ("ends", "prompt", "why", "late", "confirmed", "same", "told", "repeat", "undo")
 
 
 class Verdict(NamedTuple):
-    """name: `held`, `excepted`, `lapsed openly`, or the broken law. limits: the exceptions that were needed."""
+    """name: `held`, `excepted`, `repeated`, `lapsed openly`, or the broken law. limits: the needed exceptions."""
 
     name: str
     diary: Diary
@@ -42,6 +45,8 @@ def check(story: Story) -> Verdict:
         return Verdict("prompt", diary, details=delay)
     if not all(diary.reasons):
         return Verdict("why", diary, details=str(diary.reasons))
+    if diary.repetitions:
+        return _check_repetitions(diary)
     if diary.has_failed and diary.outcome.result != "declined" and story.has_mishap:
         return Verdict("lapsed openly", diary, details=diary.reasons[-1])
     limits = {act: limit for act in diary.acts if (limit := find_limit(diary, act))}
@@ -57,6 +62,28 @@ def check(story: Story) -> Verdict:
             if _is_plausible(diary, excepted) and _compare(diary, excepted).name not in LAWS:
                 return Verdict("excepted", diary, frozenset(limits[act] for act in excepted))
     return verdict._replace(details=f"{verdict.details}; exceptions tried: {limits}")
+
+
+def _check_repetitions(diary: Diary) -> Verdict:
+    story = diary.story
+    details = ", ".join(diary.repetitions)
+    is_laptop_alone = story.laptop_off_at is not None and not story.has_gate
+    if not (story.has_mishap or is_laptop_alone) or is_settled_by(diary, diary.confirmed):
+        return Verdict("repeat", diary, details="the vote lapsed without need")
+    again = {name: choice for name, choice in diary.map_choices(diary.acts).items() if name not in story.walkouts}
+    outcome = _get_outcome(diary.map_choices(diary.confirmed) | again)
+    if "secret" in story.kind and story.walkouts:
+        return Verdict("repeated", diary, details=details)  # No one knows how the walkouts had voted.
+    if diary.repetitions[-1].split()[0] not in (outcome, "lapsed"):
+        return Verdict("undo", diary, details=f"{outcome} became {details}")
+    if _get_outcome(again) == outcome and diary.repetitions[0] == "lapsed":
+        return Verdict("repeat", diary, details=details)
+    return Verdict("repeated", diary, details=details)
+
+
+def _get_outcome(choices: Mapping[str, str]) -> str:
+    tally = Counter(choices.values())
+    return "adopted" if tally["yes"] > tally["no"] else "rejected"
 
 
 def _describe_excess_delay(diary: Diary) -> str:

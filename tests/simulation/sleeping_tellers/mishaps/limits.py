@@ -7,10 +7,10 @@ from collections.abc import Callable, Collection
 
 from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
 
-from .delays import GATE_WAIT, is_settled
+from .delays import BRIEF_GATE, GATE_WAIT, is_settled, is_settled_by
 from .play import EARLY_CLOCK, Absence, Diary
 from .scene import ADMINISTRATOR_DELAY
-from .story import BEGINNING, COMMUNE, DAY, MINUTE, SECOND, Act
+from .story import BEGINNING, COMMUNE, DAY, HOUR, MINUTE, SECOND, Act
 from .valley import COMMUNE_PLACE
 from .village import PHONE_RETRY
 
@@ -18,6 +18,8 @@ _TIME_SERVER_WAIT = 5 * MINUTE
 _WAIT_AFTER_CRASH = 10 * MINUTE
 _CHANGE_PERIOD = 10 * MINUTE
 _CLOCK_CHECK = 20 * SECOND
+_ROOM_WAIT = 2 * HOUR
+"""An assembly's vote that ends this much later is not repeated."""
 _EXTENSIONS = 3
 """How many an endorsement can get."""
 _DELIVERY = 2 * SECOND
@@ -107,7 +109,7 @@ def _is_omitted_without_confirmer(diary: Diary, act: Act) -> bool:
 def _find_lost_gate(diary: Diary, act: Act) -> Absence | None:
     """Return the loss of a sole teller's line or gate that held up a phone's vote from the first deadline on.
 
-    None at an assembly, where the teller waits only for minutes.
+    None at an assembly, where the vote lapses instead.
     """
     story = diary.story
     is_gated = story.has_gate and (story.phones_at,) == story.counting_team and act.method == "vote_by_phone"
@@ -129,18 +131,36 @@ def _is_behind_gate_in_settled_vote(diary: Diary, act: Act) -> bool:
 
 
 def _is_behind_new_gate(diary: Diary, act: Act) -> bool:
-    """Return whether the gate stayed away for the extension, and the teller had known it too briefly to wait longer.
+    """Return whether the teller had known the lost gate too briefly to wait for it beyond an extension.
 
-    That is less than a day, and less than three quarters of the time until the first deadline.
+    That is up to an hour, and then a settled vote gets no extension either. Or it is less than a day, and less than
+    three quarters of the time until the first deadline.
     """
     story = diary.story
     absence = _find_lost_gate(diary, act)
-    if absence is None or len(diary.deadlines) == 1:
+    if absence is None:
         return False
     appointments = [at for at, team in story.changes if story.phones_at in team and not story.has_spares]
     joined = BEGINNING if story.phones_at in story.get_team(BEGINNING) else min(appointments, default=BEGINNING)
     since = max(story.gate_since, joined)
-    return absence.begin - since < min(DAY, 0.75 * (story.length - since))
+    known = absence.begin - since
+    if len(diary.deadlines) == 1:
+        return known <= BRIEF_GATE and is_settled(diary, absence.begin)
+    return known <= BRIEF_GATE or known < min(DAY, 0.75 * (story.length - since))
+
+
+def _is_room_waiting(diary: Diary) -> bool:
+    """Return whether a sole teller could have let an assembly repeat its vote."""
+    return diary.story.can_be_repeated and diary.deadlines[-1] < diary.story.length + _ROOM_WAIT
+
+
+def _is_missed_in_settled_assembly(diary: Diary, act: Act) -> bool:
+    """Return whether an assembly's sole teller missed an act, and those without a vote could change no outcome."""
+    team = diary.story.counting_team
+    is_missed = _is_room_waiting(diary) and _list_absent(diary, act, team, _get_recording_time(diary, act))
+    if not is_missed or (len(diary.deadlines) == 1 and not diary.story.has_gate):
+        return False
+    return is_settled_by(diary, diary.counted)
 
 
 def _is_cut_off_in_settled_endorsement(diary: Diary, act: Act) -> bool:
@@ -186,9 +206,14 @@ def _is_after_uncontradicted_end(diary: Diary, act: Act) -> bool:
 
 
 def _is_missed_in_only_extension(diary: Diary, act: Act) -> bool:
-    """Return whether most of one or three tellers were absent from the act until the end of the only extension."""
+    """Return whether most of one or three tellers were absent from the act until the end of the only extension.
+
+    At an assembly, a sole teller has no such excuse while the room is waiting.
+    """
     story = diary.story
     team = story.counting_team
+    if _is_room_waiting(diary):
+        return False
     if len(diary.deadlines) == 1 or len(team) == 4 or story.kind == "endorsement" or _find_lost_gate(diary, act):
         return False
     absent = set(_list_absent(diary, act, team, _get_recording_time(diary, act)))
@@ -322,6 +347,7 @@ LIMITS: dict[str, Callable[[Diary, Act], bool]] = {
     "phone at one of several tellers": _is_phone_beside_other_tellers,
     "liar, late teller and lost confirmer": _is_omitted_without_confirmer,
     "tellers miss the only extension": _is_missed_in_only_extension,
+    "outage in a settled vote at an assembly": _is_missed_in_settled_assembly,
     "gate is away for four days": _is_behind_gate_for_days,
     "gate is away in a settled vote": _is_behind_gate_in_settled_vote,
     "gate is new": _is_behind_new_gate,

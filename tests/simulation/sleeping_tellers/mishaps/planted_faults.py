@@ -8,7 +8,7 @@ import pytest
 
 from node.engine.p2p import gate_waits, steady_peers
 from node.engine.p2p.steady_peers import SteadyPeers
-from node.engine.tellers import member_clocks
+from node.engine.tellers import member_clocks, stalls
 from node.engine.tellers.arrival_times import ArrivalTimes
 from node.engine.tellers.clock import Clock
 from node.engine.tellers.stalls import StallWatch
@@ -17,6 +17,7 @@ from node.engine.tellers.teller_time import TellerTime
 from node.engine.tellers.unset_clock import UnsetClock
 from node.support.clock_limits import MAX_OFFSET_MS
 from node.views.messages.ballots import ballot_status
+from protocol.council.teller_tasks import ballots
 from protocol.council.teller_tasks.proposed_closes import CloseStatus, can_be_extended
 from protocol.council.teller_tasks.votes_in_time import VotesInTime
 
@@ -82,18 +83,18 @@ def overlook_stalls(patch: pytest.MonkeyPatch) -> None:
 
 def backdate_arrivals_after_a_stall(patch: pytest.MonkeyPatch) -> None:
     """Date what a teller reads right after a stall from the stall's beginning."""
-    stalls: list[tuple[int, int]] = []
+    noticed: list[tuple[int, int]] = []
     notice_stall = StallWatch._notice_stall
     received = Teller.received
 
     def record_stall(watch: StallWatch) -> None:
         if length := round(1000 * (watch._run_clock() - watch._ran_at)):
-            stalls.append((watch._clock() - length, watch._clock()))
+            noticed.append((watch._clock() - length, watch._clock()))
         notice_stall(watch)
 
     def backdate(teller: Teller, operation: bytes) -> int | None:
         at = received(teller, operation)
-        return next((begin for begin, end in stalls if at and end <= at < end + 1000), at)
+        return next((begin for begin, end in noticed if at and end <= at < end + 1000), at)
 
     patch.setattr(StallWatch, "_notice_stall", record_stall)
     patch.setattr(Teller, "received", backdate)
@@ -131,6 +132,35 @@ def forget_the_gate_in_a_restart(patch: pytest.MonkeyPatch) -> None:
 def await_the_gate_in_a_settled_vote(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(SteadyPeers, "_is_undecided", lambda *_: True)
     patch.setattr(gate_waits, "can_missing_votes_decide_extension", lambda *_: True)
+
+
+def take_a_brief_gate_for_steady(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(steady_peers, "_BRIEF_GATE_MS", 0)
+
+
+def count_an_assembly_without_its_gate(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(SteadyPeers, "_list_last_requirements", lambda *_: [])
+
+
+def count_an_assembly_after_a_second_sleep(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(ballots, "can_be_repeated", lambda *_: False)
+
+
+def count_an_assembly_after_a_second_stall(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(stalls, "can_be_repeated", lambda *_: False)
+
+
+def let_a_settled_vote_lapse(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(ballots, "needs_connection_test", lambda *_: True)
+    patch.setattr(ballots, "can_missing_votes_decide", lambda *_: True)
+
+
+def let_a_laptop_void_every_repetition(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(steady_peers, "list_lapsed_votes", lambda *_: [])
+
+
+def forget_the_votes_before_a_lapse(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(ballots, "lacks_earlier_voters", lambda *_: False)
 
 
 def await_every_laptop(patch: pytest.MonkeyPatch) -> None:

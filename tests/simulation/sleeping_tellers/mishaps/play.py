@@ -1,5 +1,6 @@
 """Play a story, and keep a diary by the simulation's own clock. Times count from the ballot's opening."""
 
+from collections.abc import Collection
 from dataclasses import dataclass, field
 from functools import partial
 from types import SimpleNamespace
@@ -20,6 +21,8 @@ from .story import COMMUNE, DAY, FEDERAL_KINDS, HOUR, MINUTE, SECOND, Act, Outag
 from .valley import Valley
 from .village import Village
 
+_MAX_REPETITIONS = 2
+_LAST_REPETITION = 20 * HOUR
 EARLY_CLOCK = 30 * SECOND
 """How far one honest teller's clock is ahead in a story with a liar."""
 
@@ -53,6 +56,7 @@ class Diary:
     reasons: what members were shown as the reason for each extension, and for a lapse.
     clock_reports: when a phone reported its clock to a teller, and whose it is.
     ended_at: when the first computer had a result, or knew that there would be none.
+    repetitions: the result of each repetition of an assembly's vote that lapsed.
     """
 
     story: Story
@@ -66,7 +70,12 @@ class Diary:
     reasons: list[str] = field(default_factory=list)
     clock_reports: list[tuple[int, str]] = field(default_factory=list)
     ended_at: int | None = None
+    repetitions: list[str] = field(default_factory=list)
     outcome: Outcome = field(init=False)
+
+    def map_choices(self, acts: Collection[Act]) -> dict[str, str]:
+        """Return the last choice of each voter among these acts."""
+        return dict(act.arguments for act in self.acts if act in acts and act.method.startswith(("vote", "answer")))
 
 
 def play(story: Story) -> Diary:
@@ -100,7 +109,34 @@ class _Run:
         self._note_end()
         net.run_until(max(net.now, net.opens_at + max(time for time, _ in self._story.acts)))
         self._read_outcome()
+        if self._diary.has_failed and self._story.can_be_repeated:
+            self._repeat()
         return self._diary
+
+    def _repeat(self) -> None:
+        """Let the chair repeat a vote in which people only voted, once the outages are over.
+
+        All but the walkouts vote as before, and the laptop goes off each time.
+        """
+        story = self._story
+        diary = self._diary
+        net = self._net
+        calm_at = max([self._now, *(absence.end for absence in diary.absences)]) + 5 * MINUTE
+        if calm_at > _LAST_REPETITION or any(act.method not in ("vote", "vote_by_phone") for act in diary.acts):
+            return
+        net.switch_on_laptop()
+        net.run_until(net.opens_at + calm_at)
+        while len(diary.repetitions) < _MAX_REPETITIONS and set(diary.repetitions) <= {"lapsed"}:
+            net.switch_on_laptop()
+            net.run(HOUR / SECOND)
+            net.open_again()
+            for name, choice in diary.map_choices(diary.acts).items():
+                if name not in story.walkouts:
+                    net.vote(name, choice)
+            if story.laptop_off_at is not None:
+                self._schedule(story.laptop_off_at, net.switch_off_laptop)
+            net.run(2 * DAY / SECOND, lambda: net.copies["hall"].final is not None)
+            diary.repetitions.append(describe_result(net.council, net.id))
 
     def _is_over(self) -> bool:
         ballot = self._net.council.box.ballots[self._net.id]

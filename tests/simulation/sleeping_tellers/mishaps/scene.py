@@ -54,6 +54,9 @@ class Scene(NodeNetwork):
     def switch_off_laptop(self) -> None:
         self.unreachable |= self.steady_nodes
 
+    def switch_on_laptop(self) -> None:
+        self.unreachable -= self.steady_nodes
+
     def back_up(self) -> None:
         for computer in self.list_nodes():
             computer.back_up()

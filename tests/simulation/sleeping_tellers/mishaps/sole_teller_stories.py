@@ -6,7 +6,7 @@ from random import Random
 from .story import DAY, FEDERAL_KINDS, HOUR, MINUTE, SECOND, Act, Outage, Story
 from .village import NAMES
 
-_KIND_WEIGHTS = {"plain": 9, "secret": 1, "assembly": 2, "delegates": 1, "endorsement": 4}
+_KIND_WEIGHTS = {"plain": 9, "secret": 1, "assembly": 4, "delegates": 1, "endorsement": 4}
 _RETURNS = (-10 * SECOND, 5 * MINUTE, 2 * HOUR, 30 * HOUR, 60 * HOUR, 90 * HOUR, 5 * DAY)
 _STEPS = (2 * HOUR, 3 * DAY, 3 * DAY, 30 * DAY, -2 * HOUR, -3 * DAY)
 _FIRST_ACT = 2 * MINUTE
@@ -19,6 +19,8 @@ def draw_sole_tellers_story(chance: Random) -> Story:
         draw = chance.choice((_draw_cut, _draw_cut, _draw_cut, _draw_clock, _draw_stall, _draw_harmless))
         return draw(chance, story)
     days = 0 if kind == "assembly" else chance.choice((0, 2, 7))
+    if kind == "assembly":
+        story = replace(story, walkouts=tuple(chance.sample(NAMES, chance.choice((0, 2, 4)))))
     story = replace(story, days=days, has_gate=chance.random() < 0.7)
     return chance.choice((_draw_cut, _draw_cut, _draw_clock, _draw_clock, _draw_stall, _draw_harmless))(chance, story)
 
@@ -50,16 +52,16 @@ def _draw_cut(chance: Random, story: Story) -> Story:
     if story.kind not in FEDERAL_KINDS:
         how = chance.choice(("no line", "no gate", "no gate"))
         story = replace(story, has_gate=story.has_gate or how == "no gate" or not story.has_steady_peer)
-        story = _add_novelty(chance, story)
+        story = _add_novelty(chance, story, begin)
     if story.has_gate or story.kind in FEDERAL_KINDS:
         story = replace(story, is_peer_in_house=chance.random() < 0.5)
     return replace(story, outages=(Outage(story.phones_at, how, begin, end, restarts=restarts),))
 
 
-def _add_novelty(chance: Random, story: Story) -> Story:
+def _add_novelty(chance: Random, story: Story, begin: int) -> Story:
     novelty = chance.choice(("gate", "teller", None, None))
     if novelty == "gate":
-        return replace(story, gate_since=chance.choice((-10 * MINUTE, MINUTE)))
+        return replace(story, gate_since=chance.choice((-10 * MINUTE, MINUTE, begin - 10 * MINUTE)))
     if novelty == "teller":
         return replace(story, changes=((-15 * MINUTE, ("t1",)),), phones_at="t1", has_spares=chance.random() < 0.7)
     return story

@@ -93,6 +93,7 @@ class Story:
     visits: when members open a page, so that their phones report their clocks, and their names.
     wrong_phone: a member whose phone's clock is ahead, and by how much.
     laptop_off_at: when the steady peer, or one commune's computer, goes off for good.
+    walkouts: the members who do not vote again if an assembly's vote is repeated.
     """
 
     kind: str
@@ -116,6 +117,12 @@ class Story:
     visits: tuple[tuple[int, tuple[str, ...]], ...] = ()
     wrong_phone: tuple[str, int] | None = None
     laptop_off_at: int | None = None
+    walkouts: tuple[str, ...] = ()
+
+    @property
+    def can_be_repeated(self) -> bool:
+        """Whether a sole teller may let the vote lapse, so that the chair repeats it."""
+        return "assembly" in self.kind and len(self.counting_team) == 1
 
     @property
     def length(self) -> int:

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from . import planted_faults as faults
-from . import test_outages
+from . import test_assemblies, test_outages
 from .laws import check
 from .limits import LIMITS
 from .play import play
@@ -65,10 +65,13 @@ FAULTS = [
 ]
 EXCEPTIONS = {
     **test_outages.EXCEPTIONS,
+    **test_assemblies.EXCEPTIONS,
     "clocks differ": Story("plain", (*VOTES, LAST_VOTE), skews={"t0": 25 * SECOND}),
     "phone at one of several tellers": Story("plain", (*VOTES, LAST_VOTE), 4, outages=(SLEEP,), phones_at="t0"),
     "liar, late teller and lost confirmer": replace(LIAR, loses_confirmer=True),
-    "tellers miss the only extension": miss_both_ends("sleep", vote_at=-5 * HOUR - MINUTE),
+    "tellers miss the only extension": replace(
+        miss_both_ends("sleep", vote_at=-5 * HOUR - MINUTE), kind="plain", acts=VOTES
+    ),
     "successors miss the extension": Story(
         "delegates", RECALL, changes=((HOUR, ("t1",)),), outages=(Outage("t1", "sleep", 2 * DAY, 2 * DAY),)
     ),
@@ -106,7 +109,7 @@ EXCEPTIONS = {
 @pytest.mark.parametrize("seed", range(12))
 def test_a_random_story_keeps_the_laws(seed):
     verdict = check(draw_story(seed))
-    assert verdict.name in ("held", "excepted"), verdict.details
+    assert verdict.name in ("held", "excepted", "repeated"), verdict.details
 
 
 @pytest.mark.parametrize(("plant", "story", "law"), FAULTS, ids=[plant.__name__ for plant, _, _ in FAULTS])
@@ -221,7 +224,7 @@ def test_a_former_teller_without_a_line_misses_a_removal_that_its_successor_reco
 
 
 def test_assembly_loses_no_vote_in_eight_minutes_without_a_line() -> None:
-    """That is longer than its extension, and the laws would allow the loss."""
+    """That is longer than its extension, and the laws would allow a lapse."""
     acts = [(2 * MINUTE, Act("vote", (name, "yes"))) for name in ("Ada", "Ben")]
     acts += [(END - 2 * MINUTE, Act("vote_by_phone", (name, "no"))) for name in ("Cyd", "Dov", "Eve")]
     outage = Outage("t0", "no line", END - 3 * MINUTE, 8 * MINUTE)

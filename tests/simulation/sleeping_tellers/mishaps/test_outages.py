@@ -60,6 +60,9 @@ RESTART = replace(SHORT_VOTE, outages=(replace(SHORT_CUT, end=2 * DAY, restarts=
 HOST_STALL = replace(SHORT_VOTE, outages=(Outage("t0", "host stall", 10 * MINUTE, 5 * SECOND),), is_hosted=True)
 SETTLED = replace(NO_GATE, acts=cast_by_phone("yes yes yes yes yes"), outages=(replace(GATE_AWAY, end=9 * DAY),))
 LAPTOP = replace(SHORT_VOTE, outages=(), has_steady_peer=True, laptop_off_at=25 * MINUTE)
+BRIEF_GATE = replace(
+    SETTLED, outages=(replace(GATE_AWAY, begin=2 * DAY - MINUTE, end=9 * DAY),), gate_since=2 * DAY - 11 * MINUTE
+)
 WRONG_PHONE = Story("plain", cast_by_phone("yes"), phones_at="t0", wrong_phone=("Ada", -DAY))
 
 FAULTS = [
@@ -73,6 +76,13 @@ FAULTS = [
     (faults.trust_the_date_at_a_start, DAYS_AHEAD, "rejected 3:4", "same"),
     (faults.ignore_the_phones_clocks, HOURS_AHEAD, "rejected 3:4", "same"),
     (faults.await_the_gate_in_a_settled_vote, SETTLED, "adopted 5:0", "prompt"),
+    (faults.take_a_brief_gate_for_steady, BRIEF_GATE, "adopted 5:0", "prompt"),
+    (
+        faults.take_a_brief_gate_for_steady,
+        replace(BRIEF_GATE, acts=cast_by_phone("yes yes yes no")),
+        "adopted 3:1",
+        "prompt",
+    ),
     (faults.await_every_laptop, LAPTOP, "rejected 3:4", "prompt"),
     (faults.heed_a_single_phones_clock, WRONG_PHONE, "no quorum", "ends"),
     (faults.extend_without_a_reason, HOST_STALL, "rejected 3:4", "why"),

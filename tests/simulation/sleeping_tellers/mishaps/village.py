@@ -7,7 +7,7 @@ from typing import Any
 from node.views.queries.ballots.ballot_results import find_counted_votes
 from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer, build_proxy_answer
 from node.views.schemas.fates import LastAnswer
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SECRET_RULES
+from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES
 from protocol.council.operations.members import revocation_message
 from protocol.keys import REVOCATION_DOMAIN, sign
 from protocol.log.operation import Content, Envelope
@@ -31,7 +31,7 @@ def _found(tellers: int, is_secret: bool) -> tuple[World, dict[str, bytes]]:
     world, (ada,) = found_with_members(
         halls=tuple(Teller(f"hall {number}") for number in range(tellers)),
         durations={"discussion": 0, "notice": 0},
-        rules=[NEWEST_RULES, ASSEMBLY_RULES, *[SECRET_RULES] * is_secret],
+        rules=["folkmoot/9", ASSEMBLY_RULES, *[SECRET_RULES] * is_secret],
         assembly={**RULES, "notice": 3600, "quorum": ["at_least", 1, 8]},
     )
     people = [ada]
@@ -99,6 +99,12 @@ class Village(Scene, Vote):
             needs += [self._call, *self._noticed]
         self.id = self.say("hall", Person("Ada"), kind, body, *needs, texts=("A barn?",))
         self.run(20)
+
+    def open_again(self) -> None:
+        """Let the chair repeat an assembly's vote now."""
+        self.opens_at = self.now
+        self._revisions.clear()
+        self.open()
 
     def _sign(
         self, name: str, owner: str, kind: str, body: dict[str, Any], *needs: bytes, alone: bool = False
