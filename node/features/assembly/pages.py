@@ -101,6 +101,7 @@ async def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Resp
         results=results,
         last=queries.find_last_ended(items),
         ready=ready,
+        repeats={item.place for item in ready if queries.needs_repetition(item)},
         second=None
         if rules.second is None or rules.second.of in ("shares", "both")
         else rules.second.quorum.needed(sum(member.has_vote for member in visit.council.head.members.values())),

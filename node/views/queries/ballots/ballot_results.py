@@ -38,6 +38,7 @@ from node.views.messages.federation.referrals import find_entry_referral, find_r
 from node.views.messages.json_data import to_json_value
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import COUNTED, capitalize
+from node.views.queries.ballots.lapsed_votes import has_lacked_earlier_voters, has_lapsed_at_assembly
 from node.views.queries.ballots.turnout import (
     count_needed_voters,
     count_share_turnout,
@@ -70,6 +71,11 @@ from protocol.ids import Membership, digest, format_did_key, format_operation_id
 from protocol.tellers.ballot_close import CastVote
 from protocol.tellers.ballot_question import BallotQuestion, is_result_adopted
 from protocol.tellers.secret_votes import MIN_VOTES
+
+_REPEAT_HEADLINES = {
+    "cut off": "There is no result: votes may not have reached the only teller.",
+    "voters missing": "There is no result: too many of those who voted before the repetition are missing.",
+}
 
 
 def find_certificate(ballot: Ballot) -> VerifiedDecision | None:
@@ -156,8 +162,11 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
         headline = "There is no result: each time the vote ended, too few of the tellers were on."
         if was_approval_split(council, ballot):
             headline = "There is no result: the question was opened twice, and approvals are not added up."
+        elif reason := _find_repeat_reason(council, ballot):
+            headline = _REPEAT_HEADLINES[reason]
         figure = "lapsed"
-        explanation = [f"After {ballot.current.number} extensions, the ballot ended without a result."]
+        extensions = "one extension" if ballot.current.number == 1 else f"{ballot.current.number} extensions"
+        explanation = [f"After {extensions}, the ballot ended without a result."]
     elif data is None:
         headline = f"Without effect: only {fields['voted']} of {fields['people']} voted, which is too few."
         figure = "no quorum"
@@ -377,6 +386,7 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         and epoch_effect[1]["kind"] == "decision",
         lacks_shares=ballot.charter.shares is not None and bool(data) and ballot.lacks_shares(certified),
         split_approval=read_outcome(fields) == "lapsed" and was_approval_split(council, ballot),
+        repeat=_find_repeat_reason(council, ballot) or UNSET,
         drawn=ballot.drawn,
         waits=_will_wait(council, ballot)
         if epoch_effect is None
@@ -395,6 +405,12 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         lacks_heads=bool(data.get("elected") and heads is not None and not heads["elected"]),
         unwanted=count_unwanted(question, data, _read_counted_choices(ballot, certified)) or UNSET,
     )
+
+
+def _find_repeat_reason(council: Council, ballot: Ballot) -> Literal["cut off", "voters missing"] | None:
+    if not has_lapsed_at_assembly(ballot):
+        return None
+    return "voters missing" if has_lacked_earlier_voters(council, ballot, ballot.current) else "cut off"
 
 
 def _read_counted_choices(ballot: Ballot, certified: VerifiedDecision) -> Iterator[Any]:
