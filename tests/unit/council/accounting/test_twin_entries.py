@@ -126,11 +126,22 @@ def test_the_shares_of_an_order_count_once_although_the_order_was_signed_again()
     bill = lost.say(ADA, "book.bill", body, (order,))
     share = record(lost, ADA, *DEBT, on=bill)
     confirm_entries(lost, BEN, share)
-    new_bill = sign_again(world, lost, bill, ADA, on=sign_again(world, lost, order, ADA))
+    new_order = sign_again(world, lost, order, ADA)
+    new_bill = sign_again(world, lost, bill, ADA, on=new_order)
     confirm_entries(world, BEN, sign_again(world, lost, share, ADA, on=new_bill))
     bring_back(world, lost)
     assert check_balances(world) == OWED
-    assert [len(world.council.book.parts(one)) for one in world.council.book.bills()] == [1]
+    (shown,) = world.council.book.bills()
+    assert len(world.council.book.parts(shown)) == 1
+    assert world.council.book.list_purposes(shown) == {order, new_order}
+
+
+def test_a_mark_that_names_a_copy_is_shown_with_the_id_that_stands():
+    world, lost, original, copy = lose_and_repeat(ADA, (FUND, 40), (TILL, -40))
+    assigned = record(world, ADA, (FLAT, 40), (TILL, -40), mark=copy)
+    bring_back(world, lost)
+    assert world.council.book.entry(assigned).body.mark == original
+    assert world.council.book.marks() == {original: {assigned}}
 
 
 def test_monthly_dues_and_their_reversal_count_once_each():
@@ -172,10 +183,11 @@ def test_originals_can_arrive_in_a_batch_while_the_accounts_are_open():
 def test_the_copy_stands_again_when_the_log_drops_the_original():
     world, lost, _, copy = lose_and_repeat(BEN, *DEBT)
     remove(world, BEN, ADA, CYD, DOV)
-    record = world.council.compose()
+    epoch = world.council.compose()
+    record(lost, BEN, (ADA, 1), (BEN, -1))  # This one has no twin.
     bring_back(world, lost)
-    assert len(world.council.book.entries()) == 1
-    world.insert(world.teller.seal(world.council, record))
+    assert len(world.council.book.entries()) == 2
+    world.insert(world.teller.seal(world.council, epoch))
     assert [entry.id for entry in world.council.book.entries()] == [copy]
     assert sorted(world.council.book.balances("EUR").values()) == [-40, 40]
     assert not check_arrival_orders(world.said)
@@ -211,8 +223,10 @@ def test_where_both_count_the_treasurer_is_told_until_one_is_undone(upgrades):
 
 def test_only_the_author_of_a_text_attaches_a_closing():
     world = found_council()
-    text, claim = world.proposal(ADA, "A bench", "Let's build one."), record(world, DOV, (DOV, 900), (BEN, -900))
+    text = world.proposal(ADA, "A bench", "Let's build one.")
+    claim = record(world, DOV, (DOV, 900), (BEN, -900))
     confirm_entries(world, BEN, claim, no=True)
-    attach_closing(world, DOV, text, claim)
+    closing = attach_closing(world, DOV, text, claim)
+    assert world.council.without_effect[closing].rule == "book-close"
     adopt(world, text)
     assert (check_balances(world), world.council.book.closes(text)) == ({}, [])
