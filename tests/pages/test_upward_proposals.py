@@ -4,13 +4,28 @@ import pytest
 from playwright.sync_api import expect
 
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.pages.halls import find_barriers, intercept_next, open_pending_item
-from tests.pages.other_councils import FAY, GUS
+from tests.pages.halls import Phones, find_barriers, intercept_next, open_pending_item, run_hall
+from tests.pages.other_councils import FAY, GUS, found_valley
 from tests.pages.signatures import split_address
+from tests.support.councils.small_councils import default_rules
 from tests.support.federations.federations import VALLEY
 from tests.support.pages.phone_keys import KEEP
 
 pytestmark = pytest.mark.long
+
+
+@pytest.fixture
+def hall(tmp_path):
+    with default_rules("folkmoot/8"):  # Newer rules give no effect to a closing on the text of another.
+        councils = found_valley()
+    with run_hall(tmp_path / "home", others=councils) as running:
+        yield running
+
+
+@pytest.fixture
+def phones(browser, hall):
+    with Phones(browser, hall.url) as opened:
+        yield opened
 
 
 def test_the_delegates_phone_copies_only_the_signed_bytes(phones, hall):
