@@ -5,6 +5,7 @@ Otherwise, whoever can break a sole teller's line could turn a defeat into a vic
 
 from collections.abc import Collection
 
+from ...ids import Membership
 from ...tellers.ballot_close import CastVote
 from ..assembly.item_ballot import ItemBallot
 from ..assembly.rounds import get_turnout_share
@@ -42,7 +43,14 @@ def _would_undo(ballot: ItemBallot, casts: list[CastVote], earlier: ItemBallot) 
     if earlier.secret:
         return 2 * len(casts) <= len(before)  # A higher share would let a minority block the item by leaving.
     if ballot.secret or (earlier.body.question, earlier.body.effect) != (ballot.body.question, ballot.body.effect):
-        return len(casts) < get_turnout_share(ballot.agenda_item, ballot.assembly).needed(len(before))
+        share = get_turnout_share(ballot.agenda_item, ballot.assembly)
+        has_shares = _sum_shares(ballot, casts) >= share.needed(_sum_shares(ballot, before))
+        return not has_shares or len(casts) < share.needed(len(before))
     voters = {cast.voter for cast in casts}
     left_out = [cast for cast in before if cast.voter not in voters]
     return predict_outcome(ballot, casts) != predict_outcome(ballot, [*casts, *left_out])
+
+
+def _sum_shares(ballot: ItemBallot, casts: list[CastVote]) -> int:
+    """Return the shares of these voters in a ballot, or their number if its majority only counts people."""
+    return sum(int(ballot.weight(Membership(cast.voter))) for cast in casts)

@@ -70,6 +70,30 @@ def test_an_election_is_not_overturned(ticks, counts):
     assert (first, second != "lapsed") == ("lapsed", counts), second
 
 
+@pytest.mark.parametrize(
+    ("voters", "result"),
+    [
+        pytest.param("Ana,Ben,Cleo,Dov", "lapsed", id="most shares are missing"),
+        pytest.param("Ana,Eve", "lapsed", id="most people are missing"),
+        pytest.param("Ana,Ben,Cleo,Eve", "adopted 4:0 403:0", id="a small holder is missing"),
+    ],
+)
+def test_a_changed_text_needs_the_earlier_shares_as_well_as_the_people(voters, result):
+    story = [
+        "-30 10:00 Eve writes rules",
+        "-22 10:00 council sets Eve=400 Olga=400",
+        "-21 18:00 Ana calls house=stakes:rules+",
+        "0 20:05 Ana opens house 5",
+        "0 20:06 Ana,Ben,Cleo,Dov vote house yes",
+        "0 20:06 Eve votes house no",
+        *TWO_STOPS,
+        *CHANGE,
+        "0 20:40 Ana opens house 5",
+        f"0 20:41 {voters} vote house yes",
+    ]
+    assert list_results(LapsingEvening(story, quorum=["at_least", 1, 4], shares=1)) == ["lapsed", result]
+
+
 def test_a_withdrawn_repetition_does_not_lapse():
     story = [
         "-21 18:00 Ana calls house=ordinary",
