@@ -108,6 +108,18 @@ def test_a_withdrawn_repetition_does_not_lapse():
     assert (repetition.listed(), repetition.current.number) == (frozenset(), 0)
 
 
+def test_a_vote_that_is_withdrawn_in_its_extension_does_not_lapse():
+    story = [
+        "-21 18:00 Ana calls house=ordinary",
+        "0 20:05 Ana opens house 5",
+        *TWO_STOPS[:2],
+        "0 20:17 Ana withdraws house",
+    ]
+    evening = LapsingEvening(story, quorum=["at_least", 1, 4])
+    ballot = evening.council.box.ballots[evening.votes["house"][0]]
+    assert (ballot.listed(), ballot.current.number) == (frozenset(), 1)
+
+
 def test_a_lapse_without_votes_holds_up_no_repetition():
     evening = play_repetition("Ana,Ben,Cleo", votes=[], first="secret")
     assert list_results(evening) == ["lapsed", "adopted 3:0"]

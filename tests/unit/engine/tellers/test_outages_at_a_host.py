@@ -66,3 +66,22 @@ def test_outage_extends_a_vote_if_that_can_matter(tmp_path: Path, is_cut_off: bo
         return room.result(ballot)
 
     assert play(tmp_path, story) == result
+
+
+@pytest.mark.parametrize(("is_back", "result"), [(False, "lapsed"), (True, "adopted 2:0")])
+def test_assemblys_vote_lapses_if_the_outage_outlasts_its_extension(tmp_path: Path, is_back: bool, result: str) -> None:
+    async def story(room: Room) -> str:
+        hall = await room.add_computer(HALL)
+        await hall.stop()
+        await hall.start()
+        hall.teller.check_connection = hall.steady.check_hosted_connection
+        await room.call_assembly()
+        ballot = await room.open_item(2 * MINUTE)
+        room.vote(ballot, "yes", *room.people[:2])
+        hall.steady.is_host_cut_off = True
+        await room.run(2 * MINUTE + 20, 10)
+        hall.steady.is_host_cut_off = not is_back
+        await room.run(2 * MINUTE, 10)
+        return room.result(ballot)
+
+    assert play(tmp_path, story, rules="folkmoot/9") == result
