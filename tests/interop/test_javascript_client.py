@@ -18,6 +18,7 @@ from node.engine.serialization.log_export import LogHead, pack_content, pack_log
 from protocol.council.council import Council
 from protocol.council.rules import RULES_BY_VERSION
 from protocol.log.operation import Envelope, decode_envelope, select_inline_contents
+from tests.interop.random_books import RandomBook
 from tests.interop.random_decisions import play_council, play_federation, play_middle_tier
 from tests.interop.random_leads import RandomCommune, RandomTiers, play_false_leads
 from tests.property.test_assembly_rounds import random_rounds
@@ -202,6 +203,14 @@ def test_random_answers_have_the_same_leads_in_javascript(tmp_path: Path, seeds:
         )
         for number, vector in enumerate(vectors):
             (tmp_path / f"council-{seed}-{number}.json").write_text(json.dumps({"version": 1, **vector}))
+    run_client(tmp_path)
+
+
+@pytest.mark.parametrize("seeds", repetitions([range(1), range(1, 4), range(4, 60)], quick=1, long=1))
+def test_random_accounts_with_restores_are_the_same_in_javascript(tmp_path: Path, seeds: range) -> None:
+    for seed in seeds:
+        vector = RandomBook(Random(seed)).play(80)
+        (tmp_path / f"council-{seed}.json").write_text(json.dumps({"version": 1, **vector}))
     run_client(tmp_path)
 
 

@@ -5,7 +5,7 @@ import { decode, encode } from "./cbor.mjs";
 import { Agreement, firstOf } from "./agreement.mjs";
 import { isAnswer, voteOf } from "./answers.mjs";
 import { limitsOf } from "./assemblies.mjs";
-import { charterDigest, hasDoor, isEighth, isInTurn, isLasting, isPrompt, profileNamed } from "./charter.mjs";
+import { charterDigest, hasDoor, isEighth, isInTurn, isLasting, isNinth, isPrompt, profileNamed } from "./charter.mjs";
 import { divide, weightsOf } from "./classes.mjs";
 import { matterOf, minAssents, removes } from "./compose.mjs";
 import { isElection, isFor } from "./consent.mjs";
@@ -74,7 +74,7 @@ export class Ballot {
     this.told = new Map(); // id of a `seat.tell` -> id of its standpoint
     this.standpoints = new Map(); // id -> { seat, link, epoch, devices, instruction }
     this.accepts = new Map(); // id -> { teller, commitment }
-    this.certificates = new Map(); // id -> { instance, record }
+    this.certificates = new Map(); // id -> { instance, value, record }
     this.instances = [this.begin(0)];
   }
 
@@ -267,6 +267,8 @@ export class Ballot {
     const countsAnyway = isLasting(this.charter) && f === 0 && !this.endorses;
     const missed = chosen.filter((close) => close.attended).length < 2 * f + 1;
     if (missed && !countsAnyway && number >= extensions) return { lapsed: true };
+    const isSoleAtAssembly = isNinth(this.charter) && this.body.call !== undefined && this.profile.n === 1;
+    if (missed && isSoleAtAssembly && number >= Math.min(1, extensions)) return { lapsed: true };
     if (missed && number < (countsAnyway ? Math.min(1, extensions) : extensions)) {
       const closeTimes = chosen.map((close) => BigInt(close.at)).sort((a, b) => (a < b ? 1 : -1));
       const late = this.rules === undefined || chosen.filter(({ at, deadline }) => BigInt(at) > BigInt(deadline) + 3_600_000n).length > f;

@@ -412,7 +412,7 @@ export class BallotBox {
     const value = hex(turn.value);
     const opened = ballot.votes.opened(turn, ballot.counted(number, value).map((cast) => cast.id));
     require(opened !== null && same(ballot.record(number, value, record, opened), record), "certify-record");
-    ballot.certificates.set(id, { instance: number, record });
+    ballot.certificates.set(id, { instance: number, value, record });
     return ballot.decision(number, value, record, opened);
   }
 
@@ -462,7 +462,7 @@ export class BallotBox {
     const allValid = signatures.every(([key, signature]) => ballot.tellers.includes(hex(key)) && verify(key, DOMAINS.DECISION, message, signature));
     require(allValid && signatures.length >= ballot.profile.q, "certify-signatures");
     require(ballot.outcome(body.instance, value).extended === undefined && decode(record).outcome !== "sealed", "certify-extended");
-    ballot.certificates.set(id, { instance: body.instance, record });
+    ballot.certificates.set(id, { instance: body.instance, value, record });
     fact.decision = this.complete(ballot, fact, ballot.decision(body.instance, value, record), record);
   }
 

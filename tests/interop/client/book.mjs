@@ -1,6 +1,7 @@
-// Accounting operations (chapter 5). This module only decides whether they have an effect.
+// Accounting operations (chapter 5). This module only decides whether they have an effect; see ledger.mjs.
 
 import { hex } from "./bytes.mjs";
+import { isNinth } from "./charter.mjs";
 import { isDay } from "./rota.mjs";
 
 const DECIMAL_PLACES = { BIF: 0, CLP: 0, DJF: 0, GNF: 0, ISK: 0, JPY: 0, KMF: 0, KRW: 0, PYG: 0, RWF: 0, UGX: 0, VND: 0, VUV: 0, XAF: 0, XOF: 0, XPF: 0, BHD: 3, IQD: 3, JOD: 3, KWD: 3, LYD: 3, OMR: 3, TND: 3 };
@@ -37,6 +38,8 @@ export class Book {
     const named = [...(entries ?? []), ...(marks ?? []).map(([entry]) => entry)].map(hex);
     if (!named.every((entry) => deps.includes(entry) && this.entries.has(entry))) return "book-entry";
     if (on !== null && !deps.includes(hex(on))) return "book-on";
+    const { council } = this.judge;
+    if (kind === "book.close" && isNinth(council.epoch(epoch).state.charter) && council.membershipOf(hex(on)) !== who) return "book-close";
     if (day !== undefined && !isDay(day)) return "book-day";
     if (kind === "book.entry") this.entries.add(id);
     return null;

@@ -63,7 +63,7 @@ export const isSixth = (charter) => charter.rules.includes("folkmoot/6") || hasD
 export const hasDoor = (charter) => charter.rules.includes("folkmoot/7") || isEighth(charter);
 /** Whether an answer counts in every ballot on its question, and a ballot can accept a rescue (appendix A.7). */
 export const isEighth = (charter) => charter.rules.includes("folkmoot/8") || isNinth(charter);
-/** Whether leading answers are recorded and counted (appendix A.8). */
+/** Whether leads count, a sole teller's vote can lapse, terms are continued, and entries have twins (appendix A.8). */
 export const isNinth = ({ rules }) => rules.includes("folkmoot/9");
 export const RULES = new Set([...VERSIONS, SECRET, ASSEMBLY, SHARES, GROUP]);
 const FIELDS = ["version", "template", "name", "purpose", "visibility", "size", "thresholds", "tellers", "ballots", "durations", "limits", "rules"];

@@ -152,8 +152,8 @@ export class Council {
     return { key: operation.author, membership: null, invitation, until: null };
   }
 
-  add({ id, depth, deps }, epoch, standing) {
-    const row = { id, depth, deps, epoch, standing, absorbed: null, fact: null, without: null };
+  add({ id, depth, deps, author, time, contents }, epoch, standing) {
+    const row = { id, depth, deps, author, time, contents, epoch, standing, absorbed: null, fact: null, without: null };
     this.dag.add(row);
     this.keptRows = null;
     if (standing.invitation !== undefined) {

@@ -22,7 +22,7 @@ export const hasMost = (people, members) => 2 * members.filter(({ membership }) 
 // --- offices --------------------------------------------------------------------------------------
 
 // JavaScript has no full case folding. These mappings make the same letters equal, if the dotless i is left alone.
-const folded = (name) => [...trim(name)].map((letter) => (letter === "ı" ? letter : letter.toLowerCase().toUpperCase().toLowerCase())).join("");
+export const folded = (name) => [...trim(name)].map((letter) => (letter === "ı" ? letter : letter.toLowerCase().toUpperCase().toLowerCase())).join("");
 
 const isAmong = (office, names) => names.map(folded).includes(folded(office));
 

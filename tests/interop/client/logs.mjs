@@ -6,6 +6,7 @@ import { hash, hex, require, same, unhex } from "./bytes.mjs";
 import { decode, decodeSequence, encode, isMap } from "./cbor.mjs";
 import { Council } from "./council.mjs";
 import { stateData, stateDigest } from "./digest.mjs";
+import { bookOf } from "./ledger.mjs";
 import { readEnvelope } from "./operation.mjs";
 import { standing } from "./standing.mjs";
 import { plain } from "./vectors.mjs";
@@ -13,7 +14,7 @@ import { plain } from "./vectors.mjs";
 const encoded = (value) => hex(encode(value));
 
 /** Check the outcome of every operation, every epoch, and the final state. */
-export const checkCouncil = ({ council: id, steps, epochs, kept, heads, state, state_digest: digest, beside = {} }) => {
+export const checkCouncil = ({ council: id, steps, epochs, kept, heads, state, state_digest: digest, beside = {}, book }) => {
   const [first, ...rest] = steps;
   const council = new Council(readEnvelope(unhex(first.envelope)));
   equal(council.id, id);
@@ -36,6 +37,7 @@ export const checkCouncil = ({ council: id, steps, epochs, kept, heads, state, s
   equal(hex(stateDigest(council)), digest);
   const actual = standing(council);
   for (const name of new Set([...Object.keys(beside), ...Object.keys(actual)])) equal(encoded(actual[name] ?? null), encoded(beside[name] ?? null), `${name}: ${JSON.stringify(actual[name])}`);
+  if (book !== undefined) for (const [name, value] of Object.entries(bookOf(council))) equal(value, book[name], `${name}: ${JSON.stringify(value)}`);
   return { steps: steps.length, epochs: epochs.length, kept: kept.length };
 };
 

@@ -2,7 +2,7 @@
 
 import { hex, isBlank, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
-import { hasDoor } from "./charter.mjs";
+import { hasDoor, isNinth } from "./charter.mjs";
 import { isReferring } from "./endorsing.mjs";
 import { fraction, sum } from "./fraction.mjs";
 import { unless } from "./lapse.mjs";
@@ -43,10 +43,15 @@ const mandate = (state, number, { parent, delegates: named, since, until }) => {
   const delegates = named.filter((delegate) => hasVoice(state, delegate.person, until) && enrolled(context, delegate));
   const people = delegates.map(({ person }) => hex(person));
   unless(people.length === 0 || new Set(people).size < people.length, "nobody of the delegates is a member, or speaks here for one as long, and proven; or one is named twice");
-  const earlier = state.represented.get(hex(parent)) ?? [];
+  const present = state.mandates.get(hex(parent));
+  const listed = present?.delegates.map(({ person }) => hex(person)) ?? [];
+  const continues = isNinth(state.charter) && listed[0] === people[0] && present.since === since && present.until === until;
+  const all = state.represented.get(hex(parent)) ?? [];
+  const earlier = continues ? all.slice(0, -1) : all;
+  const checked = continues ? people.filter((person) => !listed.includes(person)) : people;
   const served = (person) => earlier.length >= terms && earlier.slice(-terms).every((first) => first.includes(person));
-  unless(people.some(served), "a delegate has spoken there for as many terms in a row as the charter allows");
-  state.represented.set(hex(parent), [...earlier, people.slice(0, 1)]);
+  unless(checked.some(served), "a delegate has spoken there for as many terms in a row as the charter allows");
+  if (!continues) state.represented.set(hex(parent), [...earlier, people.slice(0, 1)]);
   state.mandates.set(hex(parent), { delegates, since, until });
   return { parent, delegates, since, until };
 };

@@ -324,6 +324,7 @@ class Sequence {
   decided(effect, moved, last, isQuiet = false, isAnswer = false) {
     const { state } = this;
     this.decisions += 1;
+    if (effect.reason !== undefined) state.dueBy.set(hex(effect.reason), last.by);
     if (effect.kind === "lapse" && moved !== null && stands(state, moved)) effect.why = "the same was decided already";
     if (effect.kind === "adopt") state.withdrawn.delete(hex(effect.proposal));
     const things = effect.kind === "lapse" || moved === null || isQuiet ? [] : decidedBy(moved);

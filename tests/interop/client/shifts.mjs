@@ -34,7 +34,7 @@ export const shiftsOf = (council, factsOf) => {
 };
 
 /** Return the operations that must all have a rider in their past. */
-const decidersOf = (council, number, { ballot, reason, assents = [] }) => {
+export const decidersOf = (council, number, { ballot, reason, assents = [] }) => {
   if (!hasDoor(council.epochs[number - 1].state.charter)) return [ballot ?? reason];
   const vote = ballot && council.judge.box.ballots.get(hex(ballot));
   return vote?.item && !vote.item.open ? [vote.body.call] : [ballot ?? reason, ...assents];

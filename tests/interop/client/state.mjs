@@ -44,12 +44,14 @@ export const foundingState = (operation, charter) => {
     invitations: new Map(), requests: new Map(), motions: new Map(), acts: [], decisions: new Map(), decided: new Set(), accepted: new Map(),
     adopted: new Map(), offices: new Map(), committees: new Map(), resolved: new Map(), erased: new Set(), ownErased: new Set(), withdrawn: new Set(), turns: [],
     seats: new Map(), believed: new Map(), carried: new Map(), gone: new Map(), referred: new Map(), amendment: null, answered: new Set(), stayed: new Map(),
-    // For each parent: who represents the council there, the matters that are handed up, and the first delegates of each mandate so far.
+    // For each parent: who represents the council there, the matters that are handed up, and the first delegates of each term so far.
     parents: new Set(), mandates: new Map(), matters: new Map(), represented: new Map(),
     // For `folkmoot/3`: `last` maps a thing to its latest decision, `against` maps a voter and an effect to a vote
     // against it, `takenBack` maps a target to its retractions, `decisionsIn` lists the epoch of each decision, and
     // `waiting` holds the facts that did not fit into the epoch.
     items: new Set(), results: new Map(), holds: new Map(), reserved: new Set(), shares: new Map(), last: new Map(), against: new Map(), takenBack: new Map(), decisionsIn: [], waiting: [],
+    // For the book: maps the reason of each decision to the operation that made it due.
+    dueBy: new Map(),
     // For `folkmoot/7`: `begun` maps an accepted ballot to its start, and `pending` a subject to the effect that waits.
     // `relayed` maps the parents' ballots that a relay has answered to that answer.
     begun: new Map(), pending: new Map(), relayed: new Map(),
