@@ -68,7 +68,8 @@ class RandomBook:
         up, down = self._random.choice(pairs)
         amount = self._random.randrange(1, 100)
         author = self._random.choice((ADA, BEN, one, other))
-        fields = {"mark": entry.id for entry in self._pick(world) if self._random.random() < 0.2}
+        marked = self._pick(world)
+        fields = {"mark": marked[0].id} if marked and self._random.random() < 0.2 else {}
         time = world.clock
         for _ in range(self._random.choice((1, 1, 1, 2))):
             world.clock = time

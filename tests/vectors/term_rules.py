@@ -88,6 +88,12 @@ def terms_vector() -> dict[str, Any]:
     cases.enact(cases.amend(mandates=_build_limits(1, 9999)))
     cases.name(DAN, CYD, until=2 * _UNTIL)
     cases.expect("15.3, terms: the length is still checked", MANDATE_TOO_LONG)
+    cases.enact(cases.amend(mandates=_build_limits(3)))
+    cases.name(BEN, DAN)
+    cases.epoch()
+    cases.enact(cases.amend(mandates=_build_limits(1)))
+    cases.name(BEN, DAN, CYD)
+    cases.expect("15.3, terms: a lower limit is not checked for the present substitutes", "mandate")
     return cases.vector(
         f"Mandates that continue a term (15.3), under `{_TERM_RULES}`. `shows` names the rule on which a step depends."
     )

@@ -30,7 +30,7 @@ from tests.support.councils.restored_accounts import (
     sign_again,
     write_merges,
 )
-from tests.support.councils.small_councils import World
+from tests.support.councils.small_councils import Person, World
 from tests.vectors.accounts import describe_book
 from tests.vectors.council_histories import charter_change, decide
 from tests.vectors.council_vectors import build_council_vector
@@ -49,6 +49,8 @@ def twin_entries_vector() -> dict[str, Any]:
     with _expect_change(world, FLAT, 0):
         shown[_backdate_reversal(world, record(world, ADA, (FLAT, -50), (FUND, 50)))] = "5: a closed reversal is first"
     close_year(world)
+    for story in (_compare_fields, _pass_days_for_copy, _reverse_unconfirmed_charge, _sign_again_as_treasurer):
+        story(world, shown)
     broken = {attach_closing(world, DOV, world.proposal(ADA)): "5, riders: a closing on the text of another"}
     return _describe("Twin entries and closings (5) under `folkmoot/9`", world, broken, shown)
 
@@ -171,6 +173,57 @@ def _close_before_original(world: World, shown: _Notes) -> None:
         bring_back(world, lost)
     shown[counted] = "5, twin entries: the one in a closed period stands"
     shown[in_transit] = "5, twin entries: the one that was in transit at a closing stands"
+
+
+def _compare_fields(world: World, shown: _Notes) -> None:
+    def write_apart(why: str, one: tuple[Person, dict[str, Any]], other: tuple[Person, dict[str, Any]]) -> list[bytes]:
+        lost = lose_a_day(world)
+        lost.clock = world.clock
+        written = [
+            record(where, who, (ADA, 11), (DOV, -11), **fields)
+            for where, (who, fields) in ((lost, one), (world, other))
+        ]
+        confirm_entries(lost, DOV, written[0])
+        bring_back(world, lost)
+        shown[written[0]] = f"5, twin entries: {why}"
+        return written
+
+    with _expect_change(world, DOV, -7 * 11):
+        write_apart("other keys are not alike", (ADA, {}), (DOV, {}))
+        write_apart("`null` is the same as a field that is left out", (DOV, {"heading": None}), (DOV, {}))
+        first, second = write_apart("other fields are not alike", (DOV, {"heading": "Oats"}), (DOV, {}))
+        write_apart("`on` names entries that are no twins", (DOV, {"on": first}), (DOV, {"on": second}))
+
+
+def _pass_days_for_copy(world: World, shown: _Notes) -> None:
+    lost = lose_a_day(world)
+    original = record(lost, ADA, (ADA, 13), (BEN, -13))
+    with _expect_change(world, BEN, -13):
+        write_merges(world, 3)
+        sign_again(world, lost, original, ADA)
+        pass_days(world, 3)
+        bring_back(world, lost)
+    shown[original] = "5, twin entries: three days for one are enough"
+
+
+def _reverse_unconfirmed_charge(world: World, shown: _Notes) -> None:
+    with _expect_change(world, FLAT, -17):
+        charge = record(world, BEN, (FLAT, -17), (FUND, 17))
+        close_year(world, charge)
+        reversal = record(world, ADA, (FLAT, 17), (FUND, -17), on=charge)
+    shown[reversal] = "5: one treasurer cannot reverse a charge that only counts by a closing"
+
+
+def _sign_again_as_treasurer(world: World, shown: _Notes) -> None:
+    lost = lose_a_day(world)
+    original = record(lost, BEN, (FLAT, -19), (FUND, 19))
+    treasurers = sorted(membership(world, who) for who in (ADA, BEN))
+    decide(world, PEOPLE, {"kind": "office", "office": "treasurer", "members": treasurers})
+    world.epoch()
+    with _expect_change(world, FLAT, -19):
+        sign_again(world, lost, original, BEN)
+        bring_back(world, lost)
+    shown[original] = "5, twin entries: each signature has the rights of its own epoch"
 
 
 def _backdate_reversal(world: World, charge: bytes) -> bytes:
