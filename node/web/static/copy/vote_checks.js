@@ -182,6 +182,7 @@ class BallotRecords {
   async findNotice({ result, file, counted, own, isDoubtful }) {
     const confirmed = this.row && (await this.findConfirmed((result?.epoch ?? this.state.epoch).tellers));
     if (!confirmed && !(this.row && this.sent)) return null;
+    if (counted && !isDoubtful && result.record.outcome === "lapsed") return null;  // No one's vote counts.
     const close = result && (await orNull(() => this.findClose(result, file)));
     const casts = counted ?? (close && result.record.outcome !== "lapsed" ? await orNull(() => this.listCasts(close)) : null);
     if (casts?.length === 0 && (await this.isWithdrawn(result.epoch.tellers))) return null;
@@ -225,7 +226,8 @@ async function judge(records, certificate) {
   const isCouncils = ["roll", "charter"].every((name) => hex(result.record[name]) === (result.epoch[name] ?? hex(result.record[name])));
   const isChecked = namedBy !== undefined && isCouncils && owners.every(Boolean) && new Set(owners).size >= counted.length - proof.proxies;
   const isAddedUp = isChecked && Boolean(proof.isAddedUp), isDoubtful = !isChecked && (namedBy !== undefined || !isCouncils);
-  const own = await records.describeOwn(counted, result.epoch), choice = proof.choices?.[counted.indexOf((await records.selectOwn(counted))[0])];
+  const own = result.record.outcome === "lapsed" ? null : await records.describeOwn(counted, result.epoch);
+  const choice = proof.choices?.[counted.indexOf((await records.selectOwn(counted))[0])];
   const answer = own === "counted" && choice !== undefined ? describeChoice(vote, choice) : null;
   return { ...words, answer, isChecked, isAddedUp, totals: isAddedUp ? readTotals(result.record) : null, own, result, file, counted, isDoubtful };
 }
