@@ -57,9 +57,12 @@ def test_four_tellers_that_are_all_on_count_in_time_after_their_term(successors)
 
 
 @pytest.mark.parametrize("how", ["restart", "restore"])
-@pytest.mark.parametrize(("change", "result"), [("a proxy", "adopted 3:2"), ("a revoked phone", "adopted 2:1")])
+@pytest.mark.parametrize(("change", "result"), [("a proxy", "adopted 6:2"), ("a revoked phone", "adopted 5:1")])
 def test_a_teller_that_fails_again_in_the_extension_gives_the_same_result(how, change, result):
+    """The missing voters could not change the outcome. Otherwise the vote would lapse."""
     with open_vote("yes yes no no", kind="assembly") as net:
+        for name in ("Fay", "Gil", "Hal"):
+            net.vote(name, "yes")
         if change == "a proxy":
             net.appoint("Eve", "Ada")
             net.vote_for("Eve", "yes")
