@@ -46,6 +46,7 @@ async def test_the_chair_is_asked_to_repeat_a_lapsed_vote_until_it_has_a_result(
         chair = await read(hall, ADA, path)
         assert CUT_OFF in chair
         assert "Repeat the vote." in chair
+        assert f"There is no result. {CUT_OFF} " in await read(hall, ADA, f"{path}/minutes")
         assert "The chair has to repeat the vote." in await read(hall, CYD, path)
         assert REQUEST in await read(hall, ADA, "")
         assert REQUEST not in await read(hall, CYD, "")
