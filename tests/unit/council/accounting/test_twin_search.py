@@ -13,7 +13,17 @@ from protocol.log import past_index
 from protocol.log.operation import Draft
 from protocol.log.past_index import PastIndex, RowSet
 from tests.support.councils.account_entries import account, lines_of
-from tests.support.councils.restored_accounts import BEN, DEBT, OLDER_RULES, TWIN_RULES, found_council
+from tests.support.councils.restored_accounts import (
+    ADA,
+    BEN,
+    DEBT,
+    FLAT,
+    FUND,
+    OLDER_RULES,
+    TWIN_RULES,
+    found_council,
+    record,
+)
 
 
 class Graph:
@@ -184,3 +194,14 @@ def test_the_next_entry_costs_no_more_after_many_twins():
         return count_calls(graph.count_debts)
 
     assert measure(200) < 2 * measure(4)
+
+
+def test_four_times_the_reversals_by_a_member_take_about_four_times_the_work():
+    def measure(size):
+        world = found_council()
+        charge = record(world, ADA, (FLAT, -5), (FUND, 5))
+        for _ in range(size):
+            record(world, BEN, (FLAT, 5), (FUND, -5), on=charge)
+        return count_calls(lambda: world.council.book.balances("EUR"))
+
+    assert measure(80) < 5 * measure(20)
