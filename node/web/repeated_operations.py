@@ -63,6 +63,7 @@ async def repeat_operations(visit: VisitDependency, body: RawBody) -> list[Repea
     if not isinstance(envelopes, list) or not all(isinstance(envelope, bytes) for envelope in envelopes):
         raise Malformed("operations", "The body must be a list of envelopes.")
     offered = [_decode_own(visit, envelope).operation for envelope in envelopes]
+    _note_surviving_entries(visit, offered)
     stored = _index_stored_entries(visit, offered)
     return [await _repeat_operation(visit, envelope, stored) for envelope in envelopes]
 
@@ -131,8 +132,25 @@ def _note_replacement(visit: Visit, old: Operation, new: bytes) -> None:
     # Other phones compare the two headers before they agree again (`repeated_decisions.js`).
     header = encode([old.header])
     visit.hall.local.service.save_fact(LOST_HEADER_FACT + (visit.council.id + old.id).hex(), header)
-    updated = load_signed_again(visit.service, visit.council.id) | {old.id.hex(): new.hex()}
+    _save_replacements(visit, {old.id.hex(): new.hex()})
+
+
+def _save_replacements(visit: Visit, more: dict[str, str]) -> None:
+    updated = load_signed_again(visit.service, visit.council.id) | more
     visit.hall.local.service.save_fact(SIGNED_AGAIN_FACT + visit.council.id.hex(), msgspec.json.encode(updated))
+
+
+def _note_surviving_entries(visit: Visit, offered: Sequence[Operation]) -> None:
+    """Note that the stored entries which equal a lost one stand for themselves, and so are no copies of it.
+
+    A phone that has to wait only offers the lost ones the next time.
+    """
+    dag = visit.council.dag
+    entries = [operation for operation in offered if operation.kind in _MONEY_KINDS]
+    lost = {_describe_signing(entry, {}) for entry in entries if entry.id not in dag}
+    ids = [entry.id.hex() for entry in entries if entry.id in dag and _describe_signing(entry, {}) in lost]
+    if ids and _has_lost_data(visit):
+        _save_replacements(visit, {id: id for id in ids})
 
 
 def _has_lost_data(visit: Visit) -> bool:

@@ -87,6 +87,7 @@ def find_hours_entry(
     stored = council.book.entry(id)
     if stored is None or stored.body.unit != MINUTES:
         return None
+    id = stored.id  # The caller can name a twin.
     unconfirmed = [entry for entry in list_entries_to_confirm(council, me) if entry.id == id]
     duplicates = _find_possible_duplicates(
         council, names, me, unconfirmed, list_hours_entries(council, member=me) if unconfirmed else ()
@@ -234,7 +235,7 @@ def _group_by_author(names: PeopleNames, unconfirmed: Iterable[SignedEntry[Entry
 
 def _count_comments(council: Council, id: bytes) -> int:
     count = 0
-    stack = [id]
+    stack = council.book.list_twins(id)
     while stack:
         replies = council.talk.thread.get(stack.pop(), ())
         count += len(replies)

@@ -32,6 +32,7 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
     entry = visit.council.book.entry(id)
     if entry is None or not is_money(entry.body.unit):
         return None
+    id = entry.id  # The address can name a twin.
     payment = get_payment(visit.service, visit.council, visit.names, id)
     council = visit.council
     decision = find_decision(council, entry.body.on)
@@ -52,7 +53,11 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
             format_decision_title(visit.service, council, visit.names, decision),
         ),
         decisions=list_decision_choices(visit.service, council, visit.names) if can_name else [],
-        said=list_comments(visit.service, visit.council, visit.names, id),
+        said=[
+            one
+            for twin in council.book.list_twins(id)
+            for one in list_comments(visit.service, council, visit.names, twin)
+        ],
         on=get_reader(visit).language.format_calendar_day(payment.day, get_reader(visit).now),
     )
 

@@ -59,6 +59,7 @@ class Book:
         self._is_sorted = True
         self._twins = TwinEntries(dag, rights, self._operations)
         self._shown: tuple[tuple[int, int], list[SignedEntry[Entry]]] = ((0, 0), [])
+        self._settled: tuple[tuple[int, int], dict[bytes, SignedEntry[Any]]] = ((0, 0), {})
         self._contents = BookContents(
             self._entries,
             self._list_confirmations,
@@ -195,7 +196,7 @@ class Book:
     def _show_all(self, operations: Iterable[SignedEntry[Any]]) -> list[SignedEntry[Any]]:
         """Return those of these entries or bills that stand, as `_show` presents them."""
         standing = self._ledger.map_standing()
-        return [_rename(one, standing) for one in operations if standing.get(one.id, one.id) == one.id]
+        return [_rename(self._settle(one), standing) for one in operations if standing.get(one.id, one.id) == one.id]
 
     def _show(self, operations: Mapping[bytes, SignedEntry[C]], id: bytes) -> SignedEntry[C] | None:
         """Return the entry or bill that stands for `id`, with the standing ids of those that it refers to."""
@@ -203,7 +204,27 @@ class Book:
             return operations.get(id)
         standing = self._ledger.map_standing()
         written = operations.get(standing.get(id, id))
-        return None if written is None else _rename(written, standing)
+        return None if written is None else _rename(self._settle(written), standing)
+
+    def _settle(self, written: SignedEntry[Any]) -> SignedEntry[Any]:
+        """Return an entry or a bill that stands, with the `on` and `mark` that a later twin cannot replace."""
+        if written.body.on is None or written.id not in self._twins.groups:
+            return written
+        state = (self.changes, self._rights.epoch)
+        if self._settled[0] != state:
+            self._settled = (state, {})
+        known = self._settled[1]
+        if written.id not in known:
+            known[written.id] = replace(written, body=self._twins.find_settled(written).body)
+        return known[written.id]
+
+    def list_twins(self, id: bytes, limit: int | None = None) -> list[bytes]:
+        """Return all ids of an entry or a bill: `id` itself, and then those of its twins in the order of the log.
+
+        limit: only consider so many twins, those that were added first.
+        """
+        twins = sorted(self._twins.groups.get(id, [])[:limit], key=get_log_position)
+        return [id, *(twin.id for twin in twins if twin.id != id)]
 
     def _show_ids(self, ids: frozenset[bytes]) -> frozenset[bytes]:
         standing = self._ledger.map_standing()

@@ -15,7 +15,7 @@ from ...log.dag import Dag
 from ...log.past_index import RowSet
 from ..operations.accounts import AccountingBody, Bill, Entry
 from .permissions import AccountingRights
-from .signed_entry import SignedEntry
+from .signed_entry import SignedEntry, get_log_position
 
 __all__ = ["TwinEntries"]
 
@@ -99,6 +99,20 @@ class TwinEntries:
         signing.toggle(self._dag.rows[written.id])
         self.groups.pop(written.id, None)
         return signing.twins
+
+    def find_settled(self, standing: SignedEntry[Any]) -> SignedEntry[Any]:
+        """Return the twin whose `on` and `mark` are shown, given one that stands and has an `on`.
+
+        An author can put a new twin first in the log, and name something else in it. She cannot backdate an epoch, so
+        the twin that an epoch included first is taken, and then the one whose `on` was.
+        """
+        rows = self._dag.rows
+        absorbed = self._dag.absorbed
+
+        def rank(twin: SignedEntry[Any]) -> tuple[object, ...]:
+            return absorbed[rows[twin.id]], absorbed[rows[twin.body.on]], twin.id != standing.id, get_log_position(twin)
+
+        return min(self.groups[standing.id], key=rank)
 
     def _describe(self, written: SignedEntry[Any]) -> Hashable:
         """Return what twins have in common."""

@@ -19,6 +19,8 @@ from protocol.log.operation import ATTACHMENT
 _MAX_COMMENT_FILES = 16
 _MAX_TITLE_LENGTH = 200
 """The longest title that is shown in full within a sentence, in characters."""
+_MAX_TWINS_TRIED = 8
+"""A member can write thousands of twins of a bill, whose text is read once for each share."""
 
 
 def attachment_text(service: CouncilSource, council: Council, operation: bytes, index: int | None) -> str | None:
@@ -26,7 +28,22 @@ def attachment_text(service: CouncilSource, council: Council, operation: bytes, 
     if index is None:
         return None
     content = service.find_attachment(council.id, operation, index)
+    if content is None and (holder := find_holder(service, council, operation, index)) != operation:
+        content = service.find_attachment(council.id, holder, index)
     return None if content is None else content.data.decode("utf-8", "replace")
+
+
+def find_holder(service: CouncilSource, council: Council, operation: bytes, index: int) -> bytes:
+    """Return the operation from which to read an attachment: itself, or a twin of an entry that arrived without it.
+
+    Phones keep their copies of the log without attachments, so an original often returns that way.
+    """
+    if not council.fold.intake.among([operation]):
+        return operation
+    twins = council.book.list_twins(operation, _MAX_TWINS_TRIED)
+    if len(twins) == 1:
+        return operation
+    return next((id for id in twins if content_state(service, council, id, index) != "fetching"), operation)
 
 
 def title_text(service: CouncilSource, council: Council, operation: bytes, index: int | None) -> str | None:
