@@ -14,9 +14,9 @@ from protocol.ids import format_operation_id
 
 
 def list_passed_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
-    """Yield one item for each such vote while it can be answered."""
+    """Yield one item for each such vote while an answer to it can count."""
     for question in list_passed_questions(snapshot.service, snapshot.council):
-        if not question.is_open or snapshot.has_vote_ended(question.deadline):
+        if not question.is_open or question.middle.head.forming or snapshot.has_vote_ended(question.deadline):
             continue
         request = _ask_delegates(question) if question.is_by_vote else _ask_members(question)
         yield PendingItem(

@@ -4,8 +4,12 @@ from node.formats.i18n.languages import Language
 from node.views.schemas.leads import AnswerStanding, SupportedAnswer
 
 
-def describe_standing(standing: AnswerStanding, due: SupportedAnswer | None, language: Language) -> str:
-    """Return `AnswerStanding.summary`. due: the answer that a new count would find in the lead."""
+def describe_standing(standing: AnswerStanding, due: SupportedAnswer | None, enough: int, language: Language) -> str:
+    """Return `AnswerStanding.summary`.
+
+    due: the answer that a new count would find in the lead.
+    enough: the fewest equal answers that can be the commune's vote.
+    """
     if standing.lead is None and standing.deadline is None:
         return language.gettext("None of our answers was in the lead there when voting ended.")
     sentences = []
@@ -14,7 +18,7 @@ def describe_standing(standing: AnswerStanding, due: SupportedAnswer | None, lan
     if standing.is_waiting:
         sentences.append(_describe_waiting(standing, due, language))
     elif standing.lead is None:
-        sentences.append(_describe_lack(standing, due, language))
+        sentences.append(_describe_lack(standing, due, enough, language))
     elif standing.lead.choice is None:
         sentences.append(language.gettext("That cannot be our vote."))
     elif standing.deadline is not None:
@@ -62,16 +66,16 @@ def _describe_waiting(standing: AnswerStanding, due: SupportedAnswer | None, lan
     return waiting
 
 
-def _describe_lack(standing: AnswerStanding, due: SupportedAnswer | None, language: Language) -> str:
+def _describe_lack(standing: AnswerStanding, due: SupportedAnswer | None, enough: int, language: Language) -> str:
     if due is not None:  # Only an answer starts a count, but absences and departures change the numbers too.
         return language.gettext("“%(answer)s” has enough to lead, once another of us gives it.", answer=due.words)
     if not standing.answers:
         return language.gettext("None of us has answered yet.")
     best = max((one.count for one in standing.answers if one.choice != "abstain"), default=0)
-    if best < standing.minimum:
+    if best < enough:
         return language.gettext(
             "No answer is leading yet: at least %(number)s of us must give the same one.",
-            number=language.number(standing.minimum),
+            number=language.number(enough),
         )
     return language.gettext(
         "No answer is leading: none has more than %(number)s of the %(total)s who take a side.",

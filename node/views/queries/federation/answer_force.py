@@ -11,16 +11,12 @@ from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.answer_ballots import list_answer_ballots, needs_answer_ballot
 from node.views.queries.federation.answer_prospect import find_prospect
 from node.views.queries.federation.answer_windows import AnswerWindow, find_voting_seat
-from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
-from node.views.queries.federation.leads import find_lead_standing
+from node.views.queries.federation.instructions import count_needed_answers, own_instruction
+from node.views.queries.federation.leads import count_enough_answers, find_lead_standing
 from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.tier_ballots import TierQuestion
 from protocol.council.council import Council
-from protocol.council.epoch.door import add_door_to_count
-from protocol.council.epoch.motions import count_assents
-from protocol.council.epoch.record import Motion
-from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 
 
@@ -72,7 +68,9 @@ def build_lead_force(service: CouncilSource, home: Council, above: Ballot, *, is
         kind = "lead alone" if delegate is None else "lead"
     council = names.council(ballot.council)
     threshold = home.charter.thresholds["adoption"]
-    return AnswerForce(kind, council, council, standing.minimum, delegate, by, "", threshold, is_consent)
+    return AnswerForce(
+        kind, council, council, count_enough_answers(home, ballot), delegate, by, "", threshold, is_consent
+    )
 
 
 def _add_prospect(force: AnswerForce, tier: TierQuestion, home: Council, choice: object) -> AnswerForce:
@@ -109,11 +107,3 @@ def find_voting_delegate(service: CouncilSource, home: Council, above: Ballot) -
     """Return the name of the delegate who votes for a council in its parent's ballot. None if no one can."""
     seat = find_voting_seat(home, above)
     return None if seat is None else build_seat_vote(service, service.councils[above.council], above, seat).delegate
-
-
-def count_needed_answers(home: Council, parent: bytes, ballot: bytes) -> int:
-    """Return how many members have to give the same answer to a ballot above, for it to become an instruction."""
-    if proposed := list_proposed_instructions(home, ballot):
-        return proposed[0].needed
-    motion = Motion(b"", home.head.number, Instruct(parent, ballot, [(1, 1, "yes")]), {})
-    return add_door_to_count(home.head, motion, count_assents(home.head, motion)).needed

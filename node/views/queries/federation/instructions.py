@@ -10,6 +10,8 @@ from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from node.views.queries.motions.twins import group_twins
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
+from protocol.council.epoch.door import add_door_to_count
+from protocol.council.epoch.motions import count_assents
 from protocol.council.epoch.record import Motion
 from protocol.council.epoch_entry import InstructEntry
 from protocol.council.operations.seats import Instruct
@@ -145,3 +147,11 @@ def list_proposed_instructions(council: Council, ballot: bytes) -> list[Proposed
 
 def _is_same_instruction(effect: object, other: Instruct) -> bool:
     return isinstance(effect, Instruct) and is_same_effect(effect_data(effect.data()), effect_data(other.data()))
+
+
+def count_needed_answers(home: Council, parent: bytes, ballot: bytes) -> int:
+    """Return how many members have to give the same answer to a ballot above, for it to become an instruction."""
+    if proposed := list_proposed_instructions(home, ballot):
+        return proposed[0].needed
+    motion = Motion(b"", home.head.number, Instruct(parent, ballot, [(1, 1, "yes")]), {})
+    return add_door_to_count(home.head, motion, count_assents(home.head, motion)).needed

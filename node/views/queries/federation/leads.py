@@ -19,7 +19,7 @@ from node.views.messages.federation.instructed_answers import describe_instructe
 from node.views.messages.federation.leads import describe_standing
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
-from node.views.queries.federation.instructions import own_instruction
+from node.views.queries.federation.instructions import count_needed_answers, own_instruction
 from node.views.schemas.leads import AnswerStanding, SupportedAnswer
 from protocol.codec import decode, encode
 from protocol.council.council import Council
@@ -72,7 +72,17 @@ def build_answer_standing(service: CouncilSource, home: Council, ballot: Ballot)
     if not standing.counts:
         return standing
     due = None if count.lead is None else given[count.lead]
-    return replace(standing, summary=describe_standing(standing, due, names.language))
+    enough = count_enough_answers(home, ballot)
+    return replace(standing, summary=describe_standing(standing, due, enough, names.language))
+
+
+def count_enough_answers(home: Council, ballot: Ballot) -> int:
+    """Return the fewest equal answers that can be the vote of `home`.
+
+    In a commune of two or three, a decision takes fewer than a lead.
+    """
+    needed = count_needed_answers(home, ballot.council, get_lead_question(ballot))
+    return min(needed, count_fewest_answers(home.coming()))
 
 
 def find_lead_standing(service: CouncilSource, home: Council, ballot: Ballot) -> AnswerStanding | None:

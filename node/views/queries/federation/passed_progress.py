@@ -17,9 +17,9 @@ from node.views.messages.federation.waiting_details import list_asked_notes, wor
 from node.views.messages.motions.effect_lines import list_row_lines
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import takes_votes
-from node.views.queries.federation.answer_force import build_lead_force, count_needed_answers
+from node.views.queries.federation.answer_force import build_lead_force
 from node.views.queries.federation.councils_above import list_paths
-from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
+from node.views.queries.federation.instructions import count_needed_answers, list_proposed_instructions, own_instruction
 from node.views.queries.federation.passed_questions import PassedQuestion, find_passed_question, tally_tier
 from node.views.schemas.asked import PassedVote, TierStanding
 from protocol.council.council import Council
@@ -35,6 +35,8 @@ def describe_passed_force(question: PassedQuestion) -> str | None:
     names = PeopleNames(question.service, home)
     language = names.language
     council = names.council(question.middle.id)
+    if question.middle.head.forming:
+        return language.gettext("%(middle)s has too few members to vote on an answer.", middle=council)
     if question.is_by_vote:
         return describe_answer_force(AnswerForce("delegates", council, names.council(question.parent), 0), language)
     if home.head.forming:
