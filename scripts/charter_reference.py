@@ -322,7 +322,6 @@ def _describe_defaults() -> dict[str, object]:
         "federation_defaults": _tabulate_rules(_FEDERATION, _USUAL),
         "optional_defaults": _tabulate_rules(build_new_charter("commune", "Mill", "", parts), _USUAL),
         "rules": NEWEST_RULES,
-        "federation_rules": _FEDERATION.rules[0],
     }
 
 

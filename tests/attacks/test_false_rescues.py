@@ -6,7 +6,7 @@ import pytest
 
 from node.views.messages.federation.referrals import ballot_needs_endorsement
 from node.views.queries.federation.unasked_votes import is_endorsed_later
-from protocol.council.charter import FEDERATION_RULES, NEWEST_RULES
+from protocol.council.charter import NEWEST_RULES
 from protocol.council.epoch.signatures import sign_replacement
 from protocol.council.federation.epochs_to_carry import build_seat_application
 from protocol.council.operation_outcomes import InsertedOperation
@@ -36,7 +36,7 @@ NOTICE = 7 * DAY + HOUR
 
 
 def found_valley(size):
-    return Valley(size, FEDERATION_RULES)
+    return Valley(size, NEWEST_RULES)
 
 
 def enact(valley, effect, *needs):
@@ -286,13 +286,13 @@ def test_a_seat_that_all_have_endorsed_survives_an_upgrade_in_the_same_week():
     application = apply_for_seat(valley, real)
     valley.move({"kind": "seat", "application": application}, range(3), application)
     (seat,) = valley.council.head.waiting()
-    valley.move(charter_change(valley.world, rules=[FEDERATION_RULES], purpose="to go on"), range(3))
+    valley.move(charter_change(valley.world, rules=[NEWEST_RULES], purpose="to go on"), range(3))
     (upgrade,) = valley.council.head.waiting().keys() - {seat}
     for ballot in [valley.ask(upgrade), valley.ask(seat)]:
         valley.answer(ballot, range(3))
         valley.wait(HOUR)
     valley.wait(8 * DAY)
-    assert valley.council.charter.rules == [FEDERATION_RULES]
+    assert valley.council.charter.rules == [NEWEST_RULES]
     assert is_seated(valley, real)
 
 
@@ -374,17 +374,17 @@ def test_neither_a_lost_teller_nor_a_late_deadline_protects_a_relays_words(days,
 
 
 def test_a_short_ballot_from_before_the_upgrade_takes_no_seat_and_is_shown_as_one_that_waits():
-    valley = Valley(5, NEWEST_RULES)
+    valley = Valley(5, "folkmoot/7")
     people = add_people_without_votes(valley)
-    valley.move(charter_change(valley.world, rules=[FEDERATION_RULES]), range(5))
+    valley.move(charter_change(valley.world, rules=[NEWEST_RULES]), range(5))
     (subject,) = valley.council.head.waiting()
     valley.answer(valley.ask(subject), range(4))
     valley.wait(4 * DAY + 12 * HOUR)
     effect = sign_false_rescue(valley, valley.seats[0], valley.communes[0], people)
     ballot = valley.council.box.ballots[start_vote(valley, effect, range(1, 5), 3 * DAY + HOUR)]
-    assert ballot.charter.rules == [NEWEST_RULES]
+    assert ballot.charter.rules == ["folkmoot/7"]
     valley.wait(2 * DAY + 18 * HOUR)
-    assert valley.council.charter.rules == [FEDERATION_RULES]
+    assert valley.council.charter.rules == [NEWEST_RULES]
     assert ballot.id in valley.council.box.running
     assert is_endorsed_later(valley.communes[0].council, valley.council, ballot)
     assert ballot_needs_endorsement(valley.council, read_effect(effect), ballot)

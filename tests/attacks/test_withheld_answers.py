@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from protocol.council.charter import FEDERATION_RULES
+from protocol.council.charter import NEWEST_RULES
 from protocol.council.federation.trace_legs import build_first_leg, build_next_leg
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.light_client.trace import TRACE_FORMAT, Trace, verify_leg
@@ -15,7 +15,7 @@ from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness
 from tests.support.councils.small_councils import attachment, seed
 from tests.support.federations.traced_decisions import require_valid_trace
 
-pytestmark = pytest.mark.versions(FEDERATION_RULES, in_ci=[FEDERATION_RULES])
+pytestmark = pytest.mark.versions(NEWEST_RULES, in_ci=[NEWEST_RULES])
 
 ALL = range(5)
 MOST = range(3)

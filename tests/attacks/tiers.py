@@ -2,7 +2,7 @@
 
 from itertools import pairwise
 
-from protocol.council.charter import FEDERATION_NOTICE, FEDERATION_RULES, NEWEST_RULES, TELLER_PROFILES, create_charter
+from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, TELLER_PROFILES, create_charter
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import QuorumWorld, leave
 from tests.attacks.valleys import DELEGATE, Valley
@@ -19,7 +19,7 @@ MARGIN = 36 * HOUR
 class Tier(Valley):
     """A federation with the charter that the pages give it. Its members are named by their number."""
 
-    def __init__(self, name, *parents, rules=FEDERATION_RULES, profile="1", **changes):
+    def __init__(self, name, *parents, rules=NEWEST_RULES, profile="1", **changes):
         terms = {
             "endorsement": {"threshold": ["at_least", 2, 3], "notice": 7 * 86_400},
             "durations": {"notice": FEDERATION_NOTICE},
@@ -106,7 +106,7 @@ class Vote:
     """
 
     def __init__(self, height=3, days=9, communes=5, question=PLAIN, **charter):
-        tiers = [Tier("Top", rules=NEWEST_RULES)]
+        tiers = [Tier("Top", rules="folkmoot/7")]
         for level in range(height - 3, -1, -1):
             tiers.insert(0, Tier(f"Tier {level + 2}", tiers[0], **({} if level else charter)))
         tiers[0].seat(communes=communes)

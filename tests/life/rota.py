@@ -102,7 +102,7 @@ class RotaFeature(Feature):
 
     of = ("node.features.rota.pending",)
     usual = (
-        "Ada task; Ada list_; Ben agree 2; Cyd agree 2; Ada a_day - 1; Ben swap; Cyd take; Ada write_hours",
+        "Ada task; Ada list_; Ben agree 2; Cyd agree 2; Ada a_day; Ben swap; Cyd take; Ada a_day - 5; Ada write_hours",
         "Ada task; Ada not_there - 5; Ben list_; Ada agree 3; Cyd agree 3; Ben swap; Ben swap_back; Ada drop_task",
     )
 

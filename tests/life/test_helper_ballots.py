@@ -9,7 +9,7 @@ from protocol.ids import format_operation_id
 from tests.life.busy.phones import sign, sign_motion
 from tests.life.predictions.terminal import build_listing, read_commands
 from tests.life.tiers.district_answers import FERRY, answer_as_delegate, answer_as_member, open_vote
-from tests.life.tiers.region import build_instruction, open_region
+from tests.life.tiers.region import DELEGATES_PASS_ON, build_instruction, open_region
 from tests.support.councils.real_charters import HOUR
 from tests.support.nodes.homes import PASSPHRASE
 
@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
 @pytest.fixture
 async def region(tmp_path):
-    async with open_region(tmp_path, sizes=(3, 5, 3, 3)) as region:
+    async with open_region(tmp_path, sizes=(3, 5, 3, 3), rules=DELEGATES_PASS_ON) as region:
         region.north = region.top.below[0]
         region.barn = barn = region.communes[1]
         host = barn.people[1]

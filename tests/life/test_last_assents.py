@@ -56,8 +56,8 @@ async def test_now_and_the_page_ask_until_he_answers_once(tmp_path: Path, kind: 
 
         assert await read_requests() == []
         story.switch(1)
-        counts = "each of these counts: No, Yes" if story.is_above else "your agreement counts"
-        assert await read_requests() == [f"For now, {counts}"] * 2
+        above = "Until you answer again, none of these helps an answer to lead: No, Yes"
+        assert await read_requests() == [above if story.is_above else "For now, your agreement counts"] * 2
         story.press(0, "yes")
         assert await read_requests() == []
 

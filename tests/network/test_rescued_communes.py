@@ -7,7 +7,7 @@ from contextlib import ExitStack
 import pytest
 
 from node.views.schemas.pending import TurnAnswer
-from protocol.council.rules import FEDERATION_RULES
+from protocol.council.rules import NEWEST_RULES
 from protocol.ids import parse_operation_id
 from protocol.time_units import DAY_MS
 from tests.network.test_federation_start import NAMES, START, Valley, open_person
@@ -55,7 +55,7 @@ def test_two_rescued_communes_unlock_a_federation_of_three(tmp_path):
     with use_clock() as clock, ExitStack() as stack:
         valley = Valley(stack, tmp_path, NAMES[:3], clock)
         alder, *rescued = valley.homes.values()
-        valley.found_and_apply("--rules", FEDERATION_RULES, "--endorsement", "at_least:2/3")
+        valley.found_and_apply("--rules", NEWEST_RULES, "--endorsement", "at_least:2/3")
         valley.type("Alder", *START, *valley.codes.values(), *WAIT)
         for name, home in zip(NAMES[1:], rescued, strict=False):
             valley.read(home)
@@ -100,7 +100,7 @@ def test_moot_says_how_one_member_stops_a_rescue_that_never_happened(tmp_path):
     with ExitStack() as stack:
         valley = Valley(stack, tmp_path, NAMES[:3])
         alder, birch, _ = valley.homes.values()
-        valley.found_and_apply("--rules", FEDERATION_RULES, "--endorsement", "at_least:2/3")
+        valley.found_and_apply("--rules", NEWEST_RULES, "--endorsement", "at_least:2/3")
         valley.type("Alder", *START, *valley.codes.values(), *WAIT)
         valley.read(alder)
         seat = next(one["seat"] for one in list_seats(alder) if one["name"] == "Birch")

@@ -6,13 +6,11 @@ import pytest
 import trio
 from playwright.sync_api import expect
 
-from protocol.council.rules import FEDERATION_RULES
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import sign_motion
 from tests.life.tiers.passed_votes import propose_no
 from tests.life.tiers.region import build_instruction, open_region
 from tests.pages.valleys import press_button, run_hall
-from tests.support.councils.small_councils import default_rules
 from tests.support.pages.phone_keys import KEEP
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
@@ -28,8 +26,7 @@ async def found_region(folder):
 
 
 def test_a_yes_replaces_the_members_answer_and_no_short_vote_is_offered(browser, tmp_path, real_time_moot):
-    with default_rules(FEDERATION_RULES):
-        region, vote, asking = trio.run(found_region, tmp_path)
+    region, vote, asking = trio.run(found_region, tmp_path)
     mill = region.communes[0]
     top = region.top
     delegate, member, _ = mill.people

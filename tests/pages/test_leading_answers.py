@@ -13,8 +13,6 @@ from tests.life.tiers.district_answers import open_vote
 from tests.life.tiers.region import build_instruction, open_region
 from tests.pages.valleys import press_button, run_hall
 from tests.support.councils.real_charters import DAY
-from tests.support.councils.small_councils import default_rules
-from tests.support.federations.leads import LEAD_RULES
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -43,8 +41,7 @@ async def found_region(folder):
 
 
 def test_an_answer_takes_the_lead_and_can_be_changed(browser, tmp_path, real_time_moot):
-    with default_rules(LEAD_RULES):
-        mill, vote, own = trio.run(found_region, tmp_path)
+    mill, vote, own = trio.run(found_region, tmp_path)
     with run_hall(tmp_path, real_time_moot, browser, mill.world, mill.above.world) as hall:
         hall.phones.copies = 0
         phone = hall.of(mill.people[3])

@@ -9,7 +9,8 @@ from playwright.sync_api import expect
 from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, run_hall
 from tests.pages.test_vote_queue import no_vote_waits
 from tests.pages.waiting import wait_until
-from tests.support.harness.releases import PREVIOUS_RELEASE, extract_release
+from tests.support.councils.small_councils import default_rules
+from tests.support.harness.releases import PREVIOUS_RELEASE, PREVIOUS_RELEASE_RULES, extract_release
 from tests.support.harness.repetitions import repetitions
 from tests.support.nodes.node_processes import ROOT
 from tests.support.pages.offline_phones import count_operations, restart_node, wait_until_cached
@@ -26,6 +27,7 @@ WITHOUT_VOTE_RETRIES = "389b21de"
 @pytest.mark.parametrize(
     "release", repetitions([PREVIOUS_RELEASE, WITHOUT_OUTBOX, WITHOUT_VOTE_RETRIES], quick=0, long=2)
 )
+@default_rules(PREVIOUS_RELEASE_RULES)
 def test_key_draft_and_queued_votes_and_comment_outlast_an_upgrade(browser, tmp_path, real_time_moot, release):
     program = extract_release(release, tmp_path / "program")
     with run_hall(tmp_path / "home", program=str(program)) as hall, Phones(browser, hall.url, copies=0) as phones:

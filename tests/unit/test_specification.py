@@ -3,7 +3,7 @@
 import re
 
 from node.formats.documents.specification import list_specification_pages, read_specification
-from protocol.council.rules import NEWEST_RULES
+from protocol.council.rules import CHOOSABLE_RULES
 from scripts.links import ROOT, find_broken_links
 
 PAGES = list_specification_pages()
@@ -43,4 +43,4 @@ def test_the_worked_certificate_prints_what_the_page_shows(monkeypatch, capsys):
     for code, shown in steps:
         exec(code, names)
         assert capsys.readouterr().out == shown
-    assert names["charter"]["rules"] == [NEWEST_RULES]
+    assert set(names["charter"]["rules"]) <= set(CHOOSABLE_RULES), "the example needs retired rules"

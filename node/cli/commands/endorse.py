@@ -130,7 +130,7 @@ def ask(caller: CommandContext, /, text: str, **params: Any) -> None:
 
     If you pass a question on, your communes must answer before the larger council's deadline. By default, they
     get two thirds of the remaining time, such as six days out of nine. They always get at least the time that your
-    charter requires. Under the rules folkmoot/7, only the counting computer passes a question on, and it sets the
+    charter requires. From the rules folkmoot/7 on, only the counting computer passes a question on, and it sets the
     deadline. The command then shows its question, or asks it for a new one if your communes said no.
 
     Arguments:

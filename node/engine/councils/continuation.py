@@ -4,13 +4,13 @@ from node.engine.councils.founding_rules import build_usual_charter, is_founding
 from node.engine.councils.visitor_view import CouncilSource
 from protocol.council.charter import Charter, parse_charter
 from protocol.council.council import Council
-from protocol.council.rules import choose_rules, with_version
+from protocol.council.rules import NEWEST_RULES, get_rules, with_version
 from protocol.errors import Malformed
 from protocol.light_client.epoch_link import read_resumed_epochs
 
 
 def copy_charter(old: Charter, name: str, minimum: int, reason: str, template: str) -> Charter:
-    """Return `old` for a new council with one teller and the newest rules for its template.
+    """Return `old` for a new council with one teller and the newest rules.
 
     Classes and a reviewing council are left out, since they refer to the old members.
 
@@ -24,7 +24,7 @@ def copy_charter(old: Charter, name: str, minimum: int, reason: str, template: s
     # The founder of a federation takes up a place until its start.
     maximum = max(minimum, data["size"]["max"], 50 if template == "federation" else 0)
     size = {"min": minimum, "max": maximum, "reason": old.size.reason.strip() or reason}
-    rules = with_version(old.rules, choose_rules(is_federation=template == "federation"))
+    rules = with_version(old.rules, NEWEST_RULES)
     return parse_charter(data | {"name": name, "template": template, "size": size, "tellers": "1", "rules": rules})
 
 
@@ -35,8 +35,8 @@ def is_charter_copied(old: Charter, new: Charter) -> bool:
         actual = new.data()
     except Malformed:  # The newest rules do not allow the old terms.
         return False
-    # A federation may have been continued by people, or before federations got a version of their own.
-    copy["rules"] = with_version(copy["rules"], choose_rules(is_federation=False, present=new.rules))
+    if new.behaviour.one_door:  # An earlier release may have made the copy.
+        copy["rules"] = with_version(copy["rules"], get_rules(new.rules).version)
     compared = (copy.keys() | actual.keys()) - {"name", "purpose", "template", "size", "tellers"}
     return all(copy.get(part) == actual.get(part) for part in compared)
 

@@ -22,7 +22,7 @@ from node.web.components.motions.rule_controls import Control, Option, read_numb
 from node.web.components.motions.rule_proposal import render_rule_form
 from node.web.visits import Visit, VisitDependency
 from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES, VERSIONS
-from protocol.council.rules import choose_rules
+from protocol.council.rules import NEWEST_RULES, get_rules
 
 _MAX_DAYS: Final = 365
 _MAX_PROXIES: Final = 20
@@ -108,7 +108,8 @@ def _build_charter(visit: Visit, query: Mapping[str, str]) -> dict[str, Any]:
     rules = _read_rules(query, language)
     shares = data.pop("shares", None)
     others = [rule for rule in data["rules"] if rule not in {*VERSIONS, ASSEMBLY_RULES, SHARES_RULES}]
-    version = choose_rules(is_federation=False, present=data["rules"])
+    present = get_rules(data["rules"])
+    version = present.version if present.one_door else NEWEST_RULES  # Any other upgrade is a decision of its own.
     data |= {"rules": [version, *others, ASSEMBLY_RULES], "assembly": build_assembly_rules(rules)}
     if rules.counts == "heads":
         return data

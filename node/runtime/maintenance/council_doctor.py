@@ -35,6 +35,7 @@ from node.views.schemas.pending import TurnAnswer
 from node.views.schemas.seats import RepairAnswer, SeatsAnswer
 from node.views.schemas.teller_exchange import TellerExchangeAnswer
 from node.views.schemas.ways import WaysAnswer, WaysAsked
+from protocol.council.rules import NEWEST_RULES
 
 STANDSTILL_CHECK: Final = "decisions"
 """The check that reports a council which does not decide, for a reason that may lie outside this computer."""
@@ -137,7 +138,7 @@ def examine_council(client: Client, line: CouncilLine) -> Iterator[Finding]:
             "Install the latest version of Folkmoot here, then restart the node.",
         )
     seats = client.get(f"/v1/councils/{line.council}/seats", SeatsAnswer)
-    yield from examine_outdated_nodes(client, name, line, has_seats=bool(seats.seats))
+    yield from examine_outdated_nodes(client, name, line, seats)
     splits = list(_examine_splits(client, name, seats))
     yield from splits
     yield from _examine_parents(seats, name, line)
@@ -275,7 +276,7 @@ def _examine_splits(client: Client, name: str, seats: SeatsAnswer) -> Iterator[F
         repair = client.get(f"/v1/councils/{seats.council}/seats/repair", RepairAnswer)
         advice = repair.obstacle or "The repair is decided, but the common council has not followed yet."
         if repair.needs_rules is not None:
-            advice += f" To propose them: moot motion charter --rules folkmoot/7 -c {repair.needs_rules[:15]}"
+            advice += f" To propose them: moot motion charter --rules {NEWEST_RULES} -c {repair.needs_rules[:15]}"
         elif repair.steps:
             advice = (
                 f"Some decisions were lost. To repair this, the members type: moot seat resume -c {seats.council[:15]}"

@@ -4,15 +4,13 @@ from collections.abc import Iterator
 from typing import Final
 
 from node.client import Client
-from node.views.messages.rule_versions import (
-    describe_node_owners,
-    find_upgrade,
-    list_outdated_nodes,
-    list_unknown_nodes,
-)
+from node.formats.i18n.english import TERMINAL_LANGUAGE
+from node.views.messages.motions.rule_upgrade import describe_upgrade
+from node.views.messages.rule_versions import describe_node_owners, list_outdated_nodes, list_unknown_nodes
 from node.views.schemas import CharterAnswer, CouncilLine, ListedNode
 from node.views.schemas.maintenance import Finding
-from protocol.council.rules import Rules, get_rules
+from node.views.schemas.seats import SeatsAnswer
+from protocol.council.rules import NEWEST_RULES, Rules, get_rules
 
 _RISK_FEW_DECIDE: Final = "while others are away, the remaining members can decide alone about members, the charter and the counting computers."
 _RISK_OLD_MOTION: Final = "something that was rejected, or has since been decided otherwise, can still take effect if one more member agrees to an old motion."
@@ -28,10 +26,10 @@ _RISK_FEDERATION: Final = "delegates can withhold or reverse their communes' ans
 """What can go wrong under older versions of the rules, as a clause to show."""
 
 
-def examine_outdated_nodes(client: Client, name: str, line: CouncilLine, *, has_seats: bool) -> Iterator[Finding]:
+def examine_outdated_nodes(client: Client, name: str, line: CouncilLine, seats: SeatsAnswer) -> Iterator[Finding]:
     """Yield a finding if some nodes run a program too old for the version of the protocol rules that a council uses.
 
-    If a newer version would help the council, also yield a finding about that, with the nodes that are too old for it.
+    If there is a newer version, also yield a finding about that, with the nodes that are too old for it.
 
     name: the council's name.
     line: the council's entry in the API's list of councils.
@@ -46,11 +44,11 @@ def examine_outdated_nodes(client: Client, name: str, line: CouncilLine, *, has_
             message=f"{name}: {describe_node_owners(outdated)} cannot follow decisions, because the version of Folkmoot there is too old for the council's rules.",
             advice="Install the latest version there.",
         )
-    upgrade = find_upgrade(rules, has_seats=has_seats)
-    if upgrade is None or line.members < 2:
+    if NEWEST_RULES in rules or line.members < 2:
         return
+    has_seats = bool(seats.seats)
     steps = []
-    if outdated := list_outdated_nodes(nodes, [upgrade]):
+    if outdated := list_outdated_nodes(nodes, [NEWEST_RULES]):
         steps.append(f"install the latest version of Folkmoot on {describe_node_owners(outdated)}")
     elif unknown := list_unknown_nodes(nodes):
         steps.append(
@@ -60,16 +58,18 @@ def examine_outdated_nodes(client: Client, name: str, line: CouncilLine, *, has_
         steps.append("ask every commune to install the latest version of Folkmoot")
     first_step = f"{', and '.join(steps)}. Then: " if steps else ""
     choice = f" -c {line.council[:15]}" if has_seats else ""  # Its delegates' nodes also have their communes.
+    present = get_rules(rules)
+    upgrade = describe_upgrade(present, TERMINAL_LANGUAGE, has_seats=has_seats, has_parents=bool(seats.parents))
     yield Finding(
         check="rules",
         state="note",
-        message=f"{name}: {_describe_risk(get_rules(rules))}",
-        advice=f"To change that: {first_step}moot motion charter --rules {upgrade}{choice}",
+        message=f"{name}: {_describe_risk(present, has_seats=has_seats)} {upgrade}",
+        advice=f"To switch: {first_step}moot motion charter --rules {NEWEST_RULES}{choice}",
     )
 
 
-def _describe_risk(rules: Rules) -> str:
-    """Return the worst thing that can go wrong under an older version of the rules."""
+def _describe_risk(rules: Rules, *, has_seats: bool) -> str:
+    """Say that there are newer rules, after the worst thing that can go wrong under these."""
     risks = {
         _RISK_FEW_DECIDE: rules.minimum_of_all_members,
         _RISK_OLD_MOTION: rules.decisions_in_sequence,
@@ -77,6 +77,7 @@ def _describe_risk(rules: Rules) -> str:
         _RISK_NO_RESULT: rules.timely_votes_always_count,
         _RISK_SPLIT: rules.twins_count_together,
         _RISK_MINORITY: rules.one_door,
-        _RISK_FEDERATION: rules.ballots_accept_rescues,
+        _RISK_FEDERATION: rules.ballots_accept_rescues or not has_seats,
     }
-    return next((risk for risk, is_prevented in risks.items() if not is_prevented), "newer rules are available.")
+    worst = next((risk for risk, is_prevented in risks.items() if not is_prevented), None)
+    return "newer rules are available." if worst is None else f"{worst} Newer rules are available."

@@ -1,11 +1,10 @@
-"""Find the version of the protocol's rules that a council is offered, and the nodes whose software is too old."""
+"""Find the nodes whose software is too old for a version of the protocol's rules."""
 
 from collections.abc import Sequence
 from typing import Final
 
 from node.formats.i18n.languages import gettext_noop
 from node.views.schemas.nodes import ListedNode
-from protocol.council.rules import choose_rules
 
 FORMER_TELLER_WARNING: Final = gettext_noop(
     "A former counting computer is still counting a vote. The new rules would leave that vote without effect, so wait for its result."
@@ -13,12 +12,6 @@ FORMER_TELLER_WARNING: Final = gettext_noop(
 CHOICES_WARNING: Final = gettext_noop(
     "Proposing this withdraws the open invitations with which people could join without asking us. You can invite them again."
 )
-
-
-def find_upgrade(rules: Sequence[str], *, has_seats: bool) -> str | None:
-    """Return the version to offer a council whose charter lists `rules`, or None if no newer one gives it anything."""
-    version = choose_rules(is_federation=has_seats, present=rules)
-    return None if version in rules else version
 
 
 def list_outdated_nodes(nodes: Sequence[ListedNode], rules: Sequence[str]) -> list[ListedNode]:

@@ -24,7 +24,6 @@ from node.web.components.successors import find_own_federation
 from node.web.operations import submit_from_browser
 from node.web.visits import AccessDenied, Visit, VisitDependency, get_visit
 from protocol.council.charter import FEDERATION_NOTICE, create_charter, parse_charter
-from protocol.council.rules import choose_rules
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import MAX_ENVELOPE, decode_envelope
 from protocol.time_units import DAY_SECONDS
@@ -75,7 +74,6 @@ def draft_founding(visit: VisitDependency, data: JSONBody[NewParentCouncil]) -> 
         "federation",
         collapse_spaces(data.name),
         collapse_spaces(data.purpose),
-        rules=[choose_rules(is_federation=True)],
         durations={"notice": FEDERATION_NOTICE},
         endorsement={"threshold": ENDORSEMENT_THRESHOLD, "notice": data.days * DAY_SECONDS},
     )

@@ -16,7 +16,7 @@ from node.web.components.motions.rule_proposal import render_rule_form
 from node.web.components.motions.rule_rows import find_change_page, list_rules
 from node.web.visits import Visit, VisitDependency
 from protocol.council.charter import parse_charter
-from protocol.council.rules import choose_rules, with_version
+from protocol.council.rules import NEWEST_RULES, with_version
 from protocol.time_units import DAY_SECONDS
 
 _REMARKS: Final = {
@@ -46,8 +46,7 @@ def show_rule_form(visit: VisitDependency, rule: FromQuery[str] = "", name: From
     if not page.startswith("rules/change"):
         return Redirect(f"{visit.path}/{page or 'rules'}")
     if rule == "rules":
-        version = choose_rules(is_federation=bool(visit.council.coming().seats), present=base.rules)
-        newest = {**base.data(), "rules": with_version(base.rules, version)}
+        newest = {**base.data(), "rules": with_version(base.rules, NEWEST_RULES)}
         return render_rule_form(visit, lambda: newest, title=language.gettext("Better rules are available"))
     form = RuleForm(visit, base, (rule, name), dict(visit.browser.query_params))
     read = form.read_size if rule in ("size.min", "size.max") else form.read

@@ -14,7 +14,7 @@ from node.views.messages.motions.charter_notes import get_name
 from node.views.messages.motions.charter_sentences import SECTIONS, word_changes
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.councils_above import list_paths
-from node.web.components.motions.rule_rows import build_sections, find_change_page, view_changes
+from node.web.components.motions.rule_rows import build_sections, describe_own_upgrade, view_changes
 from node.web.delegate_roles import find_represented_council, list_parent_visits
 from node.web.effect_views import EffectView
 from node.web.pages.rule_form import LINKED_CHANGES, render_linked_change
@@ -102,8 +102,7 @@ def _render_rules(visit: Visit, council: Council, page: str, section: str) -> Re
         asks_about_all=charter.behaviour.delegates_only_propose,
         home_path=None if home is None else home.path,
         can_shrink=is_inside and council.head.forming and charter.behaviour.one_door,
-        can_upgrade=is_inside and not council.head.forming and bool(find_change_page(visit, ("rules", ""))),
-        has_seats=is_federation,
+        upgrade=describe_own_upgrade(visit) if is_inside else "",
     )
 
 

@@ -143,6 +143,8 @@ async def _endorse(phones: Phones, valley: BusyFederation, turnout: Turnout) -> 
         for commune in undecided:
             if own_instruction(commune.council, *key):
                 phones.note(commune, "answers by the votes of a few")
+            elif commune.seat in valley.council.box.ballots[ballot].obedience():
+                phones.note(commune, "answers by a lead")
         phones.wait(2 * DAY)
 
 
@@ -248,7 +250,7 @@ async def force_repairs(phones: Phones, valley: BusyFederation) -> bool:
             (valley.needs_suspension, {"kind": "suspend", "suspended": True}),
         ):
             if is_needed(commune) and valley.list_delegates():
-                _hold_vote(phones, valley, valley.list_delegates(), 5, effect={**effect, "seat": commune.seat})
+                _hold_vote(phones, valley, valley.list_delegates(), 8, effect={**effect, "seat": commune.seat})
                 await _endorse(phones, valley, EVERYONE)
                 if not is_needed(commune):
                     return True

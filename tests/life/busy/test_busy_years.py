@@ -35,7 +35,7 @@ def test_councils_decide_or_are_offered_a_new_start(tmp_path):
 
 def test_federations_decide_or_are_offered_a_new_start(tmp_path):
     assert play_stories(tmp_path, 18, 129, LOCKED_FEDERATION, REPAIRED_FEDERATION) >= {
-        "answers by the votes of a few",
+        "answers by a lead",
         "renews a mandate by a vote",
         "lets a mandate expire",
         "recalls its delegate by a vote",

@@ -14,7 +14,7 @@ from tests.life.predictions.law import Fault
 from tests.life.predictions.region import TITLE, YES_OR_NO, Story, delegates_vote, map_counted_choices
 from tests.life.predictions.regular_reader import RegularReader
 from tests.life.tiers.district_answers import open_rival, open_vote
-from tests.life.tiers.region import Region, build_instruction, open_region
+from tests.life.tiers.region import DELEGATES_PASS_ON, Region, build_instruction, open_region
 from tests.support.councils.real_charters import DAY, HOUR
 
 CONDUCTS: Final = ("silent", "contrary", "rival")
@@ -83,11 +83,11 @@ def _judge_warnings(story: _Dispute) -> Iterator[Fault]:
 
 async def check_delegates(folder: Path, conduct: str, days: int) -> list[Fault]:
     """Compare what members read each day with North's vote, if they ignore it and if they heed it."""
-    async with open_region(folder / "reading") as region:
+    async with open_region(folder / "reading", rules=DELEGATES_PASS_ON) as region:
         story = _Dispute(region)
         assert await story.run(conduct, days, heeds=False) == "yes"
         faults = list(_judge_warnings(story))
-    async with open_region(folder / "heeding") as region:
+    async with open_region(folder / "heeding", rules=DELEGATES_PASS_ON) as region:
         counted = await _Dispute(region).run(conduct, days, heeds=True)
     if counted != "no":
         faults.append(Fault("remedy", "/now", f"We did all that we were told, and the region counted {counted}."))

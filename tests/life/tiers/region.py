@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from itertools import count
 from pathlib import Path
-from typing import Any
+from typing import Any, Final
 
 from node.engine.councils.submission_result import Accepted, AlreadyStored
 from node.engine.councils.visitor_view import VisitorView
@@ -16,15 +16,19 @@ from node.engine.home.keystore import NodeKeys
 from node.engine.serialization.key_offers import CouncilAddress
 from node.views.messages.federation.waiting_details import word_question
 from node.views.queries.federation.report_exchange import ReportExchange, write_report
+from protocol.council.rules import NEWEST_RULES
 from protocol.council.voting.ballot import Ballot
 from tests.attacks.councils import leave
 from tests.life.busy.phones import sign, sign_motion
 from tests.life.page_elements import Element, parse_page
 from tests.life.tiers.councils import Term, Tier
 from tests.support.councils.real_charters import DAY, HOUR
-from tests.support.councils.small_councils import Person, seed, wire
+from tests.support.councils.small_councils import Person, default_rules, seed, wire
 from tests.support.federations.federations import build_mandate, submit_application
 from tests.support.pages.page_client import PageClient, open_pages
+
+DELEGATES_PASS_ON: Final = "folkmoot/7"
+"""The last rules under which a district's delegates open its ballots on a vote above. Later, its teller does."""
 
 
 @dataclass
@@ -202,17 +206,22 @@ def build_instruction(parent: Tier, ballot: bytes, choice: Any) -> dict[str, Any
 
 @asynccontextmanager
 async def open_region(
-    folder: Path, sizes: Sequence[int] = (3, 3, 3, 3), days: Sequence[int] = (90, 90, 90, 90), reviewed: str = ""
+    folder: Path,
+    sizes: Sequence[int] = (3, 3, 3, 3),
+    days: Sequence[int] = (90, 90, 90, 90),
+    reviewed: str = "",
+    rules: str = NEWEST_RULES,
 ) -> AsyncIterator[Region]:
     """Found Riverland, of North (Mill, Barn and Dock) and South (Hill). Each council's first member is its delegate.
 
     sizes, days: for each commune, its people and the length of its first mandate.
     reviewed: North or Riverland, if the commune Watch is to review its texts.
     """
-    communes = [Tier(name, size=size) for name, size in zip(("Mill", "Barn", "Dock", "Hill"), sizes, strict=True)]
-    reviewers = {reviewed: Tier("Watch", size=3)} if reviewed else {}
-    north = Tier("North", *communes[:3], reviewer=reviewers.get("North"))
-    top = Tier("Riverland", north, Tier("South", communes[3]), days=14, reviewer=reviewers.get("Riverland"))
+    with default_rules(rules):
+        communes = [Tier(name, size=size) for name, size in zip(("Mill", "Barn", "Dock", "Hill"), sizes, strict=True)]
+        reviewers = {reviewed: Tier("Watch", size=3)} if reviewed else {}
+        north = Tier("North", *communes[:3], reviewer=reviewers.get("North"))
+        top = Tier("Riverland", north, Tier("South", communes[3]), days=14, reviewer=reviewers.get("Riverland"))
     terms = dict(zip(communes, days, strict=True)) | dict.fromkeys(reviewers.values(), max(days))
     # Only a node that the region lists honours passes. It lacks the teller's key, so that it does not count.
     world, keys = communes[0].world, NodeKeys(seed("node", top.name), seed("teller", "elsewhere"))

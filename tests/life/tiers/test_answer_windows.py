@@ -12,7 +12,7 @@ from tests.life.busy.phones import list_forms, open_planned_ballot, sign, sign_m
 from tests.life.predictions.claims import mark_ends
 from tests.life.predictions.terminal import build_listing, read_commands
 from tests.life.tiers.district_answers import FERRY, answer_as_delegate, open_vote
-from tests.life.tiers.region import build_instruction, open_region
+from tests.life.tiers.region import DELEGATES_PASS_ON, build_instruction, open_region
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, build_adoption
 from tests.support.nodes.homes import PASSPHRASE
 from tests.vectors.council_histories import charter_change
@@ -64,7 +64,7 @@ async def ask_about_text(region):
 
 
 async def test_each_reader_gets_one_deadline_for_a_vote(tmp_path):
-    async with open_region(tmp_path) as region:
+    async with open_region(tmp_path, rules=DELEGATES_PASS_ON) as region:
         barn = region.communes[1]
         delegate, member, _ = barn.people
         list_hall(region, member)
@@ -79,7 +79,7 @@ async def test_each_reader_gets_one_deadline_for_a_vote(tmp_path):
 
 
 async def test_a_text_has_the_communes_deadline_and_its_tallies_follow_the_answers(tmp_path):
-    async with open_region(tmp_path) as region:
+    async with open_region(tmp_path, rules=DELEGATES_PASS_ON) as region:
         mill, barn, _, _ = region.communes
         north = barn.above
         member = barn.people[1]
@@ -118,7 +118,7 @@ async def test_a_text_has_the_communes_deadline_and_its_tallies_follow_the_answe
 
 
 async def test_those_without_a_vote_are_not_asked(tmp_path):
-    async with open_region(tmp_path, reviewed="North") as region:
+    async with open_region(tmp_path, reviewed="North", rules=DELEGATES_PASS_ON) as region:
         barn = region.communes[1]
         reviewer = barn.above.reviewer
         _, voter, shareless = barn.people

@@ -27,15 +27,12 @@ from node.views.queries.federation.tier_drafts import plan_tier_votes
 from node.views.queries.federation.vote_time import VoteTime, describe_short_vote, find_vote_time
 from node.views.schemas.ballot_drafts import MOVED_DEADLINE, STANDARD_WORDS, BallotAsked, TierAnswerAsked
 from protocol.codec import decode, encode
-from protocol.council.rules import FEDERATION_RULES
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import open_planned_ballot, sign, sign_motion
 from tests.life.tiers.district_answers import open_vote
 from tests.life.tiers.passed_votes import open_answer_ballots, pass_down, propose_no
 from tests.life.tiers.region import build_instruction, open_region
 from tests.support.councils.real_charters import DAY, HOUR
-from tests.support.councils.small_councils import default_rules
-from tests.support.federations.leads import LEAD_RULES
 from tests.support.federations.towers import build_tower
 from tests.support.harness.typist import type_line
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home
@@ -45,12 +42,11 @@ pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
 @pytest.fixture
 async def region(tmp_path):
-    with default_rules(FEDERATION_RULES):
-        async with open_region(tmp_path) as region:
-            region.north = region.top.below[0]
-            region.mill = region.communes[0]
-            region.service = region.hall.node.service
-            yield region
+    async with open_region(tmp_path) as region:
+        region.north = region.top.below[0]
+        region.mill = region.communes[0]
+        region.service = region.hall.node.service
+        yield region
 
 
 def draft_instruction(region, vote, days):
@@ -274,20 +270,19 @@ async def test_a_script_can_answer_before_the_tellers_have_asked_and_later_deleg
 async def test_an_assent_that_only_approves_the_delegates_answer_warns_and_names_a_command_that_gives_it(
     tmp_path, capsys
 ):
-    with default_rules(LEAD_RULES):
-        async with open_region(tmp_path, sizes=(9, 3, 3, 3)) as region:
-            region.service = region.hall.node.service
-            region.mill = mill = region.communes[0]
-            vote, asking = await propose_no(region)
-            effect = build_instruction(region.top.below[0], asking, "yes")
-            motion = mill.world.move(mill.people[2], effect)
-            await region.sync()
-            member = mill.people[1]
+    async with open_region(tmp_path, sizes=(9, 3, 3, 3)) as region:
+        region.service = region.hall.node.service
+        region.mill = mill = region.communes[0]
+        vote, asking = await propose_no(region)
+        effect = build_instruction(region.top.below[0], asking, "yes")
+        motion = mill.world.move(mill.people[2], effect)
+        await region.sync()
+        member = mill.people[1]
 
-            def act(_):
-                run_moot("assent", format_operation_id(motion), "-c", mill.id)
-                assert list_own_answers(region, member, vote) == []
-                run_moot(*capsys.readouterr().err.partition("To do both: moot ")[2].split()[:5])
+        def act(_):
+            run_moot("assent", format_operation_id(motion), "-c", mill.id)
+            assert list_own_answers(region, member, vote) == []
+            run_moot(*capsys.readouterr().err.partition("To do both: moot ")[2].split()[:5])
 
-            await use_api(region, member, act)
-            assert list_own_answers(region, member, vote) == ["no"]
+        await use_api(region, member, act)
+        assert list_own_answers(region, member, vote) == ["no"]

@@ -2,6 +2,7 @@
 
 import pytest
 
+from node.engine.councils.passed_questions import REPORT_MARGIN_MS
 from tests.life.predictions.region import TITLE, Story
 from tests.life.predictions.terminal import read_commands
 from tests.life.tiers.region import open_region
@@ -15,7 +16,7 @@ async def test_a_second_reading_ends_the_districts_first_ballot(tmp_path):
         story = Story(region, "Riverland", "text")
         await story.play(["a_quarter_hour_passes", "it_is_sent_back"])
         assert len(story.north.council.box.running) == 2
-        end = story.find_ballot(story.north).body.deadline
+        end = story.find_ballot(story.north).body.deadline - REPORT_MARGIN_MS
         for path in ("", "/proposals"):
             assert list_ends(await read(region, story.reader, path)) == [end], path
         listed = await read_commands(region.hall, story.reader, TITLE, [("endorse", "list", "-c", story.home.id)])

@@ -9,6 +9,7 @@ from node.views.pending.inbox import list_inbox_items
 from node.views.queries.federation.federation_warnings import build_federation_margins
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import sign, sign_motion
+from tests.life.tiers.passed_votes import open_answer_ballots
 from tests.life.tiers.region import Region, build_instruction, open_region
 from tests.support.councils.real_charters import DAY, build_adoption
 from tests.support.councils.small_councils import Person
@@ -57,6 +58,7 @@ async def test_those_who_leave_are_warned_and_a_district_below_its_minimum_asks_
         body = {"epoch": top.council.head.digest, "question": question, "title": 0, "deadline": region.now + 14 * DAY}
         vote = sign(top, top.list_acting()[0], "ballot.open", body, texts=("A ferry?",))
         await region.wait()
+        await open_answer_ballots(region)
 
         def list_askers() -> list[str]:
             councils = [service.councils[tier.council.id] for tier in (mill, north)]

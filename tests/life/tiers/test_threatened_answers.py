@@ -11,7 +11,7 @@ from tests.life.predictions.claims import mark_end
 from tests.life.predictions.region import map_counted_choices
 from tests.life.predictions.terminal import read_commands
 from tests.life.tiers.district_answers import FERRY, answer_as_delegate, answer_as_member, open_rival, open_vote
-from tests.life.tiers.region import build_instruction, open_region
+from tests.life.tiers.region import DELEGATES_PASS_ON, build_instruction, open_region
 from tests.life.tiers.test_answer_windows import get_path, list_hall, read
 from tests.support.councils.real_charters import DAY, HOUR
 
@@ -20,7 +20,7 @@ pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
 @pytest.fixture
 async def region(tmp_path):
-    async with open_region(tmp_path) as region:
+    async with open_region(tmp_path, rules=DELEGATES_PASS_ON) as region:
         region.north = region.top.below[0]
         region.barn = region.communes[1]
         region.reader = region.barn.people[1]
@@ -163,7 +163,7 @@ async def test_a_ballot_on_only_the_other_answer_does_not_start_the_vote_on_ours
 
 
 async def test_a_ballot_on_our_answer_does_not_end_the_warning_if_its_terms_can_defeat_it(tmp_path):
-    async with open_region(tmp_path, sizes=(5, 4, 7, 3)) as region:
+    async with open_region(tmp_path, sizes=(5, 4, 7, 3), rules=DELEGATES_PASS_ON) as region:
         region.north = region.top.below[0]
         region.barn = region.communes[1]
         region.reader = region.barn.people[1]

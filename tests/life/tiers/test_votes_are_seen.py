@@ -8,11 +8,13 @@ from node.views.pending import delegates_votes, parent_councils, tier_questions
 from node.views.pending.inbox import list_inbox_items
 from node.views.pending.registry import list_answer_notes
 from node.views.queries.federation.unasked_votes import is_endorsed_later
+from protocol.council.rules import NEWEST_RULES
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import open_planned_ballot, sign, sign_motion, vote
 from tests.life.predictions.terminal import build_listing, read_commands
 from tests.life.tiers.councils import Tier
-from tests.life.tiers.region import Region, build_instruction, open_region
+from tests.life.tiers.passed_votes import open_answer_ballots
+from tests.life.tiers.region import DELEGATES_PASS_ON, Region, build_instruction, open_region
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, build_adoption
 from tests.support.federations.federations import build_mandate
 from tests.vectors.council_histories import charter_change
@@ -85,13 +87,14 @@ async def list_faults(region: Region, votes: list[Vote], commune: Tier, state: s
     return faults
 
 
-async def play(folder) -> list[str]:
+async def play(folder, rules) -> list[str]:
     """Take communes through the states of a seat, while their district and their region hold every kind of vote."""
-    async with open_region(folder, sizes=(4, 4, 4, 3), days=(90, 90, 4, 90)) as region:
+    async with open_region(folder, sizes=(4, 4, 4, 3), days=(90, 90, 4, 90), rules=rules) as region:
         mill, barn, dock, _ = region.communes
         north = barn.above
         earlier = {id for tier in (north, region.top) for id in tier.council.box.ballots}
         votes = [*open_every_kind(north), *open_every_kind(region.top)]
+        await open_answer_ballots(region)
         first, second = barn.people[:2]
         recall = {"kind": "recall", "parent": north.council.id}
         faults = await list_faults(region, votes, barn, "sitting", first)
@@ -122,12 +125,15 @@ async def play(folder) -> list[str]:
 
         await region.wait((DAYS + 1) * DAY)
         ballots = [one for tier in (north, region.top) for one in tier.council.box.ballots.values()]
-        assert {one.id for one in ballots if one.certified} - earlier == {one.id for one in votes}
+        assert {one.id for one in ballots if one.certified and one.opener is not None} - earlier == {
+            one.id for one in votes
+        }
         return faults
 
 
-async def test_each_member_sees_every_vote_once(tmp_path):
-    assert await play(tmp_path) == []
+@pytest.mark.parametrize("rules", [NEWEST_RULES, pytest.param(DELEGATES_PASS_ON, marks=pytest.mark.long)])
+async def test_each_member_sees_every_vote_once(tmp_path, rules):
+    assert await play(tmp_path, rules) == []
 
 
 async def test_the_law_finds_votes_that_are_hidden_because_an_approval_could_follow(tmp_path, monkeypatch):
@@ -137,7 +143,7 @@ async def test_the_law_finds_votes_that_are_hidden_because_an_approval_could_fol
     monkeypatch.setattr(parent_councils, "is_left_to_delegates", is_hidden)
     monkeypatch.setattr(tier_questions, "is_left_to_tier", lambda home, question: bool(question.above.body.effect))
     monkeypatch.setattr(delegates_votes, "_is_unasked", lambda *_: False)
-    faults = await play(tmp_path)
+    faults = await play(tmp_path, DELEGATES_PASS_ON)
     for state in ("sitting", "away", "substitute", "recalled"):
         for kind in ("text in North", "rules in North", "seat in North", "text in Riverland"):
             assert f"{state}, {kind}: unseen" in faults

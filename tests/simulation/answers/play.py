@@ -11,7 +11,7 @@ from node.engine.councils.passed_questions import TIER_TITLE
 from node.engine.councils.question_words import QuestionWords, format_words, read_carried_words
 from node.engine.federation import teller_messages
 from node.views.queries.federation import implied_answers
-from protocol.council.charter import FEDERATION_RULES
+from protocol.council.charter import NEWEST_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness
 from tests.support.federations.answering_tiers import (
@@ -114,7 +114,7 @@ class _Play:
         for tier in tower.tiers[:-1]:
             if tier.find_answer(self._old) or tier.find_answer(_INVENTED):
                 raise BrokenLaw("no question", f"{tier.name} has answered a question that no one is asking")
-        if story.rules == FEDERATION_RULES and any(tier.is_accepted(id) for tier, id in self._retitled):
+        if story.rules == NEWEST_RULES and any(tier.is_accepted(id) for tier, id in self._retitled):
             raise BrokenLaw("words", "the communes' answers count under a title that a delegate has chosen")
         return Ending(self._diary.find_majority(story.top - 1), counted)
 
@@ -134,7 +134,7 @@ class _Play:
     def _is_asked(self, place):
         """Return whether the communes of a tier can read the question in its log."""
         tier = self._tower.tiers[place]
-        if self._story.rules != FEDERATION_RULES:
+        if self._story.rules != NEWEST_RULES:
             return True  # Older rules carry no words, but are not to fail for that alone.
         ballots = tier.list_answer_ballots(self._question)
         shown = {read_carried_words(tier.service, one).words for one in ballots if one.body.text is not None}

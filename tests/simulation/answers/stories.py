@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from random import Random
 from typing import NamedTuple
 
-from protocol.council.charter import FEDERATION_RULES
+from protocol.council.charter import NEWEST_RULES
 
 MARGIN_HOURS = 36
 CHOICES = {"majority-simple/1": ("yes", "no", "abstain"), "consent/1": ("agree", "disagree", "abstain", "block")}
@@ -82,7 +82,7 @@ class Story:
     rule: str = "majority-simple/1"
     founder_stays: bool = False
     liar: tuple[int, str] | None = None
-    rules: str = FEDERATION_RULES
+    rules: str = NEWEST_RULES
 
     @property
     def top(self):

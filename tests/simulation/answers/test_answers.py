@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from protocol.council.charter import NEWEST_RULES
 from tests.support.harness.repetitions import repetitions
 
 from . import planted_faults
@@ -74,7 +73,7 @@ def test_older_rules_break_the_guarantee(plot):
     story = Story((MOST_SAY_YES, *plot))
     assert play_story(story).counted == "yes"
     with pytest.raises(BrokenLaw, match="guarantee"):
-        play_story(replace(story, rules=NEWEST_RULES))
+        play_story(replace(story, rules="folkmoot/7"))
 
 
 def test_five_tiers_answer_in_seven_and_a_half_days_against_all_delegates():

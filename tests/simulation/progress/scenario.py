@@ -12,6 +12,8 @@ from protocol.council.rules import NEWEST_RULES
 from tests.simulation.count.council import build_setup
 from tests.simulation.count.signature_cache import cache_signature_checks
 from tests.support.councils.council_replicas import Program
+from tests.support.councils.small_councils import default_rules
+from tests.support.harness.releases import PREVIOUS_RELEASE_RULES
 
 from .laws import play
 from .planted_faults import FAULTS
@@ -72,6 +74,7 @@ def run_story(scenario: Scenario, choose_program: Callable[[str], Program | None
     return Result(story, None)
 
 
+@default_rules(PREVIOUS_RELEASE_RULES)
 def run_beside(scenario: Scenario, earlier: Program) -> Result:
     """Play a story in which about half of the honest tellers run an earlier release.
 

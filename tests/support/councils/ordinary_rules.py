@@ -1,14 +1,12 @@
-"""The versions of the rules that differ for a council without seats."""
+"""The versions of the rules among which the random stories of a single council choose."""
 
 from typing import Final
 
-from protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION
+from protocol.council.rules import NEWEST_RULES, RETIRED_RULES, RULES_BY_VERSION
 
 __all__ = ["ORDINARY_RULES"]
 
 ORDINARY_RULES: Final = {
-    name: rules
-    for name, rules in RULES_BY_VERSION.items()
-    if rules.ticket_version <= RULES_BY_VERSION[NEWEST_RULES].ticket_version
+    name: rules for name, rules in RULES_BY_VERSION.items() if name in {*RETIRED_RULES, NEWEST_RULES}
 }
-"""The oldest first. Seeds choose among these, so a version for federations changes no story of a single council."""
+"""The oldest first. The newest stands for all that have the door, so that a new version changes no seed's choice."""

@@ -20,7 +20,7 @@ from node.engine.federation.endorsement_ballots import EndorsementBallots
 from node.engine.storage.store import Store
 from node.engine.tellers.relayed_questions import check_with_parent
 from node.views.messages.federation.waiting_details import word_question, write_ballot_sheet
-from protocol.council.charter import FEDERATION_NOTICE, FEDERATION_RULES, TELLER_PROFILES, create_charter
+from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, TELLER_PROFILES, create_charter
 from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.teller_tasks.next_action import TellerTasks
@@ -90,7 +90,7 @@ class Tier(Valley):
         one, there is a sole teller.
     """
 
-    def __init__(self, name, *parents, liar=None, notice=FEDERATION_NOTICE, rules=FEDERATION_RULES, **changes):
+    def __init__(self, name, *parents, liar=None, notice=FEDERATION_NOTICE, rules=NEWEST_RULES, **changes):
         profile = "1" if liar is None else "4"
         terms = {
             "endorsement": {"threshold": ["at_least", 2, 3], "notice": 7 * 86_400},

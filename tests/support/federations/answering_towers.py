@@ -11,7 +11,7 @@ from node.engine.councils.council_service import CouncilService
 from node.engine.federation.answer_ballots import AnswerBallots
 from node.engine.storage.store import Store
 from node.views.messages.federation.waiting_details import write_ballot_sheet
-from protocol.council.rules import FEDERATION_RULES
+from protocol.council.rules import NEWEST_RULES
 from tests.attacks.councils import leave
 from tests.support.councils.small_councils import wire
 from tests.support.federations.towers import DAY, build_tower, set_clocks
@@ -23,7 +23,7 @@ FERRY, TEXT = "A ferry?", "It would cross every hour."
 class AnsweringTower:
     """Each middle tier has only the seat below it. The top also has its founder, who opens the `vote`."""
 
-    def __init__(self, folder, height, rules=FEDERATION_RULES, start=0, **terms):
+    def __init__(self, folder, height, rules=NEWEST_RULES, start=0, **terms):
         self.tiers = build_tower(height, start=start, ways=(), rules=[rules], **terms)
         self._files = (folder / f"{number}.db" for number in count())
         self.home, self.top = self.tiers[0], self.tiers[-1]

@@ -10,8 +10,9 @@ from node.views.queries.federation.answer_ballots import compute_answer_deadline
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness, build_setup_charter
-from tests.support.councils.small_councils import Person, World
+from tests.support.councils.small_councils import Person, World, default_rules
 from tests.support.federations.endorsing_federations import TieredWorld, found_federation
+from tests.support.federations.leads import WITHOUT_LEADS
 from tests.vectors.council_histories import run_tellers
 
 
@@ -27,12 +28,17 @@ def _found_commune(name: str, size: int, terms: dict[str, Any]) -> TieredWorld:
 
 
 class AskedCommunes:
-    """The communes have these `sizes`, and `terms` change their charters. `home` is the first, Cedar."""
+    """The communes have these `sizes`, and `terms` change their charters. `home` is the first, Cedar.
 
-    def __init__(self, *sizes: int, clock: int = 0, **terms: Any) -> None:
+    above: the federation's rules. By default it counts no leads, so that the communes need a vote on their answer.
+    """
+
+    def __init__(self, *sizes: int, clock: int = 0, above: str = WITHOUT_LEADS, **terms: Any) -> None:
         communes = [_found_commune(*one, terms) for one in zip(("Cedar", "Birch", "Dale"), sizes, strict=False)]
         rule = {"threshold": ["at_least", 2, 3], "notice": 7 * 86_400}
-        self.valley, self.home = found_federation(*communes, name="Valley", endorsement=rule), communes[0]
+        with default_rules(above):
+            self.valley = found_federation(*communes, name="Valley", endorsement=rule)
+        self.home = communes[0]
         self.tiers = [*communes, self.valley]
         self.start = max(clock, *(one.world.clock for one in self.tiers))
         for one in self.tiers:

@@ -14,6 +14,8 @@ from tests.vectors.council_histories import cast_in_ballot, run_tellers
 
 LEAD_RULES = "folkmoot/9"
 """The first version of the rules under which a leading answer is recorded and counted."""
+WITHOUT_LEADS = "folkmoot/8"
+"""The last version under which answers are only advice until their commune decides."""
 
 
 def found_commune(name, size, rules=LEAD_RULES, **terms):

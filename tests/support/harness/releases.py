@@ -10,6 +10,8 @@ from node.support.system import lock_file
 _ROOT = Path(__file__).parents[3]
 PREVIOUS_RELEASE = "625948792"
 """The commit of 0.6.0, the only other release that is tested in one council with this program."""
+PREVIOUS_RELEASE_RULES = "folkmoot/7"
+"""The rules that it gives to new councils."""
 
 
 def extract_release(commit: str, folder: Path, *more: str) -> Path:

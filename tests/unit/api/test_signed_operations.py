@@ -23,7 +23,6 @@ from protocol.ids import format_operation_id
 from protocol.log.operation import Draft, Envelope, decode_envelope
 from tests.support.councils.small_councils import Person, World, attachment, small_charter, wire
 from tests.support.federations.federation_starts import found_valley
-from tests.support.federations.leads import LEAD_RULES
 from tests.support.files.source_files import ROOT, relative_path
 from tests.support.pages.page_client import PageClient, _asked, open_pages
 from tests.unit.features.test_groups import sign_group_founding
@@ -137,32 +136,6 @@ async def test_no_program_can_propose_rules_under_which_a_minority_takes_over(ha
         _, answer = await post(hall, "/v1/operations?dry=true", sign(hall, kind, {"effect": effect}))
         rule = answer.get("refused", [answer])[0].get("rule")
         assert (rule == "rules-retired") == (int(version.removeprefix("folkmoot/")) < 7), version
-
-
-@pytest.mark.trio
-async def test_no_route_founds_or_proposes_rules_that_are_not_offered(hall: PageClient) -> None:
-    charter = hall.world.charter
-    unoffered = {**charter.data(), "rules": [LEAD_RULES]}
-    effect = CharterChange(unoffered, charter.digest()).data()
-
-    def change_rules(founding: bytes) -> bytes:
-        body = decode_envelope(founding).operation.body
-        body = body | {"charter": body["charter"] | {"rules": [LEAD_RULES]}}
-        draft = Draft(b"", ADA.device(), 0, (), hall.world.clock, "council.found", body, ())
-        return draft.signed(ADA.device_seed()).encode()
-
-    proposals = [sign(hall, kind, {"effect": effect}) for kind in ("motion.move", "ballot.open", "assembly.open")]
-    requests = [
-        *(("/v1/operations", one) for one in proposals),
-        ("/operations", proposals[0]),
-        ("/v1/operations", change_rules(found(hall, hall.world.clock))),
-        ("/c/{council}/above/found", change_rules(found(hall, hall.world.clock))),
-        ("/c/{council}/continue/found", change_rules(found_successor(hall, hall.world.clock))),
-    ]
-    for route, body in requests:
-        _, answer = await post(hall, route, body)
-        assert answer.get("refused", [answer])[0]["rule"] == "rules-unoffered", route
-    assert [len(council) for council in hall.node.service.councils.values()] == [len(hall.world.council)]
 
 
 @pytest.mark.slow

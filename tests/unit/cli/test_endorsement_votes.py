@@ -21,7 +21,8 @@ pytestmark = pytest.mark.slow
 
 
 def test_an_answer_is_a_vote_only_on_request(tmp_path, real_time_moot):
-    asked, home = AskedCommunes(12, clock=time.time_ns() // 1_000_000 - HOUR), Home(tmp_path / "home")
+    asked = AskedCommunes(12, clock=time.time_ns() // 1_000_000 - HOUR)
+    home = Home(tmp_path / "home")
     for name, who in zip(("ana", "ben"), asked.home.people, strict=False):
         keystore = Keystore(home.config.keys_dir, cost=CHEAP, entropy=lambda size, who=who: who.device_seed()[:size])
         keystore.create(name, PASSPHRASE.encode(), who.seed)

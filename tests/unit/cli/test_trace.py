@@ -12,12 +12,11 @@ import pytest
 
 from node.engine.home.keystore import Keystore
 from node.views.schemas import Outcome
-from protocol.council.charter import FEDERATION_RULES
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from protocol.light_client.trace import TRACE_FORMAT, Trace
 from protocol.light_client.trace_leg import TraceLeg
 from protocol.log.operation import Content, decode_envelope
-from tests.support.councils.small_councils import Person, default_rules, wire
+from tests.support.councils.small_councils import Person, wire
 from tests.support.federations.brought_traces import bring_traces_down
 from tests.support.federations.federation_ballots import SIMPLE
 from tests.support.federations.traced_decisions import ChainLevel, CouncilChain
@@ -167,8 +166,7 @@ def test_a_decision_that_cannot_be_traced_is_reported(held: TraceNodes, tmp_path
 
 
 def test_an_answer_is_followed_through_four_tiers_with_the_two_lowest_logs(tmp_path: Path) -> None:
-    with default_rules(FEDERATION_RULES):
-        chain = CouncilChain(*map(ChainLevel, ("land", "region", "valley", "mill")))
+    chain = CouncilChain(*map(ChainLevel, ("land", "region", "valley", "mill")))
     question = format_operation_id(chain.decide([[1, 1, "no"]], names_question=True)[0])
     bring_traces_down(tmp_path, chain)
     with run_in_thread(tmp_path / "member") as node:

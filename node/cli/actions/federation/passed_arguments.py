@@ -30,7 +30,7 @@ def pick_question_to_pass(signer: Signer, query: str, words: str) -> AskedItem:
     if not question.can_pass:
         raise Refused(
             "pass-rules",
-            f"Arguments only travel once all councils from {signer.council.name} to {question.council_name} use the rules folkmoot/7. Leave out --pass to tell your own council.",
+            f"Arguments only travel once all councils from {signer.council.name} to {question.council_name} use the rules folkmoot/7 or later. Leave out --pass to tell your own council.",
         )
     if len(words) > MAX_ARGUMENT_LENGTH:
         raise Refused(

@@ -80,11 +80,13 @@ def review_new_charter(charter: "Charter", people: int | None, *, voters_decide:
     people: how many members are expected; None for as many as the charter allows.
     """
     from node.client.charters import build_new_charter
+    from protocol.council.rules import VERSIONS
 
     if voters_decide:
         check_voters_decide(charter)
-    usual = build_new_charter("commune", charter.name, "", {})
-    print_notes(_list_warnings(usual.data(), charter.data(), people or charter.size.max))
+    usual = build_new_charter("commune", charter.name, "", {}).data()
+    usual["rules"] = [name for name in charter.rules if name in VERSIONS]  # A new council gives up no rules.
+    print_notes(_list_warnings(usual, charter.data(), people or charter.size.max))
 
 
 def fetch_effect_warnings(signer: "MemberSigner", effect: Mapping[str, Any]) -> list[str]:

@@ -20,6 +20,7 @@ from node.views.schemas.seats import RepairAnswer
 from protocol.codec import decode, encode
 from protocol.council.operations.kinds import Effect
 from protocol.council.operations.seats import Resume
+from protocol.council.rules import NEWEST_RULES
 from protocol.log.operation import MAX_PARTS
 
 
@@ -49,7 +50,7 @@ def resume(caller: CommandContext, /, after: str | None, wait: bool, seconds: fl
     repair = _fetch_repair(signer)
     if repair.obstacle is not None:
         advice = (
-            f" To propose them: moot motion charter --rules folkmoot/7 -c {council_argument(signer.client, repair.needs_rules)}"
+            f" To propose them: moot motion charter --rules {NEWEST_RULES} -c {council_argument(signer.client, repair.needs_rules)}"
             if repair.needs_rules
             else ""
         )

@@ -27,6 +27,7 @@ from node.views.messages.motions.effect_sentences import EffectWording, word_sen
 from node.views.messages.motions.effect_wording import word_effect
 from node.views.messages.motions.frozen_wording import SHEET_TEXTS, SHEET_TITLES, get_variant, list_sheet_lines
 from node.views.messages.motions.rule_changes import list_new_behaviours
+from node.views.messages.motions.rule_upgrade import list_upgrade_costs
 from node.views.messages.people import PeopleNames, find_name_at_home
 from node.views.messages.tellers.tellers import describe_handover
 from protocol.council.charter import Charter
@@ -169,7 +170,8 @@ def _list_charter_notes(old: Charter, new: Charter, language: Language) -> Itera
             "The communes are asked only about texts and rules. The delegates decide everything else, including which communes belong."
         )
     yield from warn_of_older_rules(old, new, language)
-    yield from map(language.gettext, list_new_behaviours(old.rules, new.rules))
+    yield from list_upgrade_costs(old.behaviour, new.behaviour, language, has_seats=True)
+    yield from map(language.gettext, list_new_behaviours(old.rules, new.rules, has_seats=True))
 
 
 def word_question(

@@ -9,6 +9,7 @@ from node.views.messages.federation.majorities import count_majorities, list_vot
 from node.views.messages.motions.charter_prices import list_charter_warnings
 from node.views.messages.motions.charter_sentences import RuleChange, word_changes
 from node.views.messages.motions.rule_changes import describe_vote_observers, list_new_behaviours
+from node.views.messages.motions.rule_upgrade import list_upgrade_costs
 from node.views.messages.people import PeopleNames
 from protocol.council.charter import Charter
 from protocol.council.council import Council
@@ -98,6 +99,7 @@ def list_warnings(council: Council, old: Charter, new: Charter, language: Langua
     members = council.coming().members.values()
     voters = sum(member.has_vote for member in members)
     warnings = list_charter_warnings(old.data(), new.data(), voters, language)
+    warnings += list_upgrade_costs(old.behaviour, new.behaviour, language, has_seats=bool(council.head.seats))
     if new.size != old.size and (conflict := describe_size_conflict(council, new.size.min, new.size.max, language)):
         warnings.append(conflict)
     if (
@@ -126,7 +128,8 @@ def list_consequences(
     council: Council, names: PeopleNames, old: Charter, new: Charter, language: Language
 ) -> list[str]:
     """List what follows from a change but is not in its sentences, such as what a newer version does differently."""
-    lines = [language.gettext(text) for text in list_new_behaviours(old.rules, new.rules)]
+    behaviours = list_new_behaviours(old.rules, new.rules, has_seats=bool(council.head.seats))
+    lines = [language.gettext(text) for text in behaviours]
     if new.secret and not old.secret:
         lines.append(describe_vote_observers(council, names, language))
     if new.check is not None and (old.check is None or old.check.council != new.check.council):

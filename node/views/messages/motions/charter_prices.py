@@ -34,7 +34,7 @@ def describe_prices(charter: Charter, members: int, language: Language) -> Choic
 def list_charter_warnings(
     before: Mapping[str, Any], after: Mapping[str, Any], members: int, language: Language
 ) -> list[str]:
-    """Warn of a new charter that lets a minority vote or admit, has new classes, or gives up a federation's rules.
+    """Warn of a new charter that lets a minority vote or admit, has new classes, or goes back to older rules.
 
     before, after: charters as plain data. An invalid one cannot take effect, and gets no warning.
     """
@@ -57,14 +57,21 @@ def list_charter_warnings(
 
 
 def warn_of_older_rules(old: Charter, new: Charter, language: Language) -> list[str]:
-    """Warn a federation that returns to an older version, such as the one that ordinary councils get."""
-    if new.behaviour.answers_follow_question or not old.behaviour.answers_follow_question:
-        return []
-    return [
-        language.gettext(
-            "This goes back to older rules. Delegates could again withhold or reverse their communes’ answer, and lost counting computers could block the federation."
-        )
-    ]
+    """Warn a council that returns to an older version, with the worst that it loses."""
+    is_federation = old.template == "federation" or old.endorsement is not None
+    if is_federation and old.behaviour.answers_follow_question and not new.behaviour.answers_follow_question:
+        return [
+            language.gettext(
+                "This goes back to older rules. Delegates could again withhold or reverse their communes’ answer, and lost counting computers could block the federation."
+            )
+        ]
+    if old.behaviour.answers_lead and not new.behaviour.answers_lead:
+        return [
+            language.gettext(
+                "This goes back to older rules. A commune’s leading answer would no longer count, an outage could reverse an assembly’s vote, and an entry in the accounts could count twice after a restore."
+            )
+        ]
+    return []
 
 
 def _warn_of_classes(old: Charter, new: Charter, language: Language) -> list[str]:

@@ -10,7 +10,8 @@ from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
 from protocol.council.council import Council
 from protocol.council.rules import Rules, get_rules
 
-_BEHAVIOUR_TEXTS: Final[tuple[tuple[Callable[[Rules], bool], str], ...]] = (
+_Behaviour = tuple[Callable[[Rules], bool], str]
+_BEHAVIOUR_TEXTS: Final[tuple[_Behaviour, ...]] = (
     (
         lambda rules: rules.rights_change_at_decision,
         gettext_noop("Decisions take effect when we make them, not when a computer receives them."),
@@ -64,6 +65,36 @@ _BEHAVIOUR_TEXTS: Final[tuple[tuple[Callable[[Rules], bool], str], ...]] = (
         ),
     ),
     (
+        lambda rules: rules.entries_have_twins,
+        gettext_noop("If a phone sends an entry in our accounts again after a restore, it counts only once."),
+    ),
+    (
+        lambda rules: rules.closings_by_author,
+        gettext_noop("Only the author of a text can make it close a period of our accounts."),
+    ),
+)
+"""The behaviours that members are told about when a newer version of the rules brings them, with their sentences."""
+_TEXTS_WITHOUT_SEATS: Final[tuple[_Behaviour, ...]] = (
+    (
+        lambda rules: rules.sole_teller_can_lapse,
+        gettext_noop(
+            "If our only counting computer is cut off during an assembly’s vote, and the missing votes could reverse the result, the vote has to be repeated."
+        ),
+    ),
+    (
+        lambda rules: rules.answers_lead,
+        gettext_noop(
+            "Until we decide how to answer a federation, the answer that leads among us counts as our vote there. That does not apply to changes of the federation’s members, rules or counting computers."
+        ),
+    ),
+    (
+        lambda rules: rules.mandates_continue_term,
+        gettext_noop("Adding a substitute, or giving a delegate a new key, uses up none of the delegate’s terms."),
+    ),
+)
+"""The same for a council of people."""
+_TEXTS_WITH_SEATS: Final[tuple[_Behaviour, ...]] = (
+    (
         lambda rules: rules.answers_follow_question,
         gettext_noop(
             "Where communes have the last word, they also decide the answer to a yes-or-no vote in a larger federation. If more than half of them give the same answer in time, the delegates cannot withhold or outvote it."
@@ -76,26 +107,17 @@ _BEHAVIOUR_TEXTS: Final[tuple[tuple[Callable[[Rules], bool], str], ...]] = (
         ),
     ),
     (
-        lambda rules: rules.answers_lead,
-        gettext_noop(
-            "In a commune, those who answer a federation’s question can decide our vote there. It takes a sixth of us and at least three, who are more than half of those who take a side. The federation needs these rules too."
-        ),
-    ),
-    (
         lambda rules: rules.leads_count,
         gettext_noop(
             "In a federation, a commune’s leading answer counts as its vote, unless it has decided another. That does not apply to changes of the federation’s members, rules or counting computers."
         ),
     ),
-    (
-        lambda rules: rules.answers_follow_question,
-        gettext_noop(
-            "Every commune needs the latest version of Folkmoot on its computers, but keeps its own rules. With an older version, it still decides its own matters, but cannot take part in the federation until it updates."
-        ),
-    ),
 )
-"""The behaviours that members are told about when a newer version of the rules brings them, with their sentences."""
-_BEHAVIOUR_TEXTS_BY_RULE: Final[dict[str, tuple[Callable[[Rules], bool], str]]] = {
+"""The same for a federation."""
+_COMMUNES_UPDATE: Final = gettext_noop(
+    "Every commune needs the latest version of Folkmoot on its computers, but keeps its own rules. With an older version, it still decides its own matters, but cannot take part in the federation until it updates."
+)
+_BEHAVIOUR_TEXTS_BY_RULE: Final[dict[str, _Behaviour]] = {
     ASSEMBLY_RULES: (
         lambda rules: rules.assemblies_convened,
         gettext_noop(
@@ -112,10 +134,11 @@ _BEHAVIOUR_TEXTS_BY_RULE: Final[dict[str, tuple[Callable[[Rules], bool], str]]] 
 """The same for behaviours that only matter to a council whose charter lists a certain rule."""
 
 
-def list_new_behaviours(old_rules: Any, new_rules: Any) -> list[str]:
+def list_new_behaviours(old_rules: Any, new_rules: Any, *, has_seats: bool) -> list[str]:
     """List what changes for a council that adopts newer versions of the protocol's rules, in sentences.
 
     old_rules, new_rules: the old and the new value of the charter's field `rules`.
+    has_seats: whether the council is a federation.
     """
     if not (isinstance(old_rules, list) and isinstance(new_rules, list)):
         return []
@@ -123,9 +146,13 @@ def list_new_behaviours(old_rules: Any, new_rules: Any) -> list[str]:
     new = get_rules(new_rules)
     texts = [
         *_BEHAVIOUR_TEXTS,
+        *(_TEXTS_WITH_SEATS if has_seats else _TEXTS_WITHOUT_SEATS),
         *(_BEHAVIOUR_TEXTS_BY_RULE[rule] for rule in _BEHAVIOUR_TEXTS_BY_RULE if rule in new_rules),
     ]
-    return [text for applies, text in texts if applies(new) and not applies(old)]
+    lines = [text for applies, text in texts if applies(new) and not applies(old)]
+    if has_seats and new.answers_follow_question and new.ticket_version > old.ticket_version:
+        lines.append(_COMMUNES_UPDATE)
+    return lines
 
 
 def describe_vote_observers(council: Council, names: PeopleNames, language: Language) -> str:

@@ -13,8 +13,8 @@ from node.formats.texts.text_diff import diff_texts
 from node.views.messages.motions import charter_sentences as sentences
 from node.views.messages.motions.charter_notes import Needed, count_needed, describe_extension_cap, get_name
 from node.views.messages.motions.effect_sentences import EffectWording
+from node.views.messages.motions.rule_upgrade import describe_upgrade
 from node.views.messages.people import PeopleNames
-from node.views.messages.rule_versions import find_upgrade
 from node.views.schemas.effects import EffectRow
 from node.web import hooks
 from node.web.components.motions.rule_controls import NO_SECOND_VOTE, SECOND_VOTE
@@ -22,6 +22,7 @@ from node.web.effect_views import EffectView, lay_out
 from node.web.visits import Visit
 from protocol.council.charter import ASSEMBLY_RULES, GROUP_RULES, SHARES_RULES, Charter
 from protocol.council.council import Council
+from protocol.council.rules import NEWEST_RULES
 
 _MARKED: Final = re.compile("\x02([^\x03]*)\x03")
 """A value between two control characters, which quoted words cannot contain."""
@@ -64,12 +65,23 @@ def find_change_page(visit: Visit, rule: sentences.Rule) -> str:
         return ""
     if field.startswith(_WITHOUT_FORM):
         return ""
-    if field == "rules" and find_upgrade(state.charter.rules, has_seats=bool(state.seats)) is None:
+    if field == "rules" and NEWEST_RULES in state.charter.rules:
         return ""
     if field == f"rules.{SHARES_RULES}" or (field == f"rules.{ASSEMBLY_RULES}" and state.charter.assembly is None):
         links = hooks.list_links.collect(visit.service.faults, visit, "rules")
         return next((link.page for link in links if link.page == "assembly/rules"), "")
     return f"rules/change?{urlencode({'rule': field} | ({'name': name} if name else {}))}"
+
+
+def describe_own_upgrade(visit: Visit) -> str:
+    """Say what the newest rules would give and cost the reader's council. Empty if it cannot move to them."""
+    if not find_change_page(visit, ("rules", "")):
+        return ""
+    state = visit.council.coming()
+    language = visit.names.language
+    return describe_upgrade(
+        state.charter.behaviour, language, has_seats=bool(state.seats), has_parents=bool(state.parents)
+    )
 
 
 def build_sections(visit: Visit, council: Council, *, is_first: bool = False) -> dict[str, list[RuleRow]]:

@@ -17,7 +17,6 @@ from node.engine.tellers.relayed_questions import check_with_parent
 from node.formats.parsing.effect_sheet import format_sheet, parse_sheet
 from node.views.messages.federation.waiting_details import write_ballot_sheet
 from node.views.queries.federation.requested_instructions import describe_instruct_effect
-from protocol.council.charter import NEWEST_RULES
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
@@ -386,7 +385,7 @@ async def test_each_of_two_parents_gets_the_answer_to_its_own_question(tmp_path,
 
 @pytest.mark.parametrize(
     ("region", "top"),
-    [({}, {"visibility": "members"}), ({"rules": NEWEST_RULES}, {}), ({"endorsement": None}, {})],
+    [({}, {"visibility": "members"}), ({"rules": "folkmoot/7"}, {}), ({"endorsement": None}, {})],
     ids=["a closed debate", "older rules", "no endorsement"],
 )
 async def test_nothing_is_passed_down_by_itself_through(run, mock_clock, region, top):

@@ -56,7 +56,8 @@ async def test_as_many_equal_answers_as_promised_bind_and_one_fewer_does_not(tmp
                         ballot,
                     )
                 promise = await read_promise(region, commune, ballot)
-                assert ("that is our vote in North" if hers else "our delegate has no say") in promise
+                assert "that is our vote in North" in promise
+                assert ("Otherwise we do not approve" in promise) == (hers is None)
                 needed = int(re.search(r"(\d) of us", promise)[1])
                 sign_motion(commune, commune.people[1 : 1 + needed - missing], build_instruction(north, ballot, ours))
         await region.wait(HOUR)

@@ -16,14 +16,16 @@ from node.views.queries.federation.instructions import list_proposed_instruction
 from node.views.queries.federation.member_answers import map_member_answers
 from protocol.council.operations.members import leave_message, revocation_message
 from protocol.council.operations.seats import Instruct
+from protocol.council.rules import NEWEST_RULES
 from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
 from protocol.counting.rules import COUNTING_RULES
 from protocol.ids import format_operation_id
 from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
 from protocol.tellers.ballot_question import BallotQuestion, check_choice, tally_votes
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, AssemblyCouncil
-from tests.support.councils.small_councils import World, wire
+from tests.support.councils.small_councils import World, default_rules, wire
 from tests.support.federations.federations import decide
+from tests.support.federations.leads import WITHOUT_LEADS
 from tests.support.federations.towers import DAY, build_tower, set_clocks
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.rescues import enrol_device
@@ -158,8 +160,9 @@ def test_a_winner_at_home_is_ahead_of_every_loser(rule):
 class Vote:
     """A vote at the top of a tower, whose commune has twelve members. The first is its delegate."""
 
-    def __init__(self, question, height=2, charter=None, **terms):
-        self.tiers = build_tower(height, *"ABCDEFGHIJKL", **(charter or {}))
+    def __init__(self, question, height=2, charter=None, rules=NEWEST_RULES, **terms):
+        with default_rules(rules):
+            self.tiers = build_tower(height, *"ABCDEFGHIJKL", **(charter or {}))
         self.home, self.top = self.tiers[0], self.tiers[-1]
         self.world, self.people = self.home.world, self.home.people
         self.end = self.top.world.clock + 30 * DAY
@@ -217,7 +220,7 @@ def map_totals(totals):
 @pytest.mark.slow
 @pytest.mark.trio
 async def test_totals_fill_the_ballot_and_stay_in_the_record_after_the_motions_expire(tmp_path):
-    vote = Vote(BUDGET)
+    vote = Vote(BUDGET, rules=WITHOUT_LEADS)
     for place, ticks in enumerate([[0], [0, 3], [0, 3], [0, 2], [0, 2], [0], [0, 3]], 1):
         vote.answer(place, [[one, 1] for one in ticks])
     async with open_pages(tmp_path, vote.world) as hall:
@@ -294,7 +297,7 @@ async def test_each_member_counts_once_with_her_latest_valid_answer(tmp_path):
 
 @pytest.mark.trio
 async def test_later_answers_are_not_held_against_the_delegate_and_a_majority_still_binds(tmp_path):
-    vote = Vote(APPROVAL)
+    vote = Vote(APPROVAL, rules=WITHOUT_LEADS)
     vote.answer(1, [1])
     vote.cast([1])
     motion = vote.answer(2, [0])
@@ -314,7 +317,7 @@ async def test_later_answers_are_not_held_against_the_delegate_and_a_majority_st
 
 @pytest.mark.trio
 async def test_a_vote_that_came_first_is_not_called_disobedient(tmp_path):
-    vote, words = Vote(APPROVAL), "voted before our answers, and has not changed it."
+    vote, words = Vote(APPROVAL, rules=WITHOUT_LEADS), "voted before our answers, and has not changed it."
     vote.cast([1])
     motion = vote.answer(1, [0])
     async with open_pages(tmp_path, vote.world) as hall:
@@ -396,6 +399,6 @@ async def test_advice_rises_through_a_middle_tier_and_each_record_shows_its_own_
         for who, page in ((0, f"//c/{middle}/federation/{top}/delegate"), (1, f"/federation/{top}")):
             record = await hall.page(vote.people[who], page)
             assert re.search(
-                r"<b>One of our delegates answered\. Their advice: Roof\. [^<]+ voted for Van\.</b>", record
+                r"<b>One of our communes answered\. Their advice: Roof\. [^<]+ voted for Van\.</b>", record
             )
         assert f"<b>{totals.summary}</b>" in await hall.page(vote.people[1], vote.record)

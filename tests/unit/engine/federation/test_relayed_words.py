@@ -3,6 +3,7 @@
 import pytest
 import trio
 
+from node.engine.councils.relayed_leads import LEAD_MARK
 from node.engine.councils.relayed_words import read_copy, read_relayed_words
 from node.engine.tellers.relayed_questions import check_relay
 from protocol.log.operation import Envelope
@@ -48,7 +49,8 @@ async def test_other_tellers_decline_a_relay_of_a_relay_with_altered_words(tmp_p
     if kind == "text":
         lies += [(title, f"We will never do this: {text}")]
         lies += [(title.replace(word, "Paint"), text) for word in ("Heat", "Union")]
-    relays = [tower.forge(2, *words) for words in ((title, text), *lies)]
+    marks = [LEAD_MARK] if kind == "text" else []
+    relays = [tower.forge(2, *words, marks=marks) for words in ((title, text), *lies)]
     for logs in ((2, 3), (2, 3, 4)):
         async with tower.open_node(*logs) as teller:
             assert [check_relay(teller, one) for one in relays] == [True] + [False] * len(lies)

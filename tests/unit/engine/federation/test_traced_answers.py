@@ -5,8 +5,6 @@ import pytest
 from node.formats.charts.trace import draw_trace
 from node.formats.documents.trace_text import describe_trace, summarize_trace
 from node.views.queries.federation.traces import get_parent_decision
-from protocol.council.charter import FEDERATION_RULES
-from tests.support.councils.small_councils import default_rules
 from tests.support.federations.brought_traces import bring_traces_down
 from tests.support.federations.false_reports import on_a_node
 from tests.support.federations.federation_ballots import SIMPLE
@@ -23,8 +21,7 @@ from tests.vectors.council_histories import open_ballot
     ids=["four tiers", "five tiers"],
 )
 def test_a_member_traces_the_question_down_to_her_own_vote(tmp_path, names, answer, last_line):
-    with default_rules(FEDERATION_RULES):
-        chain = CouncilChain(*map(ChainLevel, names))
+    chain = CouncilChain(*map(ChainLevel, names))
     question = chain.decide([[1, 1, answer]], names_question=True)[0]
     bring_traces_down(tmp_path, chain)
     *_, valley, mill = chain.floors
@@ -45,8 +42,7 @@ def test_a_member_traces_the_question_down_to_her_own_vote(tmp_path, names, answ
 
 @pytest.mark.parametrize(("answer", "shown"), [("abstain", "abstain"), ("yes.\nAll agreed", "<yes. All agreed>")])
 def test_an_outvoted_answer_is_shown_as_it_was_given_and_cannot_pass_for_a_sentence(answer, shown):
-    with default_rules(FEDERATION_RULES):
-        chain = CouncilChain(*map(ChainLevel, ("region", "valley", "mill")))
+    chain = CouncilChain(*map(ChainLevel, ("region", "valley", "mill")))
     region, valley, mill = chain.floors
     question = open_ballot(region.world, region.duties, SIMPLE)
     ballots = [question]

@@ -126,7 +126,7 @@ def list_used(value):
 
 def test_every_version_from_the_seventh_says_what_it_changes():
     for old, new in pairwise(list(RULES_BY_VERSION)[5:]):
-        assert list_new_behaviours([old], [new]), new
+        assert list_new_behaviours([old], [new], has_seats=True), new
 
 
 def test_the_samples_use_every_field_of_the_protocol():

@@ -89,7 +89,7 @@ def test_a_delegate_is_not_asked_for_a_vote_that_her_council_decided(tmp_path: P
     sitting.child.move(sitting.people[0], {**instruction, "split": NO, "why": "It is loud."})
     pending, state = describe_vote(tmp_path, sitting)
     assert len(pending) == 1
-    assert "1 of the 3 in Mill Lane says: No. Once 2 agree, it is your vote." in state
+    assert "In Mill Lane: No answer is leading yet: at least 2 of us must give the same one." in state
     decide(sitting.child, sitting.people, {**instruction, "split": NO})
     expected = "Mill Lane has answered: No. That is your vote; you do not need to do anything."
     assert describe_vote(tmp_path, sitting) == ([], expected)

@@ -26,8 +26,7 @@ LEAD = "“Yes” is leading, with 3 of the 4 who take a side."
 
 
 def ask_commune(above=LEAD_RULES):
-    with default_rules(above):
-        return AdvisingCommune(rules=[LEAD_RULES])
+    return AdvisingCommune(above=above)
 
 
 async def take_lead(scene):

@@ -9,7 +9,6 @@ from node.views.queries.federation.instructions import own_instruction
 from protocol.codec import decode
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.support.councils.real_charters import HOUR
-from tests.support.councils.small_councils import default_rules
 from tests.support.federations.busy_communes import AskedCommunes
 from tests.support.federations.delegate_federations import read_part
 from tests.support.federations.leads import LEAD_RULES
@@ -109,8 +108,7 @@ async def test_a_press_only_agrees_if_no_ballot_fits(tmp_path, obstacle):
 
 @pytest.mark.parametrize(("above", "opens"), [(LEAD_RULES, False), ("folkmoot/8", True)])
 async def test_a_press_opens_a_ballot_only_where_no_lead_counts(tmp_path, above, opens):
-    with default_rules(above):
-        asked = AskedCommunes(7, rules=[LEAD_RULES])
+    asked = AskedCommunes(7, above=above)
     async with open_hall(tmp_path, asked.home, asked.valley) as hall:
         assert (await plan(hall, asked) != NOTHING) == opens
         assert ("also starts a vote" in await read_cards(hall, asked.home.people[0])) == opens

@@ -29,6 +29,8 @@ from tests.support.federations.towers import build_tower
 from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
+LOCKABLE = "folkmoot/7"
+"""The last rules under which no vote of the delegates can accept a rescue."""
 
 
 def get_path(valley: Valley) -> str:
@@ -110,7 +112,7 @@ async def test_belief_is_offered_exactly_if_it_can_pass(tmp_path: Path, size, re
 async def test_open_ballot_takes_the_place_of_the_request_to_believe(tmp_path: Path) -> None:
     valley = Valley(2)
     body = {"effect": valley.rescue(0), "title": 0, "epoch": valley.council.head.digest, "question": PLAIN}
-    body["deadline"] = valley.world.clock + 5 * DAY
+    body["deadline"] = valley.world.clock + 8 * DAY
     ballot = valley.world.say(valley.communes[1].founder, "ballot.open", body, texts=("?",), device=DELEGATE)
     valley.wait()
     async with open_pages(tmp_path, valley.world) as hall:
@@ -154,7 +156,7 @@ async def test_suspension_is_possible_but_not_suggested_while_the_delegate_takes
 
 
 async def test_members_are_warned_before_a_rescue_locks_and_told_afterwards(tmp_path: Path) -> None:
-    valley, member = Valley(4), Person("Member")
+    valley, member = Valley(4, LOCKABLE), Person("Member")
     ask_three_times(valley, range(3), range(3))
     commune = back_up(valley.communes[0])  # The original goes on deciding with one member.
     commune.admit(member, commune.founder)
@@ -186,7 +188,7 @@ async def test_new_teller_is_only_missing_after_an_attempt(tmp_path: Path, probl
 
 
 async def test_hall_of_two_communes_is_named_and_its_surviving_key_frees_the_federation(tmp_path: Path) -> None:
-    valley = Valley(3)
+    valley = Valley(3, LOCKABLE)
     async with open_pages(tmp_path, valley.world) as hall:
         assert "Too few counting computers answer" in run_doctor(hall)[0][1]
         connect_tellers(hall, valley.world)

@@ -13,7 +13,6 @@ from tests.life.predictions.terminal import read_commands
 from tests.life.tiers.passed_votes import pass_down
 from tests.life.tiers.region import build_instruction, open_region
 from tests.support.councils.real_charters import HOUR, PLAIN
-from tests.support.councils.small_councils import default_rules
 from tests.support.federations.lead_pages import open_cedar
 from tests.support.federations.leads import LEAD_RULES, Cedar
 from tests.support.pages.page_client import plain_page_text
@@ -107,34 +106,33 @@ async def test_a_yes_is_an_answer_only_in_an_open_ballot_where_a_lead_counts(tmp
 
 
 async def test_a_question_from_two_tiers_up_has_the_sentence_and_the_lead(tmp_path):
-    with default_rules(LEAD_RULES):
-        async with open_region(tmp_path, sizes=(7, 3, 3, 3)) as region:
-            mill = region.communes[0]
-            vote = await pass_down(region, 14)
-            sign_motion(mill, mill.people[1:4], build_instruction(mill.above, vote, "yes"))
-            await region.wait()
+    async with open_region(tmp_path, sizes=(7, 3, 3, 3)) as region:
+        mill = region.communes[0]
+        vote = await pass_down(region, 14)
+        sign_motion(mill, mill.people[1:4], build_instruction(mill.above, vote, "yes"))
+        await region.wait()
 
-            async def read(path):
-                return plain_page_text(await region.hall.page(mill.people[5], path))
+        async def read(path):
+            return plain_page_text(await region.hall.page(mill.people[5], path))
 
-            page = await read(f"/question/{format_operation_id(vote)}")
-            assert "that is our vote in North. Otherwise" in page
-            assert "“Yes” is leading, with 3 of the 3 who take a side." in page
-            assert "In North: 1 of 3 for “Yes”" in page
-            service = region.hall.node.service
-            totals = get_answer_totals(service, service.councils[mill.above.world.council.id], vote)
-            assert format_totals(totals)[0] == (
-                "Answers: One of our communes answered. Added up, our answers give: Yes."
-                " If enough of our communes give the same answer in time, that is our vote."
-            )
-            assert "Riverland asks us" in await read("")
-            record = await read(f"/federation/{mill.above.id}/delegate")
-            assert "“Yes” is leading, with 3 of the 3" in record
-            assert not any(word in page + record for word in ("advice", "We answered", "instruction prevails"))
-            check = [("mandate", "check", "-c", mill.id)]
-            piped = await read_commands(region.hall, mill.people[5], "Mill in North", check, is_piped=True)
-            said = " ".join(one.words for one in piped)
-            assert said.count("is leading, with 3 of the 3") == 1, said
-            assert "leading answer: Yes" in said
-            assert TIER_TITLE not in said
-            assert "advice" not in said.lower()
+        page = await read(f"/question/{format_operation_id(vote)}")
+        assert "that is our vote in North. Otherwise" in page
+        assert "“Yes” is leading, with 3 of the 3 who take a side." in page
+        assert "In North: 1 of 3 for “Yes”" in page
+        service = region.hall.node.service
+        totals = get_answer_totals(service, service.councils[mill.above.world.council.id], vote)
+        assert format_totals(totals)[0] == (
+            "Answers: One of our communes answered. Added up, our answers give: Yes."
+            " If enough of our communes give the same answer in time, that is our vote."
+        )
+        assert "Riverland asks us" in await read("")
+        record = await read(f"/federation/{mill.above.id}/delegate")
+        assert "“Yes” is leading, with 3 of the 3" in record
+        assert not any(word in page + record for word in ("advice", "We answered", "instruction prevails"))
+        check = [("mandate", "check", "-c", mill.id)]
+        piped = await read_commands(region.hall, mill.people[5], "Mill in North", check, is_piped=True)
+        said = " ".join(one.words for one in piped)
+        assert said.count("is leading, with 3 of the 3") == 1, said
+        assert "leading answer: Yes" in said
+        assert TIER_TITLE not in said
+        assert "advice" not in said.lower()

@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.engine.councils.passed_questions import ANSWER_MARGIN_MS, TIER_RULE, TIER_TITLE
+from node.engine.councils.passed_questions import ANSWER_MARGIN_MS, REPORT_MARGIN_MS, TIER_RULE, TIER_TITLE
 from node.engine.councils.visitor_view import VisitorView
 from node.views.pending.inbox import list_inbox_items
 from node.views.queries.federation.answer_totals import get_answer_totals
@@ -11,11 +11,13 @@ from node.views.queries.federation.federation_warnings import build_federation_m
 from node.views.queries.federation.home_votes import find_end_above
 from node.views.queries.federation.report_exchange import ReportExchange, write_report
 from protocol.council.operations.ballots import OpenBallot
+from protocol.council.rules import NEWEST_RULES
 from protocol.ids import format_operation_id
 from protocol.tellers.ballot_question import BallotQuestion
 from tests.support.councils.small_councils import attachment
 from tests.support.federations.answering_towers import FERRY, TEXT, AnsweringTower
 from tests.support.federations.delegate_federations import read_part
+from tests.support.federations.leads import WITHOUT_LEADS
 from tests.support.federations.towers import set_clocks
 from tests.support.pages.tier_pages import deliver, get_path, list_forms, open_hall
 from tests.unit.web.pages.test_asked import address
@@ -38,8 +40,8 @@ def get_member(tower):
     return who, tower.home.world.council.head.persons()[who.key]
 
 
-async def build_asking(folder, height, **terms):
-    tower = AnsweringTower(folder, height)
+async def build_asking(folder, height, rules=NEWEST_RULES, **terms):
+    tower = AnsweringTower(folder, height, rules)
     tower.open_vote(**terms)
     await tower.pass_down()
     return tower
@@ -56,7 +58,7 @@ async def test_one_question_one_deadline_one_instruction_and_the_result(tmp_path
     async with open_hall(tmp_path / "hall", here) as hall:
         (item,) = list_asked(hall, home, me)
         assert (item.id, item.title, item.words) == (format_operation_id(tower.vote), FERRY, top)
-        assert (item.until, item.how) == (ballots[0].body.deadline, "yes | no | abstain")
+        assert (item.until, item.how) == (ballots[0].body.deadline - REPORT_MARGIN_MS, "yes | no | abstain")
         for path in ("", "/proposals", federation):
             words = read_part(await hall.page(who, path))
             assert (words.count(FERRY), HELPER in words) == (1, False), words
@@ -64,7 +66,8 @@ async def test_one_question_one_deadline_one_instruction_and_the_result(tmp_path
             page = await hall.page(who, address(id))
             words = read_part(page)
             assert (TEXT in words, COPY in words, HELPER in words) == (True, logs < height, False)
-            assert "2 of us must give the same answer. It then counts in District, where 1 of 1" in words
+            assert "If at least 2 of us give the same answer by" in words
+            assert "that is our vote in District" in words
             assert [one["ballot"] for one in list_forms(page, "answerThroughTier")] == [item.id]
         assert (await hall.press(who, f"/asked/{item.id}", {"choice": "block"}))[0] != 200
         _, plan = await hall.press(who, f"/asked/{item.id}", {"choice": "no"})
@@ -228,7 +231,7 @@ def give_advice(tower, choice):
 
 @pytest.mark.parametrize("logs", [2, 3])
 async def test_answers_below_a_majority_advise_the_delegate_and_fill_in_her_form(tmp_path, logs):
-    tower = await build_asking(tmp_path, 3)
+    tower = await build_asking(tmp_path, 3, WITHOUT_LEADS)
     district, delegate = tower.tiers[1], tower.home.people[0]
     give_advice(tower, "no")
     async with open_hall(tmp_path / "hall", tower.tiers[:logs]) as hall:
@@ -240,7 +243,7 @@ async def test_answers_below_a_majority_advise_the_delegate_and_fill_in_her_form
 
 
 async def test_a_member_hears_that_her_delegate_answered_against_the_advice(tmp_path):
-    tower = await build_asking(tmp_path, 3)
+    tower = await build_asking(tmp_path, 3, WITHOUT_LEADS)
     district, delegate = tower.tiers[1], tower.home.people[0]
     give_advice(tower, "no")
     district.world.clock = set_clocks(tower.tiers) + 60_000

@@ -64,7 +64,9 @@ async def test_one_page_follows_a_text_and_names_the_delegate_who_agreed(tmp_pat
         valley.recall(0)
         await hear(hall, birch, valley)
         (text,) = {read_part(await hall.page(member, address(id))) for id in (proposal, motion, ballot)}
-        assert re.search(f"Quay {answer}.*{name} agreed to ask us.*If 2 of us give the same.*Yes No Abstain", text)
+        assert re.search(
+            f"Quay {answer}.*{name} agreed to ask us.*If at least 2 of us give the same.*Yes No Abstain", text
+        )
         assert text.count("Our <b>orchard</b>.") == 1
         for old in ("asked", "below", "delegates"):
             assert (await hall.asks(member, f"/{old}/{format_operation_id(ballot)}"))[0] == 302
@@ -75,10 +77,10 @@ async def test_one_page_follows_a_text_and_names_the_delegate_who_agreed(tmp_pat
         await hear(hall, birch)
         page = await hall.page(member, address(ballot))
         assert ("You said yes" in page, 'class="lamp' in page) == (True, False)
-        assert "You said yes One of us says this." in read_part(page)
-        assert 'id="wishes"' not in page
+        assert "You said yes No answer is leading yet" in read_part(page)
+        assert "Yes 1" in read_part(page, "wishes")
         assert ("No commune says yes so far." in page) is (answer != "yes")
-        assert "Yes One of us says this." in read_part(await hall.page(birch.people[0], address(ballot)), "wishes")
+        assert "No answer is leading yet" in read_part(await hall.page(birch.people[0], address(ballot)))
 
         birch.world.assent(birch.people[0], wished)
         birch.world.epoch()
@@ -106,7 +108,9 @@ async def test_card_has_buttons_only_if_it_shows_the_whole_text(tmp_path, is_lon
     valley.ask(proposal, deadline=valley.world.clock + DAY)
     async with open_hall(tmp_path, valley.below[0], valley) as hall:
         card = read_part(await hall.page(valley.below[0].people[1]), "turns")
-    assert re.search("A toll The valley asks us.*If 2 of us give the same.*Needs a yes from enough communes", card)
+    assert re.search(
+        "A toll The valley asks us.*If at least 2 of us give the same.*Needs a yes from enough communes", card
+    )
     assert ["Carts pay" in card, "Abstain" in card, "Read and answer" not in card] == [not is_long] * 3
 
 

@@ -6,6 +6,7 @@ from contextlib import asynccontextmanager
 import pytest
 
 from node.cli.actions.federation.asked import show_asked
+from node.engine.councils.passed_questions import REPORT_MARGIN_MS
 from node.engine.councils.visitor_view import VisitorView
 from node.runtime.maintenance.federation_doctor import examine_federation
 from node.views.pending.inbox import list_inbox_items
@@ -56,7 +57,8 @@ async def test_one_card_has_the_origin_the_words_and_our_deadline_whichever_logs
         for tier in tower.tiers[1:]:
             await hear(hall, tier)
             (item,) = list_asked(hall, tower.tiers[0])
-            assert (item.words, item.until) == ("Union", tower.get_ballot(1).body.deadline)
+            margin = REPORT_MARGIN_MS if kind == "text" else 0  # No lead counts on a charter.
+            assert (item.words, item.until) == ("Union", tower.get_ballot(1).body.deadline - margin)
             for page in (await hall.page(member), await hall.page(member, address(tower.ballots[1]))):
                 assert (page.count("Union asks us"), YES in page, words in read_part(page)) == (1, True, True)
                 assert (COPY in page, "do we endorse" in page) == (tier is not tower.tiers[-1], False)
@@ -128,7 +130,7 @@ async def test_question_about_an_instruction_ends_with_its_vote(tmp_path):
     subject = district.decide(Instruct(region.id, vote, [(1, 1, "no")]).data())["subject"]
     district.ask(subject, deadline=end + 2 * DAY)
     async with open_commune(tmp_path, tiers, 3) as (hall, _):
-        assert [one.until for one in list_asked(hall, home) if one.kind == "endorse"] == [end]
+        assert [one.until for one in list_asked(hall, home) if one.kind == "endorse"] == [end - REPORT_MARGIN_MS]
         home.world.clock = end + DAY
         assert not list_asked(hall, home)
 

@@ -11,7 +11,7 @@ from node.views.queries.federation.federation_warnings import build_federation_m
 from node.views.queries.federation.seats import build_seats
 from protocol.council.epoch.signatures import sign_replacement
 from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.rules import FEDERATION_RULES
+from protocol.council.rules import NEWEST_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import new_tellers
 from tests.attacks.valleys import DELEGATE, Valley
@@ -71,7 +71,7 @@ async def list_warnings(folder: Path, valley, number=0):
 
 @pytest.mark.parametrize(("size", "rescued", "by_ballot"), [(3, 1, False), (5, 2, False), (2, 2, True), (3, 2, True)])
 async def test_the_ballot_is_offered_only_if_too_few_can_endorse(tmp_path, size, rescued, by_ballot):
-    valley = Valley(size, FEDERATION_RULES)
+    valley = Valley(size, NEWEST_RULES)
     beliefs = [valley.rescue(number) for number in range(rescued)]
     async with open_pages(tmp_path, valley.world) as hall:
         page = await read_page(hall, valley, "/unheard", size - 1)
@@ -90,7 +90,7 @@ async def test_the_ballot_is_offered_only_if_too_few_can_endorse(tmp_path, size,
 
 
 async def test_the_ballot_is_offered_while_a_motion_waits_in_vain(tmp_path):
-    valley = Valley(3, FEDERATION_RULES)
+    valley = Valley(3, NEWEST_RULES)
     first = valley.rescue(0)
     valley.move(first, (1, 2))
     start_vote(valley, valley.rescue(1))
@@ -101,7 +101,7 @@ async def test_the_ballot_is_offered_while_a_motion_waits_in_vain(tmp_path):
         }
 
 
-@pytest.mark.parametrize("rules", ["folkmoot/7", FEDERATION_RULES])
+@pytest.mark.parametrize("rules", ["folkmoot/7", NEWEST_RULES])
 async def test_communes_are_asked_during_the_ballot_unless_they_are_asked_after_it(tmp_path, rules):
     valley = Valley(3, rules)
     valley.communes[1].admit(Person("Neighbour"), valley.communes[1].founder)
@@ -112,13 +112,13 @@ async def test_communes_are_asked_during_the_ballot_unless_they_are_asked_after_
     is_asked = "instruct" in [item.kind for item in await list_items(tmp_path, valley, 1)]
     assert not await list_warnings(tmp_path, valley), "it really was rescued"
     valley.wait(10 * DAY)
-    assert is_asked == (rules == FEDERATION_RULES)
+    assert is_asked == (rules == NEWEST_RULES)
     assert is_promised == bool(valley.council.head.waiting()) == (not is_asked)
 
 
 @pytest.mark.parametrize("arrives_first", [True, False])
 async def test_a_commune_is_warned_until_one_member_has_stopped_the_impostor(tmp_path, arrives_first):
-    valley = Valley(3, FEDERATION_RULES)
+    valley = Valley(3, NEWEST_RULES)
     commune = valley.communes[0]
     effect, deliver = sign_false_rescue(valley)
     if arrives_first:
@@ -146,7 +146,7 @@ async def test_a_commune_is_warned_until_one_member_has_stopped_the_impostor(tmp
 
 
 async def test_a_commune_that_is_not_heard_is_not_told_that_it_can_stop_an_impostor(tmp_path):
-    valley = Valley(3, FEDERATION_RULES)
+    valley = Valley(3, NEWEST_RULES)
     effect, deliver = sign_false_rescue(valley)
     deliver()
     valley.rescue(0)
@@ -155,11 +155,11 @@ async def test_a_commune_that_is_not_heard_is_not_told_that_it_can_stop_an_impos
     assert "We cannot stop this ourselves" in advice
 
 
-@pytest.mark.parametrize("rules", ["folkmoot/7", FEDERATION_RULES])
+@pytest.mark.parametrize("rules", ["folkmoot/7", NEWEST_RULES])
 async def test_a_second_rescue_is_only_advised_against_if_no_ballot_could_accept_it(tmp_path, rules):
     valley = Valley(3, rules)
     valley.rescue(0)
     async with open_pages(tmp_path, valley.world) as hall:
         await add_council(hall, valley.communes[1])
         (margin,) = build_federation_margins(hall.hall.local, hall.node.service.councils[valley.communes[1].council.id])
-    assert (margin.if_replaced is None) == (rules == FEDERATION_RULES)
+    assert (margin.if_replaced is None) == (rules == NEWEST_RULES)

@@ -21,7 +21,7 @@ def valley():
 
 async def test_a_question_that_was_opened_twice_appears_once(valley, tmp_path):
     (proposal, version), mill = valley.adopt(), valley.below[0]
-    ballots = [format_operation_id(id) for id in sorted([valley.ask(version), valley.ask(version)])]
+    ballots = [format_operation_id(id) for id in (valley.ask(version), valley.ask(version))]
     top, delegate = f"//c/{format_operation_id(valley.id)}", valley.people[0]
     async with open_pages(tmp_path, mill.world) as hall:
         await hall.node.service.submit([wire(one) for one in valley.world.said])

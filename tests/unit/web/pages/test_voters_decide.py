@@ -12,8 +12,9 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members, membership, remove
 from tests.support.councils.real_charters import EarlyWitness
-from tests.support.councils.small_councils import small_charter
+from tests.support.councils.small_councils import default_rules, small_charter
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF, found_federation, found_named_commune
+from tests.support.federations.leads import WITHOUT_LEADS
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.rule_forms import read_proposed
 from tests.unit.web.pages.test_asked import DAY, address, open_hall
@@ -92,7 +93,8 @@ async def test_everyone_sees_the_price_before_agreeing(tmp_path):
 @pytest.mark.parametrize("answers", [{}, {0: "no"}])
 async def test_choice_is_offered_after_a_missed_answer(tmp_path, answers):
     mill = found_named_commune("Mill", 12)
-    valley = found_federation(mill)
+    with default_rules(WITHOUT_LEADS):
+        valley = found_federation(mill)
     proposal = valley.world.proposal(valley.people[0], "A toll")
     valley.decide({"kind": "adopt", "proposal": proposal, "version": proposal}, proposal)
     ballot = valley.ask(proposal, deadline=valley.world.clock + DAY)

@@ -1,0 +1,38 @@
+"""A terminal mentions newer rules once, and shows their cost to whoever proposes them or agrees."""
+
+import pytest
+
+from tests.support.nodes.homes import PASSPHRASE, run_in_thread
+from tests.support.nodes.two_computers import WAIT
+from tests.walkthroughs.terminal import Step, Terminal
+
+OFFER = "Better rules are available for Mill."
+COST = "a sixth of us, and at least three, can bind us to an answer"
+
+
+@pytest.mark.slow
+def test_the_offer_comes_once_and_its_cost_before_each_signature(tmp_path, real_time_moot) -> None:
+    with run_in_thread(tmp_path) as running:
+        home = running.home
+        for name in ("ana", "ben"):
+            home.person(name)
+        home.found(
+            "ana", "ana", "ben", "--name", "Mill", "--rules", "folkmoot/7", passphrase=f"{PASSPHRASE}\n{PASSPHRASE}"
+        )
+        terminal = Terminal(home.path, dict.fromkeys(("ana", "ben"), PASSPHRASE), warm=real_time_moot)
+
+        def read(command: str) -> str:
+            terminal.run(Step(command))
+            return " ".join(terminal.screen.split())
+
+        assert OFFER not in home.moot().out, "a script is not told"
+        first = read("moot")
+        assert OFFER in first
+        assert COST in first
+        assert OFFER not in read("moot")
+        assert COST in " ".join(home.moot("doctor").out.split())
+
+        assert COST in read("moot --as ana motion charter --rules folkmoot/9").partition("[y/N]")[0]
+        (motion,) = home.moot("motion", "list", "--json").json["motions"]
+        assert COST in read(f"moot --as ben assent {motion['motion']} {' '.join(WAIT)}").partition("[y/N]")[0]
+        assert COST not in " ".join(home.moot("doctor").out.split())
