@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 from protocol.ids import format_operation_id
 from tests.life.busy.phones import open_planned_ballot, sign, sign_motion
 from tests.life.tiers.district_answers import FERRY, open_vote
-from tests.life.tiers.region import open_region
+from tests.life.tiers.region import DELEGATES_PASS_ON, open_region
 from tests.pages.halls import find_barriers, open_pending_item, put_phone_away
 from tests.pages.valleys import press_button, run_hall
 from tests.support.councils.real_charters import DAY, build_adoption
@@ -19,7 +19,7 @@ pytestmark = [pytest.mark.long, pytest.mark.slow]
 
 
 async def found_region(folder):
-    async with open_region(folder, days=(36_500,) * 4) as region:
+    async with open_region(folder, days=(36_500,) * 4, rules=DELEGATES_PASS_ON) as region:
         region.top.world.clock = time.time_ns() // 1_000_000 - 60_000
         top = region.top
         author = top.list_acting()[0]

@@ -58,7 +58,7 @@ def test_members_instruct_their_delegate(phones: Phones, hall: RunningHall) -> N
     hal.get_by_role("radio", name="No", exact=True).check()
     hal.locator("#our-answer").get_by_role("button", name="Send").click()
     expect(hal.get_by_text("Change my answer")).to_be_visible()  # the page has been reloaded
-    expect(hal.locator("#wishes")).to_contain_text("One of us says this.")
+    expect(hal.locator("#standing")).to_contain_text("No answer is leading yet")
     assert find_barriers(hal) == []
     expect(hal.get_by_text("Your answer: none yet")).not_to_be_visible()
     hal.get_by_text("Change my answer").click()

@@ -12,7 +12,6 @@ from protocol.council.rules import NEWEST_RULES
 from tests.simulation.count.council import build_setup
 from tests.simulation.count.signature_cache import cache_signature_checks
 from tests.support.councils.council_replicas import Program
-from tests.support.councils.small_councils import default_rules
 from tests.support.harness.releases import PREVIOUS_RELEASE_RULES
 
 from .laws import play
@@ -55,10 +54,12 @@ class Result:
     violation: Violation | None
 
 
-def run_story(scenario: Scenario, choose_program: Callable[[str], Program | None] = lambda _: None) -> Result:
+def run_story(
+    scenario: Scenario, choose_program: Callable[[str], Program | None] = lambda _: None, rules: str = NEWEST_RULES
+) -> Result:
     """Play a story, which is the same each time. choose_program: as in `Story`."""
     chance = Random(f"{scenario.profile}/{scenario.scene}/{scenario.seed}")
-    setting = build_setup(scenario.profile, NEWEST_RULES, secret=True)
+    setting = build_setup(scenario.profile, rules, secret=True)
     planted = nullcontext() if scenario.fault is None else FAULTS[scenario.fault]()
     with cache_signature_checks(), planted:
         story = Story(setting, draw_script(scenario.scene, setting, chance), chance, choose_program)
@@ -74,7 +75,6 @@ def run_story(scenario: Scenario, choose_program: Callable[[str], Program | None
     return Result(story, None)
 
 
-@default_rules(PREVIOUS_RELEASE_RULES)
 def run_beside(scenario: Scenario, earlier: Program) -> Result:
     """Play a story in which about half of the honest tellers run an earlier release.
 
@@ -84,10 +84,10 @@ def run_beside(scenario: Scenario, earlier: Program) -> Result:
     def choose_program(name: str) -> Program | None:
         return earlier if Random(f"{scenario.seed} {name}").random() < 0.5 else None
 
-    mixed = run_story(scenario, choose_program)
+    mixed = run_story(scenario, choose_program, PREVIOUS_RELEASE_RULES)
     if mixed.violation is None:
         return mixed
-    before = run_story(scenario, lambda _: earlier).violation
+    before = run_story(scenario, lambda _: earlier, PREVIOUS_RELEASE_RULES).violation
     if before is None:
         return mixed
     mixed.story.tally[f"also with the earlier release alone: {mixed.violation} ({before})"] += 1

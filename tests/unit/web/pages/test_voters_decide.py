@@ -29,9 +29,10 @@ def found_twelve(**terms):
 
 
 def test_prices_are_in_the_councils_numbers():
-    assert "each answer" not in describe_prices(small_charter(rules=["folkmoot/9"]), 30, TERMINAL_LANGUAGE).kept
+    older = describe_prices(small_charter(rules=[WITHOUT_LEADS]), 30, TERMINAL_LANGUAGE)
+    assert re.search("15 of 30 take part.* 16 of us must agree", older.kept)
     kept, chosen = describe_prices(small_charter(), 30, TERMINAL_LANGUAGE)
-    assert re.search("15 of 30 take part.* 16 of us must agree", kept)
+    assert kept.endswith("15 of 30 take part.")
     assert re.search("only 6 of 30 vote.* 16 of us can remove.*four days.$", chosen)
     limited = small_charter(mandates=DEFAULT_PARTS["mandates"])
     _, recall = list_charter_warnings(limited.data(), let_voters_decide(limited.data()), 30, TERMINAL_LANGUAGE)

@@ -98,9 +98,7 @@ def test_a_charter_shows_what_the_communes_would_lose(valley, tmp_path):
     charter = valley.world.council.charter.data()
     examples = {
         "The communes lose the last word": {"endorsement": None},
-        "The delegates decide everything else": {
-            "rules": [one.replace("folkmoot/7", "folkmoot/6") for one in charter["rules"]]
-        },
+        "The delegates decide everything else": {"rules": ["folkmoot/6"]},
         "After: Texts, rules and seats need three quarters": {
             "endorsement": {"threshold": ["at_least", 3, 4], "notice": 0}
         },
