@@ -53,7 +53,7 @@ def test_members_instruct_their_delegate(phones: Phones, hall: RunningHall) -> N
     hal = phones.of(HAL, council="Mill Row")
     open_us_row(hal, "The Valley")
     hal.get_by_role("link", name="Shall we?").click()
-    expect(hal.get_by_role("heading", name="How should Gus vote?")).to_be_visible()
+    expect(hal.get_by_role("heading", name="How should we vote?")).to_be_visible()
     question = hal.url
     hal.get_by_role("radio", name="No", exact=True).check()
     hal.locator("#our-answer").get_by_role("button", name="Send").click()
