@@ -165,3 +165,25 @@ def test_fields_and_hidden_choices_are_converted_and_checked_before_signing(tmp_
         assert bytes(script("certificate", ballot, withCasts=True)) == with_casts != python.certificate(ballot)
         script("waitFor", script("assent", ben.join(python.invite())))
         assert {one["person"] for one in python.get("/roll")} == {ana.id, ben.id}
+
+
+def test_a_substitute_continues_the_term_in_both_languages(tmp_path):
+    assemble(tmp_path / "folkmoot")
+    with people("ana", "ben") as (ana, ben):
+        mill = ana.found("Mill", ben, mandates={"terms": 1}, rules="folkmoot/9", **QUICK)
+        valley = ana.found("Valley", template="federation", **QUICK)
+        python, script = ana.at(mill), Script(ben, mill, tmp_path / "mill.key")
+        python.wait_for(python.assent(script("federate", ana.at(valley).invite_councils())))
+        offers = [ben.stand(mill, valley), ana.stand(mill, valley)]
+        script.refuses("mandate-term:", "mandate", offers, sameTerm=True)
+        python.wait_for(python.assent(script("mandate", offers[0], term="30d")))
+        (before,) = python.get("/mandates")
+
+        script.refuses("delegate-terms:", "mandate", offers)
+        script.refuses("mandate-term:", "mandate", offers[::-1], sameTerm=True)
+        script.refuses("mandate-term:", "mandate", offers, sameTerm=True, term="30d")
+        motion = script("mandate", offers, sameTerm=True)
+        assert script("mandate", offers) == python.mandate(*offers) == motion
+        python.wait_for(motion)
+        (after,) = python.get("/mandates")
+        assert (after["until"], [one["terms"] for one in after["delegates"]]) == (before["until"], [1, 1])
