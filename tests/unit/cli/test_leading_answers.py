@@ -43,6 +43,7 @@ def test_a_counted_lead_is_no_decision_and_its_late_supporter_learns_that_she_co
         assert [one["is_lead"] for one in laptop.home.moot("trace", "ferry", "--json").json["steps"]] == [False, True]
         check = laptop.read("mandate", "check", "--all")
         assert "voted yes, by the answer that led among its members" in check
+        assert "voted no, which did not count" in check
         assert "instructed" not in check
         assert (laptop.follow(fifth)["state"], laptop.follow(fifth)["fate"]) == ("done", "counted")
         assert laptop.follow(other)["state"] == "failed"

@@ -484,7 +484,7 @@ def _describe_lead(vote: SeatVote, *, over: bool) -> list[str]:
         clauses = [f"votes {vote.told}, by the answer that leads among its members"]
     if vote.said is None:
         return clauses
-    effect = "which was not needed" if over else "which counts only if no answer leads at the end"
+    effect = "which did not count" if over else "which counts only if no answer leads at the end"
     return [*clauses, f"{vote.delegate} voted {vote.said}, {effect}"]
 
 
