@@ -5,7 +5,7 @@ import { account, lines } from "./entries.js";
 import { bytesOf } from "./files.js";
 import { unhex } from "./ids.js";
 import { afresh, sayMany } from "./batch_submit.js";
-import { call } from "./submit_operation.js";
+import { callPatiently } from "./submit_operation.js";
 import { change } from "./moved_buttons.js";
 
 const element = (tag, text) => Object.assign(document.createElement(tag), { textContent: text, dir: "auto" });
@@ -21,7 +21,7 @@ function buildQuestion(name, index) {
 let [preview, matches] = [null, {}];
 async function loadPreview() {
   const fileForm = byId("file"), others = new FormData(fileForm).getAll("others");
-  preview = await call(location.pathname, encode([await bytesOf(fileForm), fileForm.elements.unit?.value ?? "", others, matches]), "application/cbor");
+  preview = await callPatiently(location.pathname, encode([await bytesOf(fileForm), fileForm.elements.unit?.value ?? "", others, matches]), "application/cbor");
   afresh();
   const { asked, shown, debts, told } = preview;
   change(() => {

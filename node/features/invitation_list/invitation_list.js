@@ -2,7 +2,7 @@
 import { bytesOf } from "./files.js";
 import { createInvitation } from "./invitations.js";
 import { showTables } from "./member_table.js";
-import { call } from "./submit_operation.js";
+import { call, callPatiently } from "./submit_operation.js";
 
 const checked = new Set();  // the lines that this page filled in, each of which is one person
 const splitLines = (text) => text.split("\n").filter((line) => line.trim());
@@ -11,7 +11,7 @@ const splitLines = (text) => text.split("\n").filter((line) => line.trim());
 // deleted in the field stays as it is.
 // replaced: the lines of the field from which the list was made.
 async function showList(path, bytes, replaced = []) {
-  const { tables } = await call(`${path}/letters/names`, bytes, "application/octet-stream");
+  const { tables } = await callPatiently(`${path}/letters/names`, bytes, "application/octet-stream");
   const field = document.getElementById("names"), section = document.getElementById("read");
   let before = replaced;
   showTables(section, tables, (names) => {

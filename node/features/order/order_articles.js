@@ -1,5 +1,5 @@
 // The articles of an order: each has a row, which is closed once it is complete. orders.js reads them.
-import { call } from "./submit_operation.js";
+import { callPatiently } from "./submit_operation.js";
 
 const FIELDS = ["name", "price", "pack", "unit", "least"];
 const rowsOf = (form) => [...form.querySelectorAll("[data-article]")];
@@ -52,7 +52,7 @@ async function readList(path, formData) {
   if (choice) return { ...choice, choices: [] };
   const data = file?.size ? new Uint8Array(await file.arrayBuffer()) : new TextEncoder().encode(text);
   if (!data.length) throw new Error("none");
-  return call(`${path}/orders/list`, data, "application/octet-stream");
+  return callPatiently(`${path}/orders/list`, data, "application/octet-stream");
 }
 
 // Import a list of articles. Its rows are added after the filled rows, and empty rows are removed.

@@ -5,7 +5,7 @@ import { SHARES_HEADING, account, lines } from "./entries.js";
 import { bytesOf } from "./files.js";
 import { parseOperation, unhex } from "./ids.js";
 import { afresh, sayMany } from "./batch_submit.js";
-import { call } from "./submit_operation.js";
+import { call, callPatiently } from "./submit_operation.js";
 import { change } from "./moved_buttons.js";
 
 const element = (tag, text) => Object.assign(document.createElement(tag), { textContent: text, dir: "auto" });
@@ -143,7 +143,7 @@ function showChoices(choiceForm) {
 async function loadPreview({ path }, fileForm, isRecorded = false) {
   const { unit, place } = fileForm.elements, choiceForm = document.getElementById("means");
   const name = place.value.trim();
-  preview = await call(`${path}/year/bank`, encode([await bytesOf(fileForm), unit.value, name, ...columnChoice]), "application/cbor");
+  preview = await callPatiently(`${path}/year/bank`, encode([await bytesOf(fileForm), unit.value, name, ...columnChoice]), "application/cbor");
   previewedPlace = name;
   afresh();
   if (preview.choices.length) return showChoices(choiceForm);

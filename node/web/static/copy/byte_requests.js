@@ -2,6 +2,7 @@
 import { join } from "../base/codec.js";
 import { insist } from "../proofs/proof_signatures.js";
 import { Away } from "../sending/submit_operation.js";
+import { fetchUnlessStalled } from "../sending/stalled_requests.js";
 
 const MAX_REPLY_BYTES = 32 * 1024 * 1024;
 const throwAway = () => {
@@ -12,7 +13,7 @@ export const postForBytes = (path, body, signal) => readBytes(path, { signal, me
 
 // Send a request, and return the bytes of the reply. Throw `Away` if the server refuses, or if the reply is cut short.
 export async function readBytes(address, options) {
-  const response = await fetch(address, options).catch(throwAway);
+  const response = await fetchUnlessStalled(address, options).catch(throwAway);
   const reader = response.body.getReader(), pieces = [];
   for (let size = 0; ; ) {
     const { done, value } = await reader.read().catch(throwAway);

@@ -3,10 +3,6 @@
 import { change, forget, keep, kept } from "../base/browser_storage.js";
 import { call } from "../sending/submit_operation.js";
 
-export const calendar = ({ path }, { open }) => call(`${path}/calendar`, { open: open !== undefined });
-export const mail = ({ path }, _, formData) => call(`${path}/mail`, { address: formData.get("address") ?? "" });
-export const digits = ({ path }, _, formData) => call(`${path}/mail/digits`, { digits: formData.get("digits") });
-
 // Return whether an open page can show notices here. Chrome on phones has the constructor, but it throws an error
 // there. iPhones have none.
 const show = (name, body) => new Notification(name, { body, tag: "folkmoot" });

@@ -1,4 +1,7 @@
 // Load the parts of page.js: the scripts with actions that only some pages need (node/web/static_files.py).
+import { withinSeconds } from "../base/browser_storage.js";
+import { SILENCE_SECONDS } from "../sending/stalled_requests.js";
+
 export const acts = {};
 const ENDING = /\.[\w.]+$/.exec(import.meta.url)?.[0];  // such as .de.js, since a part has its own translations
 let failures = 0;  // browsers remember an address that has failed
@@ -6,10 +9,10 @@ let failures = 0;  // browsers remember an address that has failed
 export async function importPart(name) {
   const partAddress = `./${name}.part${ENDING}${failures ? `#${failures}` : ""}`;
   try {
-    return (await import(partAddress)).default;
+    return (await withinSeconds(SILENCE_SECONDS, import(partAddress))).default;
   } catch (error) {
     failures += 1;
-    throw error;
+    throw error.message === "storage" ? new TypeError("import") : error;
   }
 }
 

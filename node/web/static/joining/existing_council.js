@@ -9,21 +9,21 @@ import { envelope } from "../base/operation.js";
 import { prepareEnd } from "../keys/person_key.js";
 import { onSubmit } from "../frame/form_submit.js";
 import { proofs } from "../keys/proofs.js";
-import { call } from "../sending/submit_operation.js";
+import { callPatiently } from "../sending/submit_operation.js";
 import "../frame/page_loaded.js";
 
 const [joinForm, memberForm] = ["join", "member"].map((id) => document.getElementById(id));
 
 async function requestToJoin() {
   const text = joinForm.elements.invitation.value;
-  const draft = await call("/begin/invited", { text });
+  const draft = await callPatiently("/begin/invited", { text });
   const { device, person } = await newKeys(joinForm, draft.invitation);
   const [council, invitation] = [draft.council, draft.invitation].map(parseOperation);
   const body = { ...decode(unhex(draft.body)), person: person.publicKey, device: device.publicKey, name: 0, ...(await proofs(person, device, invitation)) };
   const author = await keyOf(unhex(draft.seed));
   const request = await envelope({ council, author, depth: draft.depth + 1, deps: [invitation], kind: "council.request", body, texts: [nameIn(joinForm)], time: draft.now });
   await prepareEnd(person, device, council, request.id);
-  await call("/begin/join", { text, envelope: hex(request.bytes) });
+  await callPatiently("/begin/join", { text, envelope: hex(request.bytes) });
 }
 
 onSubmit(joinForm, async () => {

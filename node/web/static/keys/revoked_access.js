@@ -3,6 +3,7 @@
 import { keep, keepIfSignedIn, kept } from "../base/browser_storage.js";
 import { parseOperation, parsePerson, unhex } from "../base/ids.js";
 import { call, sayAll } from "../sending/submit_operation.js";
+import { fetchUnlessStalled } from "../sending/stalled_requests.js";
 
 // The storage key for a signed departure. It is kept so that restoring a backup does not bring back a member who left.
 const leftName = (council) => `left ${council}`;
@@ -38,7 +39,7 @@ export async function remembered({ path, council, device, say }, me) {
     await keepIfSignedIn(name, stored);
   }
   if (number !== stored.number) {
-    const listed = await (await fetch(`${path}/out`)).json();
+    const listed = await (await fetchUnlessStalled(`${path}/out`)).json();
     await keepIfSignedIn(name, { ...stored, number, all: mergeRemovals(listed, stored.all) });
   }
   return false;

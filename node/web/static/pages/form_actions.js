@@ -7,7 +7,6 @@ import { writeComment } from "../talk/messages.js";
 import { cast, ready } from "../voting/cast_vote.js";
 import { choiceOf, drafted, leave, prepare, voted, wait, words } from "../voting/ballot_choice.js";
 import { signVotedAnswer } from "../federation/implied_answer.js";
-import { createInvitation } from "../keys/invitations.js";
 import { parseOperation } from "../base/ids.js";
 import { call } from "../sending/submit_operation.js";
 
@@ -37,9 +36,11 @@ export * from "../talk/paragraphs.js";
 export * from "../federation/join_parent_council.js";
 export * from "../federation/start_federation.js";
 export * from "../frame/notifications.js";
+export * from "../keys/invitations.js";
 export * from "../keys/phone_confirmation.js";
 export * from "./group_chat.js";
 export * from "./guest_settings.js";
+export * from "./mail_and_calendar.js";
 
 export const markTextRead = ({ path }, { version }) => call(`${path}/read/${version}`, {});
 
@@ -83,14 +84,6 @@ export const putAway = ({ path }, { item }) => call(`${path}/put-away`, { item }
 export const markRead = ({ path }, { row, time }) => call(`${path}/news/read`, { row: Number(row), time: Number(time) }).then(() => ({}));
 
 export const askNoMore = ({ say }, { ballot }) => say("ballot.withdraw", { ballot: parseOperation(ballot) }, { needs: [ballot] }).then(() => ({}));
-
-// Create an invitation. One that is shared in a chat may be copied, forwarded and found later, so it is only valid for
-// one day.
-export async function invite(context, _, formData, __, button) {
-  return { go: `${context.path}/letters/${await createInvitation(context, formData.get("uses"), button.value || 14, formData.get("whom").trim())}` };
-}
-
-export const uninvite = ({ say }, { invitation }) => say("council.uninvite", { invitation: parseOperation(invitation) }, { needs: [invitation] });
 
 export async function print() {
   globalThis.print();

@@ -1,8 +1,8 @@
 // Connect the group's chat, to which the hall posts what there is to decide.
-import { call } from "../sending/submit_operation.js";
+import { callPatiently } from "../sending/submit_operation.js";
 
 export async function connectChat({ path }, { service }, formData, form) {
-  const { groups } = await call(`${path}/chat`, { service, ...Object.fromEntries(formData) });
+  const { groups } = await callPatiently(`${path}/chat`, { service, ...Object.fromEntries(formData) });
   if (!groups) return { go: `${path}/chat` };
   askForGroup(form, groups);
   return { stay: true };
@@ -27,9 +27,9 @@ function askForGroup(form, groups) {
     question.hidden = true;
   };
 }
-export const confirmList = ({ path }, _, formData) => call(`${path}/chat/digits`, { digits: formData.get("digits") });
+export const confirmList = ({ path }, _, formData) => callPatiently(`${path}/chat/digits`, { digits: formData.get("digits") });
 export async function endChat({ path }) {
-  await call(`${path}/chat/end`, {});
+  await callPatiently(`${path}/chat/end`, {});
   return { go: `${path}/chat` };  // the page then offers all chats again
 }
-export const continueChat = ({ path }) => call(`${path}/chat/continue`, {});
+export const continueChat = ({ path }) => callPatiently(`${path}/chat/continue`, {});

@@ -4,6 +4,7 @@ import { Away, inWords } from "../sending/submit_operation.js";
 import { once } from "../frame/form_submit.js";
 import { returnMember } from "../joining/member_return.js";
 import "../frame/page_loaded.js";
+import { fetchUnlessStalled } from "../sending/stalled_requests.js";
 
 returnMember();
 
@@ -12,7 +13,7 @@ form?.addEventListener("submit", async (event) => {
   event.preventDefault();
   const statusLine = form.querySelector("[role=status]"), { proof, ballot, record, right, wrong } = form.dataset;
   await once(form, button, async () => {
-    const response = await fetch(proof).catch(() => {
+    const response = await fetchUnlessStalled(proof).catch(() => {
       throw new Away();
     });
     const { title } = document.getElementById("question").dataset;  // a browser may have translated the heading

@@ -1,13 +1,13 @@
 // The page on which a computer's user begins a rescue, and watches it.
 import { onSubmit } from "../frame/form_submit.js";
-import { call } from "../sending/submit_operation.js";
+import { call, callPatiently } from "../sending/submit_operation.js";
 import "../frame/page_loaded.js";
 
 const POLL_MS = 3000;
 for (const form of document.querySelectorAll("form[data-post]")) {
   onSubmit(form, async (statusLine) => {
     statusLine.textContent = statusLine.dataset.wait ?? "";
-    await call(form.dataset.post, Object.fromEntries(new FormData(form)));
+    await callPatiently(form.dataset.post, Object.fromEntries(new FormData(form)));
     location.reload();
   });
   form.querySelector("button").disabled = false;

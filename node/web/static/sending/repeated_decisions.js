@@ -4,10 +4,11 @@ import { compare, decode, encode } from "../base/codec.js";
 import { isId } from "../proofs/copy_epochs.js";
 import { operationText } from "../base/ids.js";
 import { hash } from "../base/operation.js";
+import { fetchUnlessStalled } from "./stalled_requests.js";
 
 // Return the header of an operation, or null if the server does not supply the one with this hash.
 async function fetchHeader(council, id) {
-  const response = await fetch(`/c/${council}/signed/${operationText(id)}`), bytes = new Uint8Array(await response.arrayBuffer());
+  const response = await fetchUnlessStalled(`/c/${council}/signed/${operationText(id)}`), bytes = new Uint8Array(await response.arrayBuffer());
   if (!response.ok) throw new Error(response.statusText);  // the next page tries again
   const [header] = bytes.length ? decode(bytes) : [];
   return header && !compare(await hash(header), id) ? decode(header) : null;

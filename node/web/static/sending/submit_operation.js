@@ -6,7 +6,7 @@ import { sign } from "../base/key.js";
 import { hex, operationText, parseOperation, personText, unhex } from "../base/ids.js";
 import { envelope, hash } from "../base/operation.js";
 import { noteOwner } from "../base/key_owners.js";
-import { fetchUnlessStalled } from "./uploads.js";
+import { fetchUnlessStalled, uploadUnlessStalled } from "./stalled_requests.js";
 import { note } from "./recent_operations.js";
 
 // Sign the hall's challenge, which proves that this browser has the key. The origin is signed too, so that no other
@@ -57,12 +57,13 @@ export function inWords(form, error) {
 
 const SESSIONLESS_PATHS = ["/challenge", "/session", "/open", "/who", "/phones", "/knock", "/called"];
 
-// options: a `signal` that ends the request, and a `transport` to use instead of `fetch`.
+// options: a `signal` that ends the request, the `seconds` for which the hall may be silent, and another `transport`.
 export async function call(path, body, type = "application/json", method = "POST", options = {}) {
-  const { signal, transport = fetch, mayRetry = true } = options;
+  const { signal, seconds, transport = fetchUnlessStalled, mayRetry = true } = options;
   const response = await transport(path, {
     method,
     signal,
+    seconds,
     headers: { "content-type": type, clock: String(Date.now()) },  // see node/web/phone_clocks.py
     body: type === "application/json" ? JSON.stringify(body) : body,
   }).catch(() => {
@@ -79,6 +80,9 @@ export async function call(path, body, type = "application/json", method = "POST
   await signIn(device, challengeOf(response));
   return call(path, body, type, method, { ...options, mayRetry: false });
 }
+
+// The same, for work that can take the hall minutes, such as reading a document or asking another server.
+export const callPatiently = (path, body, type) => call(path, body, type, "POST", { seconds: 3600 });
 
 // Return the position of a new operation in the log. needs: the ids that its body names.
 // enclosed: the hall's reply, if it came with the page.
@@ -127,7 +131,7 @@ export async function handIn(council, operation, signal) {
 
 // Send an attachment that was too large for the envelope of its operation.
 export const upload = (council, id, index, content, signal) =>
-  call(`/c/${council}/operations/${id}/contents/${index}`, encode(content), "application/cbor", "PUT", { signal, transport: fetchUnlessStalled });
+  call(`/c/${council}/operations/${id}/contents/${index}`, encode(content), "application/cbor", "PUT", { signal, transport: uploadUnlessStalled });
 
 // Let the browser ask before it leaves a page that has the only copy of a file. Return the function that ends this.
 export function warnOnLeaving() {

@@ -6,6 +6,7 @@ import { saveForm } from "../sending/drafts.js";
 import { ready } from "../frame/live_update.js";
 import { holdAll } from "../frame/moved_buttons.js";
 import { Away, inWords, signIn } from "../sending/submit_operation.js";
+import { sendUnlessStalled } from "../sending/stalled_requests.js";
 
 export const toOneLine = (text) => text.trim().replace(/\s+/g, " ");
 
@@ -36,12 +37,9 @@ function showView(form, view) {
 // A response of type "document" needs no innerHTML.
 async function fetchPreview(address, body, mayRetry = true) {
   const request = Object.assign(new XMLHttpRequest(), { responseType: "document" });
-  await new Promise((resolve) => {
-    request.onloadend = resolve;
-    request.open("POST", `${address}/preview`);
-    request.setRequestHeader("content-type", "application/json");
-    request.send(JSON.stringify(body));
-  });
+  request.open("POST", `${address}/preview`);
+  request.setRequestHeader("content-type", "application/json");
+  await sendUnlessStalled(request, JSON.stringify(body));
   if (request.status === 200 && request.response) return request.response;
   if (request.status === 403 && mayRetry) return signIn(await kept("device")).then(() => fetchPreview(address, body, false));
   throw request.status >= 400 && request.status < 500 ? new Error("refused") : new Away();

@@ -5,6 +5,7 @@ import { kept as here } from "../base/browser_storage.js";
 import { parseOperation } from "../base/ids.js";
 import { gettext } from "../base/phone_words.js";
 import { signIn } from "../sending/submit_operation.js";
+import { fetchUnlessStalled } from "../sending/stalled_requests.js";
 
 const MAX_SIDE = 1600;  // pixels: the longer side of a photo, or the shorter side of a long picture
 const LONG_RATIO = 2.5;  // beyond the shape of any phone's screen
@@ -67,7 +68,7 @@ async function scaleDown(image, name) {
 
 // Fetch a file. If the session has ended meanwhile, sign in again without asking the user.
 export async function fetchFile(address, mayRetry = true) {
-  const response = await fetch(address);
+  const response = await fetchUnlessStalled(address);
   if (response.ok) return response;
   if (response.status !== 403 || !mayRetry) throw new Error((await response.json()).message);
   await signIn(await here("device"));
