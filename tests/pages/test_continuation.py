@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import Locator, expect
 
 from node.engine.home.recovery_words import seed_to_words
-from protocol.council.charter import NEWEST_RULES, create_charter
+from protocol.council.charter import create_charter
 from tests.attacks.councils import leave
 from tests.pages.halls import find_barriers, hide_pages, open_pending_item, put_phone_away
 from tests.pages.valleys import (
@@ -36,7 +36,8 @@ RESCUES = {"Hill": 0, "Dock": 1, "Elder": 2}
 
 def lock_valley(worlds: dict[str, World]) -> World:
     """Return a federation on Hill's computer, with one text, whose other communes wait for each other's belief."""
-    terms = {"rules": [NEWEST_RULES], "endorsement": ENDORSEMENT, "size": {"min": 1}}
+    # Under later rules, a ballot can accept a rescue, so the federation would not be locked.
+    terms = {"rules": ["folkmoot/7"], "endorsement": ENDORSEMENT, "size": {"min": 1}}
     charter = create_charter("federation", "Valley", "What the river and the road bring us all.", **terms)
     valley, seats = World(Person("Founder"), charter, worlds["Hill"].tellers, worlds["Hill"].clock), {}
     decide(valley, [valley.founder], build_adoption(text := valley.proposal(valley.founder)), text)
