@@ -8,7 +8,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.engine.serialization.seat_application import read_application
 from protocol.codec import decode
 from protocol.council.council import Council
-from protocol.ids import digest
+from protocol.ids import Membership, digest
 from protocol.light_client.epoch_link import EpochLink
 from protocol.log.operation import MAX_PARTS
 
@@ -33,6 +33,12 @@ def list_inner_seats(service: CouncilSource, parent: Council, link: EpochLink) -
     if any(one.council == link.council for one in parent.head.seats.values()):  # Anyone can apply.
         cache[link.council] = version, seats
     return seats
+
+
+def has_seats(service: CouncilSource, council: Council, seat: Membership) -> bool:
+    """Return whether a member council has shown this one that it is a federation itself."""
+    link = council.head.seats.get(seat)
+    return link is not None and bool(list_inner_seats(service, council, link))
 
 
 def _list_rolls(service: CouncilSource, parent: Council, link: EpochLink) -> Iterator[bytes]:

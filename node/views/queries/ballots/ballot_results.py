@@ -46,6 +46,7 @@ from node.views.queries.ballots.turnout import (
     format_needed_turnout,
 )
 from node.views.queries.ballots.unwanted_options import count_unwanted
+from node.views.queries.federation.head_counts import build_head_counts, build_head_line, is_weighted_by_council
 from node.views.queries.motions.decision_status import (
     NOT_IN_FORCE_YET,
     describe_not_in_force,
@@ -233,6 +234,7 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
         vain=_find_no_effect_reason(ballot, certified) if _is_adopted(ballot, fields) else None,
         endorses=None if epoch_effect is None else find_unendorsed_subject(council, epoch_effect[1]),
         votes=ballot.choices(certified),
+        heads=build_head_counts(service, council, ballot) or UNSET,
     )
 
 
@@ -404,6 +406,8 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         only_by_weights=wins_only_by_chosen_weights(ballot.body, fields),
         lacks_heads=bool(data.get("elected") and heads is not None and not heads["elected"]),
         unwanted=count_unwanted(question, data, _read_counted_choices(ballot, certified)) or UNSET,
+        heads=build_head_line(names.service, council, ballot) or UNSET,
+        by_weight=is_weighted_by_council(ballot),
     )
 
 

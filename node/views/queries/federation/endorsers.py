@@ -8,7 +8,7 @@ import msgspec
 from node.engine.councils.history_index import list_endorsements_about
 from node.engine.councils.relayed_leads import has_idle_result, is_idle_lead
 from node.engine.councils.visitor_view import CouncilSource
-from node.engine.federation.inner_seats import list_inner_seats
+from node.engine.federation.inner_seats import has_seats
 from node.support.white_space import collapse_spaces
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_counted_votes
@@ -176,12 +176,6 @@ def _format_support(service: CouncilSource, child: bytes, ballot: Ballot, choice
     if standing is None or standing.lead is None or standing.lead.choice != choice or standing.lead_sides is None:
         return ""
     return f" ({standing.lead.count} of the {standing.lead_sides} on either side)"
-
-
-def has_seats(service: CouncilSource, council: Council, seat: Membership) -> bool:
-    """Return whether a member council has shown this one that it is a federation itself."""
-    link = council.head.seats.get(seat)
-    return link is not None and bool(list_inner_seats(service, council, link))
 
 
 def _get_counted_answer(context: _EndorsingBallot, seat: Membership) -> tuple[State, Instruction | None]:

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from node.engine.councils.passed_questions import ANSWER_MARGIN_MS, compute_last_opening
 from node.engine.councils.visitor_view import CouncilSource
-from node.views.queries.federation.endorsers import has_seats
+from node.engine.federation.inner_seats import has_seats
 from protocol.council.charter import FEDERATION_NOTICE
 from protocol.council.council import Council
 from protocol.council.teller_tasks.tiers_notice import waits_for_tiers

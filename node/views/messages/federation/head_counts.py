@@ -1,0 +1,108 @@
+"""Say how many communes and members stand behind a federation's result."""
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.schemas.head_counts import HeadLine, HeadRow
+
+OWN_FIGURES: Final = gettext_noop("Each commune supplies its own figures. They are minimums.")
+WEIGHTS_NOTE: Final = gettext_noop("The figures of this count are the communes’ weights, not numbers of votes.")
+
+_BEHIND_TEXTS: Final = {
+    "yes": gettext_noop("At least %(behind)s of the %(people)s members said yes themselves."),
+    "no": gettext_noop("At least %(behind)s of the %(people)s members said no themselves."),
+    None: gettext_noop("At least %(behind)s of the %(people)s members gave the answers that counted."),
+}
+_NO_FIGURE_TEXTS: Final = {
+    "yes": gettext_noop("No commune has reported how many said yes."),
+    "no": gettext_noop("No commune has reported how many said no."),
+    None: gettext_noop("No commune has reported how many gave its answer."),
+}
+_COUNCIL_TEXTS: Final = {
+    ("yes", False): gettext_noop("%(number)s of %(asked)s communes said yes."),
+    ("no", False): gettext_noop("%(number)s of %(asked)s communes said no."),
+    (None, False): gettext_noop("%(number)s of %(asked)s communes voted."),
+    ("yes", True): gettext_noop("%(number)s of %(asked)s federations said yes."),
+    ("no", True): gettext_noop("%(number)s of %(asked)s federations said no."),
+    (None, True): gettext_noop("%(number)s of %(asked)s federations voted."),
+}
+"""(the answer, whether only federations were asked) -> how many gave it."""
+_SOURCE_TEXTS: Final = {
+    ("decision", False): gettext_noop("%(answer)s, its decision."),
+    ("lead", False): gettext_noop("%(answer)s, its leading answer."),
+    ("delegate", False): gettext_noop("%(answer)s, by its delegate alone."),
+    ("decision", True): gettext_noop("%(answer)s, its decision."),
+    ("lead", True): gettext_noop("%(answer)s, by its communes’ leading answers."),
+    ("delegate", True): gettext_noop("%(answer)s, by delegates alone."),
+}
+"""(whose answer it was, whether the council is a federation) -> the answer."""
+
+
+def describe_councils(total: HeadLine, language: Language) -> str:
+    """Return a sentence such as `3 of 4 communes said yes.`"""
+    message = _COUNCIL_TEXTS[total.answer, total.of_federations]
+    return language.gettext(message, number=language.number(total.councils), asked=language.number(total.asked))
+
+
+def describe_verdict(total: HeadLine, language: Language, *, adopted: bool) -> str:
+    """Return the headline of a yes-or-no vote, such as `Approved: 3 of 4 communes said yes.`"""
+    message = gettext_noop("Approved: %(count)s") if adopted else gettext_noop("Not approved: %(count)s")
+    return language.gettext(message, count=describe_councils(total, language))
+
+
+def describe_heads(total: HeadLine, language: Language) -> str:
+    """Say how many members are behind a result, and which figures are missing. Empty if there is nothing to say."""
+    return " ".join(_list_head_sentences(total, language))
+
+
+def _list_head_sentences(total: HeadLine, language: Language) -> Iterator[str]:
+    if total.behind:
+        behind = language.number(total.behind)
+        yield language.gettext(_BEHIND_TEXTS[total.answer], behind=behind, people=language.number(total.people))
+    if total.behind and total.unknown:
+        yield _describe_unknown(total.unknown, language)
+    elif total.unknown:
+        yield language.gettext(_NO_FIGURE_TEXTS[total.answer])
+    if total.by_delegates:
+        number = language.number(total.by_delegates)
+        yield language.gettext("Answers that delegates gave alone: %(number)s.", number=number)
+    if total.split:
+        yield language.gettext("Votes that were split: %(number)s.", number=language.number(total.split))
+
+
+def _describe_unknown(people: int, language: Language) -> str:
+    return language.ngettext(
+        "No figure came from communes with %(people)s member.",
+        "No figure came from communes with %(people)s members.",
+        people,
+        people=language.number(people),
+    )
+
+
+def describe_row(row: HeadRow, language: Language) -> str:
+    """Return what follows a council's name, such as `Yes, its decision. At least 6 of 10.`"""
+    if row.source == "none":
+        return language.gettext("No vote.")
+    if row.source == "secret":
+        return language.gettext("A secret vote.")
+    answer = language.gettext(_SOURCE_TEXTS[row.source, row.is_federation], answer=row.answer)
+    if row.source == "delegate":
+        return answer
+    people = language.number(row.people)
+    if row.behind is None:
+        figure = language.gettext("No figure came for its %(people)s members.", people=people)
+    elif row.behind:
+        behind = language.number(row.behind)
+        figure = language.gettext("At least %(behind)s of %(people)s members.", behind=behind, people=people)
+    else:
+        figure = language.gettext("None of its %(people)s members is reported to have given it.", people=people)
+    unknown = [_describe_unknown(row.unknown, language)] if row.behind and row.unknown else []
+    return " ".join([answer, figure, *unknown])
+
+
+def list_row_lines(rows: Sequence[HeadRow], language: Language, depth: int = 0) -> Iterator[tuple[int, str, str]]:
+    """Yield `(how many tiers down, name, describe_row)` for each council, followed by its own councils."""
+    for row in rows:
+        yield depth, row.name, describe_row(row, language)
+        yield from list_row_lines(row.councils, language, depth + 1)

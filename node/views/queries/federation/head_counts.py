@@ -1,0 +1,185 @@
+"""Say how many member councils and people stand behind a federation's result, from that federation's log."""
+
+import dataclasses
+from collections.abc import Sequence
+from typing import Any, Final, Literal
+
+from msgspec.structs import replace
+
+from node.engine.councils.history_index import list_instructing_ballots
+from node.engine.councils.passed_questions import read_instruction, shares_debate
+from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.head_counts import (
+    HeadCount,
+    count_seat_people,
+    find_answer_entry,
+    find_deciding_ballot,
+    find_standpoint,
+    list_counted_casts,
+    read_head_count,
+)
+from node.engine.federation.inner_seats import has_seats
+from node.formats.i18n.languages import Language
+from node.formats.parsing.ballot_question import get_rule
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.ballots.vote_counts import format_choice
+from node.views.messages.people import PeopleNames
+from node.views.schemas.head_counts import HeadCounts, HeadLine, HeadRow
+from protocol.council.council import Council
+from protocol.council.federation.seat_votes import SplitChoice, Standpoint
+from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.decision_record import is_decision_adopted, read_decision
+from protocol.ids import Membership, format_operation_id
+from protocol.tellers.ballot_close import CastVote
+from protocol.tellers.ballot_question import BallotQuestion, check_choice
+
+_SIDES: Final = {"yes": ("yes", "agree"), "no": ("no", "disagree", "block")}
+
+
+def build_head_counts(service: CouncilSource, council: Council, ballot: Ballot) -> HeadCounts | None:
+    """Return the total and a row for each member council. None as for `build_head_line`."""
+    total = build_head_line(service, council, ballot)
+    return None if total is None else HeadCounts(total, _RowBuilder(service, council, ballot).list_rows(ballot))
+
+
+def build_head_line(service: CouncilSource, council: Council, ballot: Ballot) -> HeadLine | None:
+    """Add up who is behind a result. None until votes are counted, and unless only member councils were asked."""
+    if ballot.final is None or not _is_counted_among_councils(ballot):
+        return None
+    casts = list_counted_casts(ballot)
+    choices = (ballot.choices(ballot.final) or []) if ballot.secret else [cast.choice for cast in casts]
+    answer = _choose_answer(ballot, choices)
+
+    def is_meant(choice: Any) -> bool:
+        return answer is None or choice in _SIDES[answer]
+
+    meant = [] if ballot.secret else [cast for cast in casts if is_meant(cast.choice)]
+    answering = [cast.voter for cast in meant if _find_source(find_standpoint(ballot, cast)) != "delegate"]
+    counts = {seat: read_head_count(service, council, ballot, seat) for seat in answering}
+    reported = [one for one in counts.values() if one is not None and _has_figure(one)]
+    unknown = [count_seat_people(ballot, seat) if one is None else one.unknown for seat, one in counts.items()]
+    return HeadLine(
+        answer=answer,
+        councils=sum(map(is_meant, choices)),
+        asked=len(ballot.roll),
+        by_delegates=len(meant) - len(answering),
+        behind=sum(one.behind for one in reported) if reported else None,
+        people=sum(count_seat_people(ballot, seat) for seat in ballot.roll),
+        unknown=sum(unknown),
+        split=0 if answer is None else sum(isinstance(choice, SplitChoice) for choice in choices),
+        of_federations=all(has_seats(service, council, seat) for seat in ballot.roll),
+    )
+
+
+def is_weighted_by_council(ballot: Ballot) -> bool:
+    """Return whether member councils vote in a ballot, and the figures of its count are weights."""
+    is_weighted = any(weight != 1 for weight in ballot.weights.values())
+    return is_weighted and any(member.seat is not None for member in ballot.roll.values())
+
+
+def _is_counted_among_councils(ballot: Ballot) -> bool:
+    assert ballot.final is not None
+    if ballot.drawn or not ballot.roll or any(member.seat is None for member in ballot.roll.values()):
+        return False
+    return "result" in read_decision(ballot.final.record)
+
+
+def _choose_answer(ballot: Ballot, choices: Sequence[Any]) -> Literal["yes", "no"] | None:
+    assert ballot.final is not None
+    if not get_rule(ballot.body.question).answers:
+        return None
+    is_refused = not is_decision_adopted(read_decision(ballot.final.record))
+    return "no" if is_refused and any(choice in _SIDES["no"] for choice in choices) else "yes"
+
+
+def _has_figure(count: HeadCount) -> bool:
+    """Return False for the report of a middle tier that has no figure from below."""
+    return bool(count.behind or not count.unknown)
+
+
+def _find_source(point: Standpoint | None) -> Literal["decision", "lead", "delegate"]:
+    if point is None or point.instruction is None or point.instruction.alone:
+        return "delegate"
+    return "lead" if point.is_lead else "decision"
+
+
+class _RowBuilder:
+    """Builds the rows for one ballot, and for the ballots by which middle tiers found their answers to it."""
+
+    def __init__(self, service: CouncilSource, council: Council, top: Ballot) -> None:
+        names = PeopleNames(service, council)
+        self._service = service
+        self._top = top
+        self._language = names.language
+        self._question = build_shown_question(names, top)
+        self._visited = {council.id}  # Seats can form a circle.
+
+    def list_rows(self, ballot: Ballot, offers: Sequence[tuple[Ballot, Any]] = ()) -> list[HeadRow]:
+        """List a ballot's councils by name.
+
+        offers: a middle tier's ballots that each offer one answer, with that choice. A yes in one stands for it.
+        """
+        names = PeopleNames(self._service, self._service.councils[ballot.council])
+        votes = {} if offers else {cast.voter: (ballot, cast) for cast in list_counted_casts(ballot)}
+        for offer, choice in offers:
+            for cast in list_counted_casts(offer):
+                if cast.choice in _SIDES["yes"] and cast.voter in ballot.roll:
+                    votes[cast.voter] = offer, dataclasses.replace(cast, choice=choice)
+        rows = [self._build_row(names, seat, *votes.get(seat, (ballot, None))) for seat in ballot.roll]
+        return sorted(rows, key=lambda row: (row.name.casefold(), row.council))
+
+    def _build_row(self, names: PeopleNames, seat: Membership, ballot: Ballot, cast: CastVote | None) -> HeadRow:
+        service = self._service
+        council = service.councils[ballot.council]
+        child = ballot.roll[seat].person
+        row = HeadRow(
+            council=format_operation_id(child),
+            name=names.council(child),
+            answer=None,
+            source="none" if cast is None else "secret",
+            behind=None,
+            people=count_seat_people(ballot, seat),
+            is_federation=has_seats(service, council, seat),
+        )
+        if cast is None or ballot.secret:
+            return row
+        point = find_standpoint(ballot, cast)
+        row = replace(row, answer=_format_cast(self._question, cast, self._language), source=_find_source(point))
+        if point is None or row.source == "delegate":
+            return row
+        row = replace(row, councils=self._list_rows_below(ballot, point))
+        count = read_head_count(service, council, ballot, seat)
+        if count is None:
+            return row
+        return replace(row, behind=count.behind if _has_figure(count) else None, unknown=count.unknown)
+
+    def _list_rows_below(self, ballot: Ballot, point: Standpoint) -> list[HeadRow]:
+        """List the rows of the vote by which a middle tier answered. Empty if it keeps its debate to itself."""
+        middle = self._service.councils.get(ballot.roll[point.seat].person)
+        if middle is None or not middle.head.seats or middle.id in self._visited or not shares_debate(middle):
+            return []
+        self._visited.add(middle.id)
+        entry = find_answer_entry(middle, ballot, point)
+        own = None if entry is None else find_deciding_ballot(middle, entry)
+        if own is None or own.secret or not _is_counted_among_councils(own):
+            return []
+        if own.endorsing:
+            return self.list_rows(own) if self._top.endorsing else []
+        others = [one for one in list_instructing_ballots(middle, self._top.id) if one is not own]
+        offers = [offer for one in (*others, own) if (offer := self._read_offer(one))]
+        return self.list_rows(own, offers) if self._read_offer(own) else []
+
+    def _read_offer(self, ballot: Ballot) -> tuple[Ballot, Any] | None:
+        """Return a middle tier's ballot with the whole answer that it offers, or None if it offers none."""
+        effect = read_instruction(ballot)
+        if effect is None or effect.ballot != self._top.id or ballot.secret or len(effect.split) != 1:
+            return None
+        part, whole, choice = effect.split[0]
+        return (ballot, choice) if part == whole and check_choice(self._top.body.question, choice) is None else None
+
+
+def _format_cast(question: BallotQuestion, cast: CastVote, language: Language) -> str:
+    if not isinstance(cast.choice, SplitChoice):
+        return format_choice(question, cast.choice, language)
+    parts = (f"{share} {format_choice(question, choice, language)}" for share, choice in cast.choice.parts)
+    return language.join_parts(parts)
