@@ -6,12 +6,8 @@ from base64 import b64encode
 from node.formats.documents.certificate_file import to_json
 from protocol.council.voting.certificate import read_certificate
 
-from . import laws
 from .edits import Edit, Editor
 from .trees import GONE, change_leaf, collect_parts, read_tree, walk, write_tree
-
-_SENTENCES = frozenset({"words", "figures", "equal", "terms", "weights", "classes", "explanation", "ties"})
-"""The fields that explain the count. The page says that it does not check these, nor the opened secret votes."""
 
 
 def search_readable(judge, honest, chance, steps):
@@ -25,14 +21,7 @@ def search_readable(judge, honest, chance, steps):
     for edit in edits:
         story = [honest.name, "as JSON", edit]
         data = json.dumps(edit.apply(file)).encode()
-        if _is_checked_by_page(edit.path):
-            judge.judge(honest, story, data)
-        elif (verdict := judge.ask(data)[0]) is not None:
-            judge.note(laws.prove_nothing_new(verdict.claims, is_sealed=False), story, data)
-
-
-def _is_checked_by_page(path):
-    return _SENTENCES.isdisjoint(path) and path[:2] != ("reads", "votes")
+        judge.judge(honest, story, data)
 
 
 def _list_edits(path, value, chance):

@@ -7,12 +7,13 @@ from collections.abc import Iterable
 from functools import cache
 from html import unescape
 from pathlib import Path
+from typing import Any
 
 from node.support.hook_registry import feature_files
 from node.web import static_files
 from node.web.server.script_bundle import bundle_script
 
-__all__ = ["check_files", "read_texts"]
+__all__ = ["check_files", "read_texts", "run_with_scripts"]
 
 _RUNNER = """
 import { checkFile } from "./proof_file.js";
@@ -35,9 +36,18 @@ def read_texts() -> dict[str, str]:
 
 
 @cache
-def _bundle_scripts() -> str:
+def _bundle_scripts(runner: str) -> str:
     scripts = {path.name: static_files.read_script(path) for path in static_files.list_scripts()}
-    return bundle_script("runner.js", {**scripts, "runner.js": _RUNNER})
+    return bundle_script("runner.js", {**scripts, "runner.js": runner})
+
+
+def run_with_scripts(folder: Path, runner: str, payload: Any) -> Any:
+    """Run a script that may import those of the pages. It reads `payload` as JSON, and prints its result as JSON."""
+    (folder / "check.mjs").write_text(_bundle_scripts(runner))
+    command = ["node", str(folder / "check.mjs")]
+    return json.loads(
+        subprocess.run(command, input=json.dumps(payload), stdout=subprocess.PIPE, text=True, check=True).stdout
+    )
 
 
 def check_files(folder: Path, files: Iterable[bytes], seals: str = "") -> list[str]:
@@ -46,9 +56,5 @@ def check_files(folder: Path, files: Iterable[bytes], seals: str = "") -> list[s
     folder: where the script may be written.
     seals: what the reader has typed as the council's seal.
     """
-    (folder / "check.mjs").write_text(_bundle_scripts())
-    payload = json.dumps({"texts": read_texts(), "seals": seals, "files": [file.hex() for file in files]})
-    result = subprocess.run(
-        ["node", folder / "check.mjs"], input=payload, stdout=subprocess.PIPE, text=True, check=True
-    )
-    return json.loads(result.stdout)
+    payload = {"texts": read_texts(), "seals": seals, "files": [file.hex() for file in files]}
+    return run_with_scripts(folder, _RUNNER, payload)

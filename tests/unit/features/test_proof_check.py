@@ -126,8 +126,7 @@ def test_results_of_every_counting_rule_are_described(tmp_path: Path) -> None:
     for (question, _, expected), plain, readable in zip(votes, reports[::2], reports[1::2], strict=True):
         assert plain.startswith(VALID), question
         assert expected in plain
-        assert expected in readable
-        assert "They are not signed." in readable
+        assert readable == plain
 
 
 def test_weighted_marks_are_not_shown_as_pledges(tmp_path: Path) -> None:

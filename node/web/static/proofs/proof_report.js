@@ -267,12 +267,11 @@ export class Report {
   }
 
   // Return the names of the sentences about what was not checked.
-  listLimits({ votes, steps, isReadable, isAssembly, isSealed }, isOwn) {
+  listLimits({ votes, steps, isAssembly, isSealed }, isOwn) {
     if (steps) return this.listTraceLimits(steps, isOwn);
     const any = (has) => votes.some(has);
     const limits = {
       whose: !isSealed && !isOwn,
-      sentences: isReadable,
       absent: any(({ hasVotes, record }) => !hasVotes && record.voted),
       shuffled: any(({ record }) => record.votes),
       rule: any(({ hasVotes, record }) => hasVotes && (record.voted || record.outcome === "lapsed")),
@@ -294,13 +293,13 @@ export class Report {
   // Return the lines of the report about a file.
   // proof: what `checkFile` returned for it. comparison: from `compareClaims`.
   describe(proof, comparison = { lines: [] }) {
-    const { votes, steps, isReadable, isAssembly } = proof, hasWarnings = votes?.some((vote) => listUnproven(vote).length || vote.doubts?.some((name) => name !== UNENDED));
+    const { votes, steps, isAssembly } = proof, hasWarnings = votes?.some((vote) => listUnproven(vote).length || vote.doubts?.some((name) => name !== UNENDED));
     const isWeakTrace = steps?.some(({ seat, isReplaced }) => isReplaced || seat?.isBound === false);
     const lines = steps ? this.describeTrace(proof) : votes[0].item ? this.describeAssembly(votes, isAssembly) : this.describeBallot(votes[0]);
     const keys = new Map(votes?.flatMap(({ tellers }) => tellers.map((key) => [hex(key), personText(key)])));
     const addresses = steps?.flatMap(({ name, council }) => [["note", name], ["key", operationText(council)]]) ?? [...keys.values()].map((key) => ["key", key]);
     return [
-      hasWarnings || isWeakTrace ? ["warning", this.say("doubtful")] : ["verdict", this.say(isReadable ? "readable" : "good")],
+      hasWarnings || isWeakTrace ? ["warning", this.say("doubtful")] : ["verdict", this.say("good")],
       ...comparison.lines,
       ...this.describeCouncil(proof, comparison.isOwn),
       ...lines,
