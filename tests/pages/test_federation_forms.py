@@ -1,6 +1,8 @@
 """Browser tests of a delegate's rarer forms, on one node that has the logs of her commune and its federation."""
 
 import re
+from contextlib import contextmanager
+from itertools import count
 
 import pytest
 from playwright.sync_api import expect
@@ -58,13 +60,25 @@ def list_open_effects(commune, kind, council=""):
     return [one["effect"] for one in motions if one["kind"] == kind and one["state"] == "open"]
 
 
+@contextmanager
+def keep_later_operations_back(phone):
+    """Let only the next request with operations arrive, as if the phone were closed after it."""
+    requests = count()
+    phone.route("**/operations", lambda route: route.abort() if next(requests) else route.fallback())
+    yield
+    phone.unroute("**/operations")
+
+
 def test_one_press_answers_about_joining_and_the_delegate(commune, delegate, tiers):
+    """Both answers are recorded by the time that the phone confirms one, since people then put it away."""
     phone = commune.open(delegate)
     card = phone.locator("#turns [data-item]", has_text="Your answer counts for both questions.")
     unfold(card)
     assert find_barriers(phone) == []
-    card.get_by_role("button", name="Yes", exact=True).click()
-    commune.until(lambda: len(list_open_effects(commune, "instruct")) == 2)
+    with keep_later_operations_back(phone):
+        card.get_by_role("button", name="Yes", exact=True).click()
+        expect(phone.locator("#signed")).to_contain_text("You agreed")
+        assert len(list_open_effects(commune, "instruct")) == 2
     answers = {one["ballot"]: one["split"] for one in list_open_effects(commune, "instruct")}
     assert answers == {ballot.hex(): [[1, 1, "yes"]] for ballot in tiers[1].world.council.box.running}
     expect(card).to_have_count(0)
@@ -112,3 +126,38 @@ def test_a_delegate_founds_a_third_tier(commune, delegate):
     for kind in ("join", "mandate"):
         (effect,) = list_open_effects(commune, kind, "District")
         assert format_operation_id(bytes.fromhex(effect["parent"])) == commune.find_council("Region")
+
+
+def test_a_yes_to_joining_and_the_delegate_is_only_confirmed_whole(browser, tmp_path, real_time_moot):
+    """Of five members, four have to agree to joining, and three to the delegate."""
+    home = found_named_commune("Mill", 5)
+    valley = found_federation(name="Valley")
+    ana, ben, cleo, dan, _ = home.people
+    now = home.world.clock = read_clock() - 60_000
+    home.world.move(ana, {"kind": "join", "parent": valley.id})
+    home.world.move(ana, build_mandate(home.world, valley.world, ana, since=now, until=now + 100 * DAY))
+    path = f"/together/{format_operation_id(valley.id)}"
+    with run_hall(tmp_path, real_time_moot, browser, home.world, valley.world) as commune:
+        commune.phones.copies = 0
+        phone = commune.open(ben, path)
+        with keep_later_operations_back(phone):
+            press_button(phone, "Yes")
+            expect(phone.get_by_text("You agree. Now it is up to the others.")).to_be_visible()
+
+        phone = commune.open(cleo, path)
+        press_button(phone, "Yes")
+        expect(phone.get_by_text("Your yes to the delegate is not recorded yet")).to_be_visible()
+
+        # This yes decides the joining, which has to arrive before the yes to the delegate can be signed.
+        phone = commune.open(dan, path)
+        receipts = []
+
+        def count_receipts(route):
+            receipts.append(phone.locator("#signed").count())
+            route.fallback()
+
+        phone.route("**/operations", count_receipts)
+        press_button(phone, "Yes")
+        expect(phone.get_by_text("represents us.")).to_be_visible()
+        expect(phone.locator("#signed")).to_contain_text("You agreed")
+        assert receipts == [0, 0]

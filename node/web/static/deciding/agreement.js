@@ -95,7 +95,16 @@ export async function disagree(context, about) {
   for (const step of steps) await context.say(...step);
 }
 
-// Repeat from this phone the assents that a person gave on a lost one.
-export async function agreeAgain(context, { motions, seen }) {
-  for (const what of motions.trim().split(" ")) await agree(context, { what, seen });
+// Agree to several motions, such as those that a person agreed to on a lost phone.
+// together: present if they are one question. They then arrive in one request, except for those that the hall only
+// plans once an earlier one has passed.
+export async function agreeAgain(context, { motions, seen, together }) {
+  const steps = [], later = [];
+  for (const what of motions.trim().split(" ")) {
+    const plan = together === undefined ? [] : await planAgreement(context, { what, seen });
+    if (plan.every(isWithdrawal)) later.push(what);
+    else steps.push(...plan);
+  }
+  if (steps.length) await sayAll(context.device, context.council, steps);
+  for (const what of later) await agree(context, { what, seen });
 }

@@ -18,6 +18,8 @@ let headers = [];
 let surroundings = [];
 // The id of the item on the home page whose button was pressed.
 let card = null;
+// How many presses are still signing.
+let unfinished = 0;
 
 // The title leads to the page on which a vote can be changed or an agreement withdrawn.
 function createEntry(council, { verb, title, details, page, text }) {
@@ -84,8 +86,20 @@ addEventListener("accepted", ({ detail }) => {
   if (!headers.length) receipt.replaceChildren();
   headers = [...headers, ...signed.map(hex)];
   store(() => ({ member, headers, card, time: Date.now() }));
-  draw();
+  if (!unfinished) draw();
 });
+
+// Return the result of a press, and only then show its receipt. Its first steps alone can read like the opposite
+// answer, and people put their phones away once they see a receipt.
+export async function withReceipt(sign) {
+  unfinished++;
+  try {
+    return await sign();
+  } finally {
+    unfinished--;
+    if (headers.length) draw();
+  }
+}
 addEventListener("submit", ({ target }) => {
   [headers, surroundings] = [[], []];
   card = target.closest("[data-item]")?.dataset.item;
