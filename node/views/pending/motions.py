@@ -25,7 +25,7 @@ from node.views.pending.feature import (
 )
 from node.views.pending.overtaken_rules import STILL_AGREE
 from node.views.queries.ballots.already_voted import PriorVotes
-from node.views.queries.federation.mandate_renewal import offer_mandate_ballot
+from node.views.queries.federation.mandate_renewal import find_mandate_ballot, offer_mandate_ballot
 from node.views.queries.federation.parent_membership import find_prior_join_motion, get_shared_page
 from node.views.queries.federation.seat_repair import find_repair
 from node.views.queries.members.margin import find_return, list_outdated_signers
@@ -35,7 +35,7 @@ from node.views.queries.motions.twins import group_twins, list_own_assents
 from protocol.council.epoch.motions import MotionCount
 from protocol.council.epoch.record import Motion
 from protocol.council.operations.kinds import Admit, Adopt, Rekey, Remove
-from protocol.council.operations.seats import Believe, Instruct, Recall, Resume, SeatChild, Suspend
+from protocol.council.operations.seats import Believe, Instruct, Mandated, Recall, Resume, SeatChild, Suspend
 from protocol.ids import format_operation_id
 
 _STEPS_DOWN: Final = gettext_noop("%(name)s asks to step down, and needs our agreement: %(words)s.")
@@ -149,6 +149,8 @@ def _build_item(
     description = describe_motion(snapshot.service, council, snapshot.names, motion.effect)
     mover = council.membership_of(motion.id)
     too_few = not awaited and not count.met and not council.head.forming
+    if isinstance(motion.effect, Mandated | Recall) and find_mandate_ballot(snapshot.service, council, motion.effect):
+        awaited = NO_MEMBERS  # The vote asks them.
     has_passed = council.passed(motion.id)
     kind, by = ("keys", concerned) if isinstance(motion.effect, Rekey) else ("motion", mover)
     steps_down = isinstance(motion.effect, Recall) and asks_to_step_down(council, motion.id, motion.effect.person)

@@ -41,7 +41,7 @@ from node.views.queries.federation.mandates import MANDATE_WARNING_MS, list_dele
 from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.unasked_votes import is_left_to_delegates
-from node.views.queries.motions.obsolete_motions import find_superseded_reason
+from node.views.queries.motions.obsolete_motions import find_obsolete_reason, find_superseded_reason
 from node.views.queries.motions.redundant_actions import list_absent_members
 from node.views.queries.motions.twins import group_twins
 from node.views.queries.news_times import get_arrival
@@ -121,6 +121,9 @@ def _ask_for_endorsement(snapshot: CouncilSnapshot, asked: AskedAnswer) -> Itera
     window = find_answer_window(snapshot.service, council, above)
     if window is None or snapshot.has_vote_ended(window.end):
         return
+    waiting = parent.head.pending.get(above.body.endorses or b"")
+    if waiting is not None and isinstance(waiting.effect, Mandated) and find_obsolete_reason(parent, waiting.effect):
+        return  # For example, its delegates were recalled meanwhile, so no answer can appoint them.
     # Our answer is in our own log before it reaches the parent's.
     has_answer = asked.answer.state != "deciding" and not asked.answer.is_lead
     is_decided = own_instruction(council, parent.id, above.id) is not None or has_answer

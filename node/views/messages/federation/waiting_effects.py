@@ -91,6 +91,15 @@ def quote_effect(service: CouncilSource, council: Council, effect: Mapping[str, 
     return language.gettext("“%(title)s”", title=format_effect_title(build_sheet(service, council, effect), language))
 
 
+def describe_title_within(service: CouncilSource, council: Council, ballot: Ballot) -> str | None:
+    """Return `describe_ballot_title` for a sentence that names the ballot's council anyway."""
+    language = audience_language(service)
+    asked = None if language.is_precise or is_relay(ballot) else find_asked_effect(service, council, ballot)
+    if asked is None:
+        return describe_ballot_title(service, council, ballot)
+    return SheetFormats(asked.sheet, language).word_title()
+
+
 def describe_ballot_title(service: CouncilSource, council: Council, ballot: Ballot) -> str | None:
     """Return the title of the effect that a ballot asks about, or else its opener's title, if that is here.
 
@@ -239,7 +248,7 @@ def _list_names(service: CouncilSource, council: Council, names: PeopleNames, ef
         case Instruct():
             above = _find_parent_ballot(service, effect)
             return [
-                (None if above is None else describe_ballot_title(service, *above)) or names.language.gettext("A vote")
+                (None if above is None else describe_title_within(service, *above)) or names.language.gettext("A vote")
             ]
         case CharterChange({"check": {"council": str(reviewer)}}):
             return [_name_reviewer(names, reviewer)]

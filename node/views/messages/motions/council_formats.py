@@ -17,7 +17,11 @@ from node.views.messages.federation.applicant_codes import find_application_code
 from node.views.messages.federation.majorities import count_applicant_people
 from node.views.messages.federation.passed_words import find_passed_title
 from node.views.messages.federation.referrals import find_referral
-from node.views.messages.federation.waiting_effects import describe_ballot_title, find_asked_effect
+from node.views.messages.federation.waiting_effects import (
+    describe_ballot_title,
+    describe_title_within,
+    find_asked_effect,
+)
 from node.views.messages.motions.charter_notes import get_name
 from node.views.messages.motions.earlier_state import EarlierState, find_signed_effect
 from node.views.messages.motions.effect_formats import EffectFormats, Items, read_charter
@@ -181,7 +185,8 @@ class CouncilFormats(EffectFormats):
                 return self._find_title(council, text)  # Members know the text's title, not the ballot's.
             is_relayed_text = is_relay(ballot) and find_asked_effect(self._service, council, ballot) is None
             title = read_relayed_words(self._service, ballot).title if is_relayed_text else None
-            return title or describe_ballot_title(self._service, council, ballot)
+            describe = describe_title_within if council.id == self.effect.get("parent") else describe_ballot_title
+            return title or describe(self._service, council, ballot)
         if (talk := council.talks.said.get(id)) is not None:
             return load_title(self._service, council, id, talk.body.title)
         referral = find_referral(council, id)

@@ -97,6 +97,15 @@ def _has_vote(home: Council, ballot: Ballot) -> bool:
     return any(member.seat is not None and member.person == home.id for member in ballot.roll.values())
 
 
+def find_ballot_above(service: CouncilSource, home: Council, id: bytes) -> Ballot | None:
+    """Return a ballot above if `home` has a vote in it, or its members may read its council's debate. Else None."""
+    for parent in _list_parents(service, home):
+        if id in parent.box.ballots and _has_vote(home, parent.box.ballots[id]):
+            return parent.box.ballots[id]
+    readable = (path[-1] for path in list_paths(service, home) if is_debate_readable(path))
+    return next((one.box.ballots[id] for one in readable if id in one.box.ballots), None)
+
+
 def find_item_above(service: CouncilSource, home: Council, id: bytes) -> ItemAbove | None:
     """Return what the members of `home` see for a ballot, proposal or version above. None if they may not see it.
 

@@ -36,11 +36,13 @@ class FormerVote(NamedTuple):
     """The last vote that was cast with an earlier delegate's key, in words.
 
     is_overruled: whether it contradicts the instruction that the ballot has received.
+    is_cancelled: false if votes are hidden, since it then counts until a successor votes.
     """
 
     name: str
     said: str
     is_overruled: bool
+    is_cancelled: bool
 
 
 class SeatInstructions(NamedTuple):
@@ -263,6 +265,7 @@ def list_predecessor_votes(
             get_delegate_name(service, parent, ballot.roll[seat].person, delegates[cast.device][0]),
             _describe_choice(ballot, question, cast),
             _contradicts(ballot, instruction, cast.choice),
+            not ballot.body.hidden,
         )
         for cast in _list_former_votes(
             compliance, ballot.own(seat), find_delegate_key(parent, ballot, seat), over=False

@@ -149,7 +149,9 @@ async def test_record_keeps_the_vote_that_a_recall_cancelled(tmp_path: Path, suc
     valley.deliver(0, ferry)
     if successor:
         valley.world.say(member, "ballot.cast", {"ballot": ferry, "revision": 0, "choice": "no"}, (ferry,), device=5)
-    expected = f"A ferry? Our instruction prevails. No {successor}Yes That was Barn 1."
+    expected = (
+        f"A ferry? Our instruction prevails. No {successor}Yes That was Barn 1. Barn 1’s vote was cancelled by a recall"
+    )
     async with open_first_commune(tmp_path, valley) as hall:
         assert expected in read_part(await hall.page(member, get_path(valley, "/delegate")), "record")
         valley.count(ferry)
