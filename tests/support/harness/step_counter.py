@@ -1,5 +1,6 @@
 """Count the bytecode instructions that code executes, which gives tests a cost that does not depend on machine load."""
 
+import gc
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -22,6 +23,18 @@ class InstructionCount:
 
 
 @contextmanager
+def _pause_garbage_collector() -> Iterator[None]:
+    """A collection runs code that earlier tests left behind: finalizers, and a callback of Hypothesis."""
+    was_enabled = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if was_enabled:
+            gc.enable()
+
+
+@contextmanager
 def count_instructions(*, only_this_task: bool = False) -> Iterator[InstructionCount]:
     """Count the bytecode instructions of all functions that are called within the block.
 
@@ -41,7 +54,7 @@ def count_instructions(*, only_this_task: bool = False) -> Iterator[InstructionC
         return trace
 
     previous_trace = sys.gettrace()
-    with uncached_libsodium():
+    with uncached_libsodium(), _pause_garbage_collector():
         sys.settrace(trace)
         try:
             yield counter

@@ -1,5 +1,7 @@
 """One member repeats an operation. The work of nodes and tellers must grow no faster than the log."""
 
+import gc
+
 import pytest
 
 from bench._repeated_bodies import list_bodies
@@ -19,6 +21,19 @@ def count_steps(work, *arguments):
     with count_instructions() as count:
         work(*arguments)
     return count.steps
+
+
+def test_a_count_leaves_out_what_the_garbage_collector_would_run():
+    def allocate():
+        return [[] for _ in range(5 * gc.get_threshold()[0])]
+
+    count_steps(allocate)
+    undisturbed = count_steps(allocate)
+    gc.callbacks.append(lambda phase, details: None)
+    try:
+        assert count_steps(allocate) == undisturbed
+    finally:
+        gc.callbacks.pop()
 
 
 @pytest.mark.slow
