@@ -259,3 +259,8 @@ class BranchLine(Answer, frozen=True):
     """The number of the council's members who are people; 0 if its log is not on this node."""
     seats: "list[BranchLine]"
     """The council's member councils."""
+    recorded: int | None = None
+    """The number of people with which it counts in its parent's new votes; null without a parent or a number.
+
+    It lags behind `people` until the parent's next epoch.
+    """

@@ -68,12 +68,13 @@ def _list_sentences(totals: AnswerTotals, question: BallotQuestion, language: La
     yield language.gettext(message, name=totals.delegate, what=format_choice(question, totals.voted, language))
     if totals.unchanged:
         yield language.gettext(VOTED_FIRST, name=totals.delegate)
-    elif totals.later and totals.voted != totals.choice:
-        yield language.ngettext(
-            "One answer was given or changed after that vote.",
-            "%(number)s answers were given or changed after that vote.",
-            totals.later,
-            number=totals.later,
-        )
+    elif totals.voted != totals.choice:
+        if totals.later:
+            yield language.ngettext(
+                "One answer was given or changed after that vote.",
+                "%(number)s answers were given or changed after that vote.",
+                totals.later,
+                number=totals.later,
+            )
         if totals.earlier not in (None, totals.choice):
             yield language.gettext(earlier_advice, what=format_choice(question, totals.earlier, language))

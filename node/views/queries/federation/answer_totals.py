@@ -119,9 +119,9 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
     passed = find_passed_question(service, council, ballot.id)
     voting = passed or tier
 
-    def map_answers(until: int) -> dict[bytes, Any]:
+    def map_answers(until: int, voters_at: int | None = None) -> dict[bytes, Any]:
         by_ballot = voting.map_answers(until) if voting is not None and voting.middle is council else {}
-        return map_member_answers(service, council, ballot, until) | by_ballot
+        return map_member_answers(service, council, ballot, until, voters_at=voters_at) | by_ballot
 
     answers = map_answers(end)
     answered, advice = _add_up(question, ballot, answers)
@@ -146,11 +146,13 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
         earlier = advice_before.choice if is_known else None
         advised = (earlier, advice.choice)
         voted = normalize_choice(question, cast.choice)
+        # Someone who has left since, or lost a device, has not changed an answer.
+        kept = map_answers(min(cast.time, end), voters_at=end)
         totals = replace(
             totals,
             delegate=get_delegate_name(service, holder, council.id, delegate[0]),
             voted=cast.choice,
-            later=sum(before.get(who) != answers.get(who) for who in before.keys() | answers.keys()),
+            later=sum(kept.get(who) != answers.get(who) for who in kept.keys() | answers.keys()),
             earlier=earlier,
             differs=None not in advised and voted not in advised,
             unchanged=totals.voted_first and advice.choice not in (None, voted),

@@ -7,28 +7,45 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.views.queries.last_answers import list_last_answers
 from node.views.queries.motions.assent_history import get_effect, group_instructions
 from protocol.council.council import Council
+from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.membership.roll import Member
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 
 
-def map_member_answers(service: CouncilSource, council: Council, ballot: Ballot, until: int) -> dict[bytes, Any]:
+def find_epoch_at(council: Council, time: int) -> BranchEpoch:
+    """Return a council's latest epoch at a time (ms), or its founding."""
+    links = council.branch.links
+    return links[bisect_right(links, time, lo=1, key=lambda link: council.time_of(link.operation)) - 1]
+
+
+def map_member_answers(
+    service: CouncilSource, council: Council, ballot: Ballot, until: int, *, voters_at: int | None = None
+) -> dict[bytes, Any]:
     """Map those who had a vote at `until` (ms) to the choice in their latest answer that they had not withdrawn.
 
     Dates decide only between devices that had not heard from each other. A proposal to split the vote, or to leave the
     delegate several choices, is no answer. The choices are unchecked.
+
+    voters_at: the time whose members and devices count, if it is not `until`.
     """
-    return map_answers_to(service, council, ballot.id, until, ballot.council)
+    return map_answers_to(service, council, ballot.id, until, ballot.council, voters_at=voters_at)
 
 
 def map_answers_to(
-    service: CouncilSource, council: Council, question: bytes, until: int, *former_parents: bytes
+    service: CouncilSource,
+    council: Council,
+    question: bytes,
+    until: int,
+    *former_parents: bytes,
+    voters_at: int | None = None,
 ) -> dict[bytes, Any]:
     """Do as `map_member_answers` for the id of a ballot that need not be here."""
     links = council.branch.links
     dag = council.dag
     groups = group_instructions(council)
-    epoch = links[bisect_right(links, until, lo=1, key=lambda link: council.time_of(link.operation)) - 1]
+    epoch = find_epoch_at(council, until)
+    members = find_epoch_at(council, until if voters_at is None else voters_at).members
 
     def is_in_time(id: bytes) -> bool:
         # An operation that builds on a later epoch is late, whatever its date says.
@@ -44,7 +61,7 @@ def map_answers_to(
     standing: dict[bytes, dict[bytes, bytes]] = {}
     for motion in (id for one in {*former_parents, *council.head.parents} for id in groups.get((one, question), ())):
         for assent in council.fold.list_assents(motion):
-            member = epoch.members.get(who) if (who := council.membership_of(assent)) else None
+            member = members.get(who) if (who := council.membership_of(assent)) else None
             if member is None or not (member.has_vote and is_in_time(assent) and has_device(member, assent)):
                 continue
             withdrawals = (id for id in council.fold.withdrawals.get(assent, ()) if council.membership_of(id) == who)

@@ -5,7 +5,7 @@ A seat is the place of a member council in its parent council, where a delegate 
 
 from fractions import Fraction
 from functools import cached_property
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 import msgspec
 
@@ -16,10 +16,12 @@ from node.formats.parsing.choice import format_choice
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_counted_votes, read_choice
+from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.voting_time import has_stopped
 from node.views.queries.federation.instructions import find_latest_answer, list_proposed_instructions
 from node.views.queries.federation.leads import find_lead_standing
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
+from node.views.queries.federation.member_answers import find_epoch_at
 from node.views.schemas.ballots import FormerSeatVote, SeatVote, SeatWish
 from node.views.schemas.leads import AnswerStanding
 from protocol.council.council import Council
@@ -108,6 +110,10 @@ class SeatVotes:
         return build_shown_question(self._names, self._ballot)
 
     @cached_property
+    def _end(self) -> int:
+        return find_standing(self._service, self._parent, self._ballot).end
+
+    @cached_property
     def _counted(self) -> dict[bytes, CastVote] | None:
         """Voter -> the vote that counts. None until the ballot has a result."""
         counted = find_counted_votes(self._ballot)
@@ -186,7 +192,10 @@ class SeatVotes:
         later_words = None if later is None else describe_instruction(question, later)
         binding_words = received_words if binding is received else later_words
         counted = self._find_counted_vote(seat, casts, device)
-        if compliance is not None:
+        verdict: Literal["as told", "differs", "free", "silent"]
+        if ballot.endorsing and received is not None and not own_votes:
+            verdict = "as told"  # The council answers itself, so its delegate has left nothing undone.
+        elif compliance is not None:
             verdict = compliance.verdict
         elif own_votes:
             verdict = "free"
@@ -213,13 +222,20 @@ class SeatVotes:
             standing=self._find_standing(child),
             is_lead=received is not None and received.is_lead,
             is_later_lead=later is not None and later.is_lead,
-            **({} if is_over or ballot.body.hidden else _build_wishes(service, child, ballot, question)),
+            people=self._count_members(child),
+            wishes=[] if is_over or ballot.body.hidden else _list_wishes(service, child, ballot, question),
         )
         is_missed = later is not None and _is_left_out(parent, ballot, _list_reports(ballot, seat, later))
         words = _describe_vote(
             answer, over=self._is_certified, endorsing=ballot.endorsing, missed=is_missed, hidden=ballot.body.hidden
         )
         return msgspec.structs.replace(answer, words=words)
+
+    def _count_members(self, child: bytes) -> int | None:
+        home = self._service.councils.get(child)
+        if home is None:
+            return None
+        return len((find_epoch_at(home, self._end) if self._is_over else home.head).members)
 
     def _find_standing(self, child: bytes) -> AnswerStanding | None:
         home = self._service.councils.get(child)
@@ -358,21 +374,17 @@ def _list_former_votes(
     return [choose_casts(cast for cast in casts if cast.device == key)[0] for key in keys]
 
 
-def _build_wishes(service: CouncilSource, child: bytes, ballot: Ballot, question: BallotQuestion) -> dict[str, Any]:
-    """Return how members of a council (`child`) want it to vote in a ballot of its parent council.
-
-    The result has two fields of `SeatVote`: `wishes`, each proposed vote with its number of supporters, and `people`,
-    the council's number of members. Empty if the council's log is not on this node.
-    """
+def _list_wishes(service: CouncilSource, child: bytes, ballot: Ballot, question: BallotQuestion) -> list[SeatWish]:
+    """List the votes that members of a council (`child`) propose. Empty if its log is not on this node."""
     child_council = service.councils.get(child)
     if child_council is None:
-        return {}
+        return []
     wishes = []
     for wish in list_proposed_instructions(child_council, ballot.id):
         split = tuple((Fraction(part, whole), choice) for part, whole, choice in wish.effect.split)
         text = describe_instruction(question, Instruction(0, split, tuple(wish.effect.allowed)))
         wishes.append(SeatWish(text, len(wish.yes), wish.needed))
-    return {"people": len(child_council.head.members), "wishes": wishes}
+    return wishes
 
 
 def _is_left_out(parent: Council, ballot: Ballot, relayed: list[bytes]) -> bool:

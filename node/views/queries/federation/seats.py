@@ -328,10 +328,16 @@ def _build_branch(
     is_new = council.id not in shown
     shown.add(council.id)
     members = council.head.members.values()
+    persons = sum(member.seat is None for member in members)
+    seats = list(_list_child_branches(service, council, shown)) if is_new else []
+    if is_new:  # A council's log can be ahead of what its parent has recorded, and the total has to match the rows.
+        below = sum(line.people or 0 for line in seats if not line.suspended)
+    else:
+        below = sum(_count_people(member.seat) for member in members if member.seat is not None)
     return BranchLine(
         council=format_operation_id(council.id),
         name=PeopleNames(service, council).council(council.id),
-        people=min(MAX_PEOPLE, sum(1 if member.seat is None else _count_people(member.seat) for member in members)),
+        people=min(MAX_PEOPLE, persons + below),
         epoch=council.head.number,
         here=service.may_read(council, service.node),
         suspended=parent is not None and seat is not None and is_suspended(parent, seat),
@@ -339,8 +345,9 @@ def _build_branch(
         delegates=[]
         if parent is None or seat is None
         else _list_delegate_names(service, parent, PeopleNames(service, parent), seat),
-        members=sum(1 for member in members if member.seat is None),
-        seats=list(_list_child_branches(service, council, shown)) if is_new else [],
+        members=persons,
+        seats=seats,
+        recorded=None if parent is None or seat is None else parent.head.seats[seat].people,
     )
 
 
@@ -369,6 +376,7 @@ def _list_child_branches(service: CouncilSource, council: Council, shown: set[by
             delegates=_list_delegate_names(service, council, names, seat),
             members=0,
             seats=[],
+            recorded=link.people,
         )
 
 
