@@ -71,7 +71,7 @@ def _sum_allocations(service: CouncilSource, council: Council, names: PeopleName
     if (ballot := council.box.ballots.get(decision)) is None:
         if stated := hooks.find_allocation.find(service.faults, service, council, decision):
             sums[stated[1]] = stated[0]
-    elif _is_budget(ballot) and (unit := find_usual_currency(council, place=TILL)):
+    elif _is_budget(ballot) and (unit := find_fund_currency(council)):
         result = build_result_line(council, names, ballot)
         question = ballot.body.question
         if result is not None and result.is_decision and ballot.final is not None:
@@ -238,3 +238,9 @@ def list_overspending(
                 if time > since:
                     yield time, money
                 break
+
+
+@hooks.find_fund_currency.implement
+def find_fund_currency(council: Council) -> str | None:
+    """Return the currency in which the winners of a budget vote are paid. None if the accounts are empty."""
+    return find_usual_currency(council, place=TILL)

@@ -6,6 +6,7 @@ from itertools import count, repeat
 from typing import Any, Final
 
 from node.errors import Refused
+from node.formats.parsing.costs import SEVERAL_CURRENCIES, has_several_currencies
 from node.formats.parsing.counting_rules import find_rule
 from node.formats.parsing.elections import is_election
 from node.formats.parsing.pledges import read_pledge_question
@@ -79,6 +80,8 @@ def parse_question(
     counting_rule = find_rule(rule or (DEFAULT_OPTIONS_RULE if options else DEFAULT_QUESTION_RULE))
     names = [collapse_spaces(option) for option in options]
     parsed_settings: dict[str, Any] = {}
+    if counting_rule.takes is BudgetElection and has_several_currencies(list_typed_amounts(options, settings)):
+        raise Refused("ballot-costs", SEVERAL_CURRENCIES)
     if counting_rule.takes is BudgetElection and not any(setting.startswith("costs=") for setting in settings):
         names, parsed_settings["costs"] = _parse_costs(names, for_command=for_command)
     if len({normalized_name(option) for option in names}) != len(names):
@@ -95,6 +98,13 @@ def parse_question(
         hint = "" if missing is None else f" Add: --setting {missing[1]}={_EXAMPLE_SETTINGS.get(missing[1], '5')}"
         raise Refused(fault.rule, f"{fault.message[:1].upper()}{fault.message[1:]}{hint}")
     return question
+
+
+def list_typed_amounts(options: Sequence[str], settings: Sequence[str]) -> list[str]:
+    """List a budget and its costs as they were typed. The arguments are those of `parse_question`."""
+    values = {name.strip(): value for name, _, value in (setting.partition("=") for setting in settings)}
+    costs = values["costs"].split(",") if "costs" in values else [option.rpartition("=")[2] for option in options]
+    return [amount.strip() for amount in (values.get("budget", ""), *costs)]
 
 
 def _parse_costs(options: Sequence[str], *, for_command: bool) -> tuple[list[str], list[int]]:
@@ -237,6 +247,7 @@ def _format_option(option: str, number: int, options: Sequence[str]) -> str:
 def describe_answer_format(question: BallotQuestion, people: int = _DEFAULT_PEOPLE) -> str:
     """Return a hint on how to type a vote on this question, such as `"Oak > Larch", best first`.
 
+    An example is always followed by its explanation, so that no hint can be pasted as a vote.
     Options are named by number if a shell would interpret characters of their names.
 
     people: how many are asked, if that is known.
@@ -259,8 +270,14 @@ def describe_answer_format(question: BallotQuestion, people: int = _DEFAULT_PEOP
         return f'"{" > ".join(names)}" (best first{ties}{unnamed})'
     if rule.takes is ApprovalElection:
         return f'"{", ".join(names)}" for everything that you agree with, or none'
-    if rule.takes is BudgetElection and "points" not in rule.name:
-        return f'"{", ".join(names)}"'
-    points = (question.settings.get("best", 5), 0) if rule.takes is ScoreElection else (3, 1)
-    pairs = ", ".join(f"{name}={value}" for name, value in zip(names, points, strict=False))
-    return f'"{pairs}"'
+    if rule.takes is ScoreElection:
+        best = question.settings.get("best", 5)
+        return f'"{_format_pairs(names, best, 0)}" for every option, with a grade from 0 to {best}'
+    total = f"there are {question.settings['budget']} to spend"
+    if "points" in rule.name:
+        return f'"{_format_pairs(names, 3, 1)}" for every project that you want, with its points ({total})'
+    return f'"{", ".join(names)}" for every project that you want ({total})'
+
+
+def _format_pairs(names: Sequence[str], *values: int) -> str:
+    return ", ".join(f"{name}={value}" for name, value in zip(names, values, strict=False))

@@ -4,10 +4,12 @@ import re
 from collections.abc import Iterable
 from typing import Final, Literal, NamedTuple
 
+from node.formats.i18n.english import gettext_noop
 from node.formats.parsing.typed_amounts import parse_money, remove_currency, split_amount, suggest_money_format
-from node.support.currency_names import identify_currency, list_meant_currencies
+from node.support.currency_names import has_currency_sign, identify_currency, list_meant_currencies
 from node.support.white_space import collapse_spaces
 
+SEVERAL_CURRENCIES: Final = gettext_noop("These amounts are in different currencies. Write them all in one.")
 _MAX_COST: Final = 10**12
 _SEPARATORS: Final = re.compile(r"[=\t]|(?<!\d):|:(?!\d)|\s[-\u2013\u2014]\s")
 """Separators between a name and its cost. The colon in a time such as 18:30 is not one."""
@@ -75,10 +77,29 @@ def parse_whole_cost(text: str) -> int | CostProblem:
     return amount if isinstance(amount, int) else CostProblem("cents", text, str(round(amount * 100)))
 
 
-def find_typed_currency(amounts: Iterable[str]) -> str | None:
-    """Return the first currency that these amounts name, as it was typed. None if they name none, or different ones."""
+def _list_typed_currencies(amounts: Iterable[str]) -> list[str]:
     typed = [parts for parts in map(split_amount, amounts) if parts is not None]
-    names = [name for parts in typed for name in parts.names if list_meant_currencies(name)]
-    if names and frozenset.intersection(*map(list_meant_currencies, names)):
-        return names[0]
-    return None
+    return [name for parts in typed for name in parts.names if list_meant_currencies(name)]
+
+
+def has_several_currencies(amounts: Iterable[str]) -> bool:
+    """Return whether these amounts name currencies that cannot be the same."""
+    names = _list_typed_currencies(amounts)
+    return bool(names) and not frozenset.intersection(*map(list_meant_currencies, names))
+
+
+def find_typed_currency(amounts: Iterable[str]) -> str | None:
+    """Return the first currency that these amounts name, as it was typed. None if they name none."""
+    return next(iter(_list_typed_currencies(amounts)), None)
+
+
+def names_currency(title: str) -> bool:
+    """Return whether a title names a currency. An ambiguous word, such as `all` or `kr`, needs brackets or capitals."""
+    marked = [*re.findall(r"\(([^()]+)\)", title), *re.findall(r"\b[A-Z]{3}\b", title)]
+    is_plain = any(identify_currency(word, None) for word in re.findall(r"[^\W\d]+", title))
+    return is_plain or has_currency_sign(title) or any(map(list_meant_currencies, marked))
+
+
+def add_currency(title: str, currency: str | None) -> str:
+    """Return the title of a budget vote with its currency, for which a ballot has no field."""
+    return title if currency is None or f"({currency})" in title else f"{title} ({currency})"

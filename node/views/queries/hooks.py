@@ -110,6 +110,11 @@ def find_allocation(service: CouncilSource, council: Council, proposal: bytes, /
     """Return the money that a proposal's adopted versions allocate in all: its smallest coins, and its currency."""
 
 
+@find_hook("queries")
+def find_fund_currency(council: Council, /) -> str | None:
+    """Return the code of the currency in which a council usually keeps its common money."""
+
+
 @function_hook("queries")
 def warm_caches(council: Council, /) -> Iterator[None]:
     """Update the feature's cached values after a change, yielding after each small step."""

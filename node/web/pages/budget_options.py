@@ -7,7 +7,15 @@ from litestar import Response, post
 from litestar.params import JSONBody
 
 from node.formats.i18n.languages import Language, gettext_noop
-from node.formats.parsing.costs import CostProblem, find_typed_currency, parse_whole_cost, split_cost
+from node.formats.parsing.costs import (
+    SEVERAL_CURRENCIES,
+    CostProblem,
+    find_typed_currency,
+    has_several_currencies,
+    parse_whole_cost,
+    split_cost,
+)
+from node.views.queries.ballots.budget_currency import find_missing_currency
 from node.web.rendering import get_reader
 from node.web.visits import VisitDependency
 
@@ -27,13 +35,14 @@ class BudgetInput(msgspec.Struct, frozen=True):
 
     options: Annotated[list[str], msgspec.Meta(max_length=200)]
     budget: str
+    title: str = ""
 
 
 class ParsedBudget(msgspec.Struct, frozen=True):
     """The parsed options, costs and total of a `BudgetInput`, ready for a ballot's question.
 
     dear: an option that costs more than the whole budget, which may be a mistake.
-    currency: the one that was typed with the amounts. A ballot has no field for it, so the page adds it to the title.
+    currency: that of the amounts. A ballot has no field for it, so the page adds it to the title.
     """
 
     options: list[str]
@@ -64,6 +73,8 @@ def parse_budget(typed: BudgetInput, language: Language) -> ParsedBudget | str:
     budget = parse_whole_cost(typed.budget)
     if isinstance(budget, CostProblem):
         return _describe_fault(budget, language)
+    if has_several_currencies(amounts):
+        return language.gettext(SEVERAL_CURRENCIES)
     too_costly = next((name for name, cost in zip(names, costs, strict=True) if cost > budget), None)
     return ParsedBudget(names, costs, budget, too_costly, find_typed_currency(amounts))
 
@@ -78,7 +89,8 @@ def read_budget(visit: VisitDependency, data: JSONBody[BudgetInput]) -> Response
     parsed = parse_budget(data, get_reader(visit).language)
     if isinstance(parsed, str):
         return Response({"rule": "amount", "message": parsed}, status_code=400)
-    return Response(parsed)
+    currency = parsed.currency or find_missing_currency(visit.service, visit.council, data.title)
+    return Response(msgspec.structs.replace(parsed, currency=currency))
 
 
 ROUTES = [read_budget]

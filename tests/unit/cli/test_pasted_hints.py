@@ -5,9 +5,12 @@ import shlex
 import pytest
 
 from node.cli.terminal.advice import make_pasteable, quote_at_terminal
+from node.formats.parsing.ballot_question import describe_answer_format
+from protocol.counting.rules import COUNTING_RULES
 from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 from tests.support.nodes.two_computers import WAIT
 from tests.unit.cli.test_terminal_width import open_screen
+from tests.unit.engine.federation.test_answer_totals import SETTINGS, build_question
 
 HOSTILE = 'Bo\'s $(id) `id` | "x"'
 
@@ -28,6 +31,15 @@ def test_a_terminal_gets_the_choices_below_the_command(command, choices, explain
     assert make_pasteable(hint := line.format(choices)) == hint
     with open_screen(80):
         assert make_pasteable(hint).splitlines() == [line.format("CHOICE"), f"    CHOICE is {explained or choices}."]
+
+
+@pytest.mark.parametrize("rule", [name for name, rule in COUNTING_RULES.items() if rule.takes in SETTINGS])
+def test_no_counting_rule_has_a_hint_that_is_a_ready_made_vote(rule):
+    question = build_question(rule)
+    with open_screen(80):
+        command, explanation = make_pasteable(f"moot vote bafyreia2 {describe_answer_format(question)}").splitlines()
+    assert command == "moot vote bafyreia2 CHOICE"
+    assert ("9000 to spend" in explanation) == ("budget" in question.settings)
 
 
 def test_a_terminal_gets_one_command_on_a_line_and_quoted_words():

@@ -44,7 +44,9 @@ def test_the_status_quo_is_named_by_name_or_number() -> None:
 @for_each_row("name", ["$(date)", "`date`", 'a"; date; "', "a\\", "wow!", "a, b", "\x1b[2J", "a\u202eb"])
 def test_a_copied_example_cannot_run_commands_of_the_opener(name: str) -> None:
     assert describe_answer_format(parse_question("irv", ["Oil stove", name], 1, [], 10)).startswith('"Oil stove > 2" (')
-    assert describe_answer_format(parse_question("score", [name, name + "?"], 1, ["best=9"], 10)) == '"1=9, 2=0"'
+    assert describe_answer_format(parse_question("score", [name, name + "?"], 1, ["best=9"], 10)).startswith(
+        '"1=9, 2=0" '
+    )
 
 
 def test_option_named_like_a_number_does_not_capture_votes_by_number() -> None:
@@ -62,12 +64,12 @@ def test_an_answer_that_looks_like_an_option_is_given_by_its_number() -> None:
 def test_every_setting_is_described() -> None:
     grades = parse_question("score", ["A", "B"], 2, ["best=9"], 10)
     assert describe_terms(grades)[1:] == ["2 are chosen", "grades go from 0 to 9"]
-    assert describe_answer_format(grades) == '"A=9, B=0"'
+    assert describe_answer_format(grades) == '"A=9, B=0" for every option, with a grade from 0 to 9'
     budget = parse_question("equal-shares-points", ["A", "B"], 1, ["budget=100", "costs=60, 50"], 10)
     assert budget.settings == {"budget": 100, "costs": [60, 50]}
     assert describe_terms(budget)[1:] == ["there are 100 to spend"]
     assert parse_question("equal-shares-points", ["A=60", "B = 50"], 1, ["budget=100"], 10) == budget
-    assert describe_answer_format(budget) == '"A=3, B=1"'
+    assert describe_answer_format(budget).startswith('"A=3, B=1" for every project that you want, with its points (')
     blocks = parse_question("consent", [], 1, ["block=share", "block_threshold=at_least:1/4"], 10)
     assert describe_terms(blocks)[1:] == ["enough blocks stop it", "enough means at least 1/4 of all votes cast"]
 
@@ -130,7 +132,7 @@ def test_an_impossible_question_is_refused(
         ("irv", [], '"Ana" (best first; use = for a tie)'),
         ("stv-scottish", [], '"Ana" (best first)'),
         ("approval", [], '"Ana" for everything that you agree with, or none'),
-        ("score", ["best=5"], '"Ana=5"'),
+        ("score", ["best=5"], '"Ana=5" for every option, with a grade from 0 to 5'),
     ],
 )
 def test_a_single_candidate_is_the_whole_example(rule: str, settings: list[str], said: str) -> None:

@@ -22,22 +22,22 @@ from tests.support.harness.table_tests import for_each_row
     ],
 )
 def test_the_amount_after_an_answer_is_parsed_as_its_cost(line: str, name: str, cost: int) -> None:
-    assert parse_budget(BudgetInput([line, "A lamp = 20"], "1000 €"), load_language()) == ParsedBudget(
-        [name, "A lamp"], [cost, 20], 1000, name if cost > 1000 else None, None if "CHF" in line else "€"
+    currency = "CHF" if "CHF" in line else "€"
+    assert parse_budget(BudgetInput([line, "A lamp = 20"], f"1000 {currency}"), load_language()) == ParsedBudget(
+        [name, "A lamp"], [cost, 20], 1000, name if cost > 1000 else None, currency
     )
 
 
 @for_each_row(
     ("line", "budget", "currency"),
-    [
-        ("A bench = 300", "1000", None),
-        ("A bench = £300", "1000", "£"),
-        ("A bench = 300 €", "1000 EUR", "EUR"),
-        ("A bench = $300", "1000 EUR", None),
-    ],
+    [("A bench = 300", "1000", None), ("A bench = £300", "1000", "£"), ("A bench = 300 €", "1000 EUR", "EUR")],
 )
 def test_the_typed_currency_is_kept_if_all_amounts_agree(line: str, budget: str, currency: str | None) -> None:
     assert parse_budget(BudgetInput([line], budget), load_language()).currency == currency
+
+
+def test_amounts_in_several_currencies_are_refused() -> None:
+    assert "different currencies" in parse_budget(BudgetInput(["A bench = $300"], "1000 EUR"), load_language())
 
 
 @for_each_row(
