@@ -13,7 +13,8 @@ from node.cli.terminal.field_values import format_field
 from node.client.signer import MemberSigner
 from node.engine.serialization.effect_code import format_effect_code
 from node.formats.i18n.english import TERMINAL_LANGUAGE
-from node.formats.parsing.ballot_question import get_rule
+from node.formats.parsing.ballot_question import describe_terms, get_rule
+from node.formats.parsing.opened_ballots import classify_question, opens_election
 from node.views.messages.motions.effect_sentences import word_rows
 from node.views.schemas import MotionAnswer, OperationAnswer
 from node.views.schemas.news import EffectAsked, EffectWords
@@ -52,6 +53,10 @@ def summarize_decision(signer: MemberSigner, kind: str, body: Body, contents: Se
         del fields["epoch"]
         fields = {"title": fields["title"], **fields.pop("question"), **fields}
         fields["rule"] = get_rule(body.question).title
+        if opens_election(body):  # Its rule and its setting only encode the ticks.
+            del fields["settings"]
+            fields["rule"] = "; ".join(describe_terms(classify_question(body, is_weighted=False)))
+            fields["options"] = fields["options"][:-1]
         pins = fields.pop("pins", [])
         # The effect has its own row for the version that it adopts.
         effect_version = (body.effect or {}).get("version")

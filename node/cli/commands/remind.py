@@ -4,11 +4,13 @@ from collections.abc import Container
 from typing import Any
 
 import click
+import msgspec
 
-from node.cli.actions.answer_hints import suggest_answer, suggest_vote
-from node.cli.actions.ballots.ballots import find_ballot_url, pick_ballot, quoted_title
+from node.cli.actions.answer_hints import suggest_answer, suggest_command, suggest_vote
+from node.cli.actions.ballots.ballots import find_ballot_url, find_page_url, pick_ballot, quoted_title
 from node.cli.actions.federation.endorsement_output import describe_answer_command, select_actionable, show_endorsements
 from node.cli.actions.federation.endorsements import fetch_labels, list_endorsements
+from node.cli.actions.federation.missing_answers import MissingAnswers, list_missing_answers
 from node.cli.actions.federation.reviews import show_reviews
 from node.cli.actions.open_questions import list_local_signers
 from node.cli.actions.pending_items import can_vote, list_due_assents, list_unanswered_reviews
@@ -18,6 +20,7 @@ from node.cli.terminal.common_options import in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import (
     clean_text,
+    format_deadline,
     format_end,
     format_time_left,
     indent,
@@ -29,12 +32,13 @@ from node.cli.terminal.formatting import (
 )
 from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.reader_language import terminal_reader
-from node.cli.terminal.selection import pick_council
+from node.cli.terminal.selection import council_argument, pick_council
 from node.client import Client
+from node.errors import Refused
 from node.views.messages.ballots.ballot_status import describe_ballot_status
 from node.views.messages.ballots.missing_voters import list_missing_voters
 from node.views.messages.rule_versions import join_english_names
-from node.views.schemas import CouncilLine, MemberAnswer
+from node.views.schemas import CouncilLine, MemberAnswer, PersonAnswer
 from node.views.schemas.ballots import BallotAnswer, BallotLine
 from node.views.schemas.endorsements import EndorsementsAnswer
 
@@ -45,14 +49,16 @@ from node.views.schemas.endorsements import EndorsementsAnswer
 def command(caller: CommandContext, ballot: str | None) -> None:
     """Show who has not voted yet, and draft a reminder for them.
 
-    The command first lists the votes that are in progress. It then lists everything else that is waiting for you, such
-    as motions and requests to join. By default, it covers all your councils.
+    The command first lists the votes that are in progress, also those of a federation that a commune's members can
+    answer. It then lists everything else that is waiting for you, such as motions and requests to join. By default, it
+    covers all your councils.
 
     Arguments:
         BALLOT: The title of one vote, or the first characters of its id, if you want to see only that vote.
 
     JSON:
         ballots: The open votes, as a list of objects with the fields below.
+        above: The votes of federations that a commune's members can answer, with the same fields.
         assents: The motions and requests to join, as a list of Finding objects.
         endorsements: The texts that need approval, as one EndorsementsAnswer object.
         reviews: The texts with open questions, as a list of ReviewAnswer objects.
@@ -61,6 +67,8 @@ def command(caller: CommandContext, ballot: str | None) -> None:
         here: The members who use this computer and have not voted.
         missing: Everyone who has not voted, as a list of PersonAnswer objects.
         text: The reminder to send. It is empty if no one is missing, or if the vote is not open.
+    Each object in the list `above` also has these fields:
+        council, council_name: The id and the name of the commune.
     """
 
     client = connect_to_node(caller)
@@ -72,14 +80,16 @@ def command(caller: CommandContext, ballot: str | None) -> None:
     people = [keystore.person(caller.name)] if caller.name is not None else keystore.people()
     local_names = {person.person: person.name for person in people}
     reminders = []
+    above = []
     for line in lines:
         path = f"/v1/councils/{line.council}"
-        ids = _list_votable_ballots(client, line) if ballot is None else [pick_ballot(client, line.council, ballot)]
+        ids, unanswered = _find_votes(client, line, ballot)
+        above += [_build_reminder_above(client, line, one, local_names) for one in unanswered]
         roll = client.get(f"{path}/roll", list[MemberAnswer]) if ids else []
         members = {member.membership for member in roll if not member.absent}
         local_members = list_local_signers(client, line, local_names, roll) if ids else {}
         answers = [client.get(f"{path}/ballots/{id}", BallotAnswer) for id in ids]
-        if ballot is not None and not answers[0].takes_votes and not caller.as_json:
+        if ballot is not None and answers and not answers[0].takes_votes and not caller.as_json:
             return _print_state(answers[0])
         pages = [find_ballot_url(client, line.council, answer.ballot) for answer in answers]
         reminders += [
@@ -98,12 +108,20 @@ def command(caller: CommandContext, ballot: str | None) -> None:
         questions = [review for line in lines for review in list_unanswered_reviews(client, line.council)]
     if caller.as_json:
         return print_json(
-            {"ballots": reminders, "assents": assents, "endorsements": endorsements, "reviews": questions}
+            {
+                "ballots": reminders,
+                "above": above,
+                "assents": assents,
+                "endorsements": endorsements,
+                "reviews": questions,
+            }
         )
-    if not reminders:
+    if not reminders and not above:
         print_lines("No vote is open.")
     for reminder in reminders:
         _print_reminder(reminder)
+    for reminder in above:
+        _print_reminder(reminder, is_above=True)
     for finding in assents:
         print_lines(use_page_terms(finding.message))
         if finding.advice:
@@ -122,6 +140,46 @@ def _list_relevant_councils(client: Client) -> list[CouncilLine]:
 
     lines = [line for line in client.get("/v1/councils", list[CouncilLine]) if line.current and line.members]
     return lines or [pick_council(client, None)]
+
+
+def _find_votes(client: Client, line: CouncilLine, query: str | None) -> tuple[list[str], list[MissingAnswers]]:
+    """Return the ids of a council's own open ballots, and the votes above it; or only those that `query` names."""
+
+    if query is None:
+        return _list_votable_ballots(client, line), list_missing_answers(client, line.council)
+    try:
+        return [pick_ballot(client, line.council, query)], []
+    except Refused:
+        if above := list_missing_answers(client, line.council, query):
+            return [], above
+        raise
+
+
+def _build_reminder_above(
+    client: Client, line: CouncilLine, unanswered: MissingAnswers, local_names: dict[str, str]
+) -> dict[str, Any]:
+    """Do as `_build_reminder` for a vote above the commune `line`. local_names: `did:key` -> the name of a key here."""
+
+    vote, end, members, turn = unanswered
+    text = ""
+    if turn is not None:
+        page = find_page_url(client, line.council, turn.page)
+        how = page or suggest_command(turn, f" -c {council_argument(client, line.council)}")
+        listed = ", ".join(one_line(member.name, 30) for member in members)
+        text = (
+            f"{one_line(vote.origin or vote.council_name)} asks {one_line(line.name)} about {quoted_title(vote.title)} "
+            f"until {format_deadline(end)}. Still to answer: {listed}. To answer: {how}"
+        )
+    return {
+        "ballot": vote.id,
+        "council": line.council,
+        "council_name": line.name,
+        "title": vote.title,
+        "deadline": end,
+        "here": [local_names[member.person] for member in members if member.person in local_names],
+        "missing": [msgspec.convert(member, PersonAnswer, from_attributes=True) for member in members],
+        "text": text,
+    }
 
 
 def _list_votable_ballots(client: Client, line: CouncilLine) -> list[str]:
@@ -199,13 +257,16 @@ def _print_state(answer: BallotAnswer) -> None:
     print_lines(f"  To see it: moot ballot show {short_id(answer.ballot)}")
 
 
-def _print_reminder(reminder: dict[str, Any]) -> None:
+def _print_reminder(reminder: dict[str, Any], *, is_above: bool = False) -> None:
 
     missing = reminder["missing"]
     time_left = format_time_left(reminder["deadline"])
     heading = f"{quoted_title(reminder['title'])} {'is over' if time_left == 'over' else f'ends {time_left}'}"
+    if is_above:
+        heading += f" for {one_line(reminder['council_name'])}"
     if not missing:
-        print_lines(f"{heading}: everyone has voted.")
+        # Members are no longer asked once their commune has decided.
+        print_lines(f"{heading}: {'no one is still asked for an answer' if is_above else 'everyone has voted'}.")
         return
     local_names = reminder["here"]
     verb = "uses" if len(local_names) == 1 else "use"

@@ -81,7 +81,16 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path, real_
         summary, _, rest = terminal.screen.partition("Sign this?")
         assert (summary.count("passphrase"), rest.count("s passphrase"), rest.count("Sign this?")) == (0, 1, 0)
 
+        terminal.run(Step("moot --as ben ballot open Cook --elect Cook --option ana --option cleo --in 1h -c mill"))
+        assert "Rule: a candidate needs more yes than no" in " ".join(terminal.screen.split())
+        assert "status_quo" not in terminal.screen
+
         valley.sign("ana", "mandate", "instruct", "Buy a trailer?", "no")
+        above = mill.moot("remind", "-c", "mill", "--json").json["above"]
+        missing = {one["title"]: [person["name"] for person in one["missing"]] for one in above}
+        assert (missing["Buy a trailer?"], missing["Close the ford?"]) == (["cleo"], [])
+        reminder = read_screen(mill, "remind", "trailer", "-c", "mill")
+        assert "Still to answer: cleo. To answer: moot vote 'Buy a trailer?' CHOICE" in reminder
         shown = terminal.run(Step("moot --as ben vote 'Buy a trailer?' yes"))
         assert "\nIn Mill: 1 member says no. If 2 give the same answer, it replaces your vote." in shown
 

@@ -70,7 +70,7 @@ def test_the_doctor_lists_applicants_and_open_motions(here: RunningNode) -> None
     home.sign("--as", "ana", "propose", "A bell", "--text", "Brass.")
     home.sign("--as", "ana", "assent", "A bell")
     ((message, advice),) = list_findings(home, "motions")
-    assert message == "Mill: ben can agree to adopt 'A bell' (1 of 2 have)."
+    assert message == "Mill: ben can agree to adopt 'A bell' (1 of the 2 needed have)."
     follow_advice(home, "ben", advice, *WAIT)
     assert list_findings(home, "motions") == []
 

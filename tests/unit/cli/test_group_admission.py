@@ -109,7 +109,7 @@ def test_people_are_reminded_of_what_they_can_assent_to(hall: Home) -> None:
     hall.sign("--as", "ana", "admit", "cleo", "dora")
     motion = hall.sign("--as", "ana", "propose", "A bench", "--text", "Of larch.", "--move", "--json").json["motion"]
     here = hall.moot("remind").out
-    assert "ben can agree to adopt 'A bench' (1 of 2 have)." in here
+    assert "ben can agree to adopt 'A bench' (1 of the 2 needed have)." in here
     assert f"moot assent {motion[:15]}" in here
     assert "dora asked to join Mill" in here
     assert hall.moot("--as", "ana", "remind").out == "No vote is open.\n"
@@ -130,7 +130,7 @@ def test_the_subject_of_a_motion_is_informed_and_not_asked_to_assent(hall: Home)
     ]
     assert sorted(one["message"].partition(" z6Mk")[0] for one in reminders) == [
         "Mill: ana proposes to give ben the new key",
-        "Mill: ana proposes to remove ben (1 of 2 agree). ben has no say in this.",
+        "Mill: ana proposes to remove ben (1 of the 2 needed agree). ben has no say in this.",
     ]
     assert any(
         "If ben did not ask for this, someone else may be trying to act as ben" in one["advice"] for one in reminders
