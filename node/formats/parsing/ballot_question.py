@@ -6,7 +6,7 @@ from itertools import count, repeat
 from typing import Any, Final
 
 from node.errors import Refused
-from node.formats.parsing.costs import SEVERAL_CURRENCIES, has_several_currencies
+from node.formats.parsing.costs import has_several_currencies
 from node.formats.parsing.counting_rules import find_rule
 from node.formats.parsing.elections import is_election
 from node.formats.parsing.pledges import read_pledge_question
@@ -81,7 +81,7 @@ def parse_question(
     names = [collapse_spaces(option) for option in options]
     parsed_settings: dict[str, Any] = {}
     if counting_rule.takes is BudgetElection and has_several_currencies(list_typed_amounts(options, settings)):
-        raise Refused("ballot-costs", SEVERAL_CURRENCIES)
+        raise Refused("ballot-costs", "These amounts are in different currencies. Write them all in one.")
     if counting_rule.takes is BudgetElection and not any(setting.startswith("costs=") for setting in settings):
         names, parsed_settings["costs"] = _parse_costs(names, for_command=for_command)
     if len({normalized_name(option) for option in names}) != len(names):

@@ -4,12 +4,10 @@ import re
 from collections.abc import Iterable
 from typing import Final, Literal, NamedTuple
 
-from node.formats.i18n.english import gettext_noop
 from node.formats.parsing.typed_amounts import parse_money, remove_currency, split_amount, suggest_money_format
 from node.support.currency_names import has_currency_sign, identify_currency, list_meant_currencies
 from node.support.white_space import collapse_spaces
 
-SEVERAL_CURRENCIES: Final = gettext_noop("These amounts are in different currencies. Write them all in one.")
 _MAX_COST: Final = 10**12
 _SEPARATORS: Final = re.compile(r"[=\t]|(?<!\d):|:(?!\d)|\s[-\u2013\u2014]\s")
 """Separators between a name and its cost. The colon in a time such as 18:30 is not one."""

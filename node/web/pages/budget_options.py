@@ -8,7 +8,6 @@ from litestar.params import JSONBody
 
 from node.formats.i18n.languages import Language, gettext_noop
 from node.formats.parsing.costs import (
-    SEVERAL_CURRENCIES,
     CostProblem,
     find_typed_currency,
     has_several_currencies,
@@ -74,7 +73,7 @@ def parse_budget(typed: BudgetInput, language: Language) -> ParsedBudget | str:
     if isinstance(budget, CostProblem):
         return _describe_fault(budget, language)
     if has_several_currencies(amounts):
-        return language.gettext(SEVERAL_CURRENCIES)
+        return language.gettext("These amounts are in different currencies. Write them all in one.")
     too_costly = next((name for name, cost in zip(names, costs, strict=True) if cost > budget), None)
     return ParsedBudget(names, costs, budget, too_costly, find_typed_currency(amounts))
 

@@ -81,7 +81,7 @@ def overspend_budget(co_op: CoOp) -> None:
         expect(lea.get_by_text(f"There is €{left}.00 in the common fund.")).to_be_visible()
         co_op.open(LEA, "/till")  # Here, no decision is chosen.
     follow_links(lea, "Name the decision")
-    lea.get_by_label("Did we decide on this?").select_option(label="The budget")
+    lea.get_by_label("Did we decide on this?").select_option(label="The budget (EUR)")
     assert find_barriers(lea) == []
     press_button(lea, "Name the decision")
     expect(lea.get_by_role("link", name="The budget")).to_be_visible()

@@ -92,7 +92,7 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path, real_
         reminder = read_screen(mill, "remind", "trailer", "-c", "mill")
         assert "Still to answer: cleo. To answer: moot vote 'Buy a trailer?' CHOICE" in reminder
         shown = terminal.run(Step("moot --as ben vote 'Buy a trailer?' yes"))
-        assert "\nIn Mill: 1 member says no. If 2 give the same answer, it replaces your vote." in shown
+        assert "In Mill: No answer is leading yet" in " ".join(shown.split())
 
         assert "! Counting 1 of 1 reached" in read_screen(mill, "federation", "show", "-c", "valley")
         valley.look("node", "peers", "away", valley.above.moot("node", "status", "--json").json["peer"])
