@@ -144,7 +144,7 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones,
     hal.get_by_role("link", name="Heat the hall").click()
     expect(hal.get_by_text("Buy a stove.")).to_be_visible()
     expect(hal.get_by_text(re.compile(r"^(No|[1-9]) communes? says? yes( so far)?\. It takes 2\."))).to_be_visible()
-    expect(hal.get_by_text(re.compile(r"That is \d of 7 people\. It takes 4\."))).to_be_visible()
+    expect(hal.get_by_text(re.compile(r"say yes have \d of 7 people\. It takes 4\."))).to_be_visible()
     expect(hal.locator("#councils")).to_contain_text("Mill Row not yet")
     tell = hal.get_by_role("checkbox", name="Tell The Valley, as a member of Mill Row")
     for words, is_passed in (("We have one.", True), ("It is old.", False)):

@@ -10,6 +10,7 @@ import msgspec
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.event_feed import AttachmentsArrived
 from node.engine.councils.foreign_subjects import can_pass
+from node.engine.councils.history_index import get_epoch_time
 from node.engine.councils.submission_result import Accepted
 from node.engine.federation.head_counts import (
     HeadCount,
@@ -191,7 +192,7 @@ def _load_start(service: CouncilService) -> int:
     if (saved := service.load_fact(START_FACT)) is not None:
         return int(saved)
     # A clock that is behind after a power cut must not make earlier questions look new.
-    start = max([service.clock(), *(one.time_of(one.head.operation) for one in service.councils.values())])
+    start = max([service.clock(), *(get_epoch_time(one, one.head.number) for one in service.councils.values())])
     service.save_fact(START_FACT, str(start).encode())
     return start
 

@@ -226,10 +226,11 @@ def list_bars(question: BallotQuestion, result: Data) -> list[ResultBar]:
     return [ResultBar(name, str(value), float(Fraction(value) / highest), won) for name, value, won in rows]
 
 
-def explain_rounds(question: BallotQuestion, result: Data) -> list[str]:
+def explain_rounds(question: BallotQuestion, result: Data, *, by_weight: bool = False) -> list[str]:
     """Explain in sentences how a ballot was counted, such as the votes in each round and the final order.
 
     result: the result that the tellers signed, as plain data.
+    by_weight: whether to call the sum of the votes a weight.
     """
     if "refused" in result:
         return ["The votes could not be counted with this rule."]
@@ -245,15 +246,16 @@ def explain_rounds(question: BallotQuestion, result: Data) -> list[str]:
         ]
         return [
             *(f"{total.name and f'{total.name}. '}{line}." for total, line in zip(totals, lines, strict=True)),
-            f"{rounds[0]['cast']} voted.",
+            f"{_format_cast(rounds[0], by_weight)}.",
         ]
     if is_election(question):
         return [f"{question.options[one.option]}: {one.yes} yes, {one.no} no." for one in count_ticks(result)]
     election_type = get_rule(question).takes
     if election_type is QuestionElection:
-        lines = _explain_answers(rounds[0])
+        lines = _explain_answers(rounds[0], by_weight)
     elif election_type in (ApprovalElection, ScoreElection):
-        lines = _explain_sums(question, rounds[0]) if "sums" in rounds[0] else _explain_medians(question, rounds[0])
+        first = rounds[0]
+        lines = _explain_sums(question, first, by_weight) if "sums" in first else _explain_medians(question, first)
     elif election_type is RankedElection:
         lines = _explain_ranking(question, rounds)
     elif election_type is Pool:
@@ -286,10 +288,15 @@ def _format_share(threshold: Data) -> str:
     return f"{'more than' if threshold['strict'] else 'at least'} {share.numerator}/{share.denominator}"
 
 
-def _explain_answers(round: Data) -> list[str]:
+def _format_cast(round: Data, by_weight: bool) -> str:
+    return f"a weight of {round['cast']} was cast" if by_weight else f"{round['cast']} voted"
+
+
+def _explain_answers(round: Data, by_weight: bool) -> list[str]:
     answers = dict(round["answers"])
     counted = ", ".join(f"{name} {value}" for name, value in answers.items())
-    lines = [f"{counted}; {round['cast']} of {round['roll']} votes cast."]
+    cast = f"{round['cast']} of {round['roll']}"
+    lines = [f"By weight: {counted}; {cast} in all." if by_weight else f"{counted}; {cast} votes cast."]
     if round["quorum"] is not None:
         met = "is not met" if round["outcome"] == "no quorum" else "is met"
         lines.append(f"The rule's quorum, {_format_share(round['quorum'])} of the roll, {met}.")
@@ -312,9 +319,9 @@ def _explain_answers(round: Data) -> list[str]:
     return lines
 
 
-def _explain_sums(question: BallotQuestion, round: Data) -> list[str]:
+def _explain_sums(question: BallotQuestion, round: Data, by_weight: bool) -> list[str]:
     pairs = sorted(zip(question.options, round["sums"], strict=True), key=lambda pair: -Fraction(pair[1]))
-    return [", ".join(f"{name} {value}" for name, value in pairs) + f"; {round['cast']} voted."]
+    return [", ".join(f"{name} {value}" for name, value in pairs) + f"; {_format_cast(round, by_weight)}."]
 
 
 def _explain_medians(question: BallotQuestion, round: Data) -> list[str]:

@@ -7,6 +7,7 @@ from node.views.messages.ballots.ballot_status import describe_unopened_ballot
 from node.views.messages.failure_reasons import VOTE_ABOVE_ENDED, describe_failure
 from node.views.messages.federation.binding_decisions import describe_binding_decision, describe_text_outcome
 from node.views.messages.federation.delegate_wording import adapt_reader
+from node.views.messages.federation.head_counts import add_reported_heads
 from node.views.messages.federation.leads import describe_lead
 from node.views.messages.reader_context import FINAL_NOTE, ONE_MORE_YES, Reader, StatusText, capitalize, join_names
 from node.views.schemas.news import DecidedAnswer, NewsAnswer
@@ -91,7 +92,7 @@ def _describe_outcome(answer: DecidedAnswer, reader: Reader) -> StatusText:
     language = reader.language
     if answer.outcome is not None:
         words = describe_text_outcome(answer.outcome, answer.council_name or "", reader)
-        return StatusText(answer.outcome.state, words)
+        return StatusText(answer.outcome.state, add_reported_heads(words, answer.outcome.heads, language))
     if answer.above is not None:
         return describe_binding_decision(answer.above, reader)
     if answer.assessment is not None and answer.ended is None:

@@ -55,3 +55,5 @@ class AnswerTotals(Answer, frozen=True):
     """True if the delegate voted first, and that vote counts although it is not `choice`."""
     can_lead: bool = False
     """True if a leading answer counts in this vote. The delegate is then not judged by these totals."""
+    can_bind: bool = False
+    """True while a middle tier votes on its answer, so that enough equal answers take the place of its delegate's."""

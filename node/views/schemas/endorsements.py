@@ -5,6 +5,7 @@ from typing import Literal
 from msgspec import field
 
 from node.views.schemas.base import Answer
+from node.views.schemas.head_counts import HeadCounts
 from node.views.schemas.reviews import ReviewAnswer
 
 
@@ -146,6 +147,8 @@ class EndorsementAnswer(Answer, frozen=True):
 
     key_refusal: str | None = None
     """Why no one can say yes on this node: a proposed teller has reported another key. Do not offer a yes then."""
+    heads: HeadCounts | None = None
+    """The answers that `ballot` counted, and the people behind them; null until it is counted."""
 
     @property
     def choices(self) -> str:

@@ -9,6 +9,7 @@ from node.views.schemas.ballots import ResultLine
 from node.views.schemas.base import Answer
 from node.views.schemas.effects import EffectRow
 from node.views.schemas.endorsements import BindingAnswer
+from node.views.schemas.head_counts import HeadLine
 from node.views.schemas.people import PersonAnswer
 
 
@@ -31,6 +32,8 @@ class TextOutcome(Answer, frozen=True):
     """As in `BindingAnswer`."""
     reviewed: bool = False
     """As in `BindingAnswer`."""
+    heads: HeadLine | None = None
+    """The councils and people behind the outcome, if a teller's report has them; otherwise null."""
 
 
 class DecidedAnswer(Answer, frozen=True):

@@ -1,9 +1,6 @@
 """Faults that are planted in the real rules, to show that the laws find them. Each lasts for a `with` block."""
 
-from contextlib import contextmanager
 from functools import partial
-from inspect import getmodule, getsource
-from textwrap import dedent
 from unittest.mock import patch
 
 from protocol.council.epoch import certificates, door
@@ -16,52 +13,33 @@ from protocol.council.federation.seat_votes import Standpoints
 from protocol.council.rules import Rules
 from protocol.council.teller_tasks import accepting_endorsements
 from protocol.council.voting import all_ballots
-
-
-@contextmanager
-def _rewrite(function, right, wrong):
-    """Run a function with `wrong` in place of the only `right` in its source."""
-    source = dedent(getsource(function))
-    assert source.count(right) == 1, f"{function.__name__} has changed: plant this fault anew"
-    defined = {}
-    exec(source.replace(right, wrong), vars(getmodule(function)), defined)  # It is our own source.
-    original = function.__code__
-    function.__code__ = defined[function.__name__].__code__
-    try:
-        yield
-    finally:
-        function.__code__ = original
-
-
-def _plant(function, right, wrong):
-    return partial(_rewrite, function, right, wrong)
-
+from tests.support.harness.planted_code import plant
 
 FAULTS = {
-    "noes take no side": _plant(LeadingAnswers.count, "self._list_refusing(sides[first])", "set()"),
-    "abstentions take a side": _plant(LeadingAnswers.count, " if choice != _ABSTENTION", ""),
-    "classes are ignored": _plant(can_have_leads, " and state.charter.ballots.classes is None", ""),
-    "seats are ignored": _plant(can_have_leads, "not state.seats and ", ""),
-    "a lead freezes": _plant(LeadingAnswers.recount, "effect):", "effect) or not self._can_lead(effect):"),
-    "no count after a vote": _plant(OpenMotions.apply_effect_vote, "self.answers.recount(body.effect, vote)", ""),
-    "a vote makes no epoch": _plant(SignerTally.add, "causes_count(self._head, body.effect)", "False"),
-    "no count after a secret ballot": _plant(certificates.apply_certificate, 'entry["kind"] == "decision"', "False"),
-    "a full epoch goes on": _plant(EpochDraft.is_finished, ">= MAX_EPOCH_DECISIONS", "== MAX_EPOCH_DECISIONS"),
-    "a secret no helps": _plant(certificates._is_outnumbered, "len(supporters & signers)", "0"),
-    "a lead comes first": _plant(
+    "noes take no side": plant(LeadingAnswers.count, "self._list_refusing(sides[first])", "set()"),
+    "abstentions take a side": plant(LeadingAnswers.count, " if choice != _ABSTENTION", ""),
+    "classes are ignored": plant(can_have_leads, " and state.charter.ballots.classes is None", ""),
+    "seats are ignored": plant(can_have_leads, "not state.seats and ", ""),
+    "a lead freezes": plant(LeadingAnswers.recount, "effect):", "effect) or not self._can_lead(effect):"),
+    "no count after a vote": plant(OpenMotions.apply_effect_vote, "self.answers.recount(body.effect, vote)", ""),
+    "a vote makes no epoch": plant(SignerTally.add, "causes_count(self._head, body.effect)", "False"),
+    "no count after a secret ballot": plant(certificates.apply_certificate, 'entry["kind"] == "decision"', "False"),
+    "a full epoch goes on": plant(EpochDraft.is_finished, ">= MAX_EPOCH_DECISIONS", "== MAX_EPOCH_DECISIONS"),
+    "a secret no helps": plant(certificates._is_outnumbered, "len(supporters & signers)", "0"),
+    "a lead comes first": plant(
         Standpoints._build_standpoint, "if instruction is None and", "if (instruction is None or self._endorsing) and"
     ),
-    "leads erase": _plant(door.needs_decisions, "Erase | Resume", "Resume"),
-    "leads roll back": _plant(door.needs_decisions, "Erase | Resume", "Erase"),
-    "anyone may ask": _plant(all_ballots._do_leads_count, "teller.key == author", "True"),
-    "a teller asks again": _plant(entry_into_force._apply_endorsement, "effect.is_lead and", "False and"),
+    "leads erase": plant(door.needs_decisions, "Erase | Resume", "Resume"),
+    "leads roll back": plant(door.needs_decisions, "Erase | Resume", "Erase"),
+    "anyone may ask": plant(all_ballots._do_leads_count, "teller.key == author", "True"),
+    "a teller asks again": plant(entry_into_force._apply_endorsement, "effect.is_lead and", "False and"),
     "a delegate asks first": partial(patch.object, accepting_endorsements, "_displaces_leads", return_value=False),
-    "leads change the charter": _plant(door.needs_decisions, "changes_who_decides(effect) or ", ""),
-    "both devices count": _plant(
+    "leads change the charter": plant(door.needs_decisions, "changes_who_decides(effect) or ", ""),
+    "both devices count": plant(
         LeadingAnswers._group_answers,
         "in given.items():",
         "in ((who, dict([one])) for who in given for one in given[who].items()):",
     ),
-    "any choice fits": _plant(Standpoints.read_lead, "check_choice(self._lead_question, lead.choices[0])", "None"),
+    "any choice fits": plant(Standpoints.read_lead, "check_choice(self._lead_question, lead.choices[0])", "None"),
     "older parents count": partial(patch.object, Rules, "leads_count", property(lambda rules: True)),
 }

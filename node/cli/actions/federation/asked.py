@@ -18,6 +18,7 @@ from node.cli.terminal.selection import council_argument
 from node.cli.terminal.titles import check_one_title
 from node.client import Client
 from node.errors import Refused
+from node.views.messages.federation.head_counts import HEAD_NOTICE
 from node.views.messages.overview import describe_decision
 from node.views.schemas import Resolved
 from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments, ForeignComment
@@ -101,6 +102,7 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         print_lines(["", *([one_line(answer.binds, 600)] if answer.binds else []), *format_standing(standing)])
     elif answer.asks:
         print_lines(["", f"Our answer: {one_line(answer.instruction or 'not decided', 400)}"])
+    print_lines([HEAD_NOTICE] if answer.binds and not (answer.passed and answer.passed.by_vote) else [])
     if answer.advice_only and is_read_at_terminal():
         print_lines(["", one_line(answer.advice_only, 400)])
     if client and not endorsement and answer.passed is None and standing is None:

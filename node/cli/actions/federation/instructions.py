@@ -27,6 +27,7 @@ from node.client import Client
 from node.client.motions import lacks_implied_answer, plan_motion
 from node.errors import Refused
 from node.formats.parsing.pledges import restore_question
+from node.views.messages.federation.head_counts import HEAD_NOTICE
 from node.views.schemas import MotionAnswer
 from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.mandates import MandateAnswer
@@ -87,7 +88,14 @@ def summarize_force(signer: Signer, ballot: str, binds: str | None = None) -> di
     if not binds and is_at_terminal(signer.caller):
         item = fetch_answerable(signer.client, signer.council.council, ballot)
         binds = None if item is None else item.binds
-    return {"Effect": binds} if binds else {}
+    return summarize_binding(signer, binds)
+
+
+def summarize_binding(signer: Signer, binds: str | None) -> dict[str, str]:
+    """Return the rows of a summary with the sentence `binds`, and what the federation learns of a member's answer."""
+    if not binds:
+        return {}
+    return {"Effect": binds} if signer.seat is not None else {"Effect": binds, "Note": HEAD_NOTICE}
 
 
 def summarize_implied(signer: Signer, effect: "Instruct") -> dict[str, str]:

@@ -187,7 +187,7 @@ def open_(
     if answer.drawn:
         print_lines(f"Lots are drawn at {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}).")
     else:
-        members = pluralize(answer.people, "member")
+        members = pluralize(answer.people, "commune" if answer.federation else "member")
         print_lines(
             f"{members if answer.committee is None else f'{members} of the committee {quoted_title(answer.committee)}'} can vote until {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}):"
         )

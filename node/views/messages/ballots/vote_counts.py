@@ -99,6 +99,8 @@ def describe_count_chart(
     rule = COUNTING_RULES[question.rule]
     first = rounds[0]
     elected = result["elected"]
+    if brief is not None and brief.by_weight and rule.takes is not BudgetElection:
+        return language.gettext("The count, by the communes’ weights")
     if rule.takes is QuestionElection:
         return _describe_answers(dict(first["answers"]), language)
     if is_election(question):

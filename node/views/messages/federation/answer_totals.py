@@ -34,7 +34,7 @@ def _describe_turnout(totals: AnswerTotals, language: Language, counts_leads: bo
     number = totals.answered
     if not totals.of_delegates:
         return language.ngettext("One of us answered.", "%(number)s of us answered.", number, number=number)
-    if counts_leads:
+    if counts_leads or totals.can_bind:
         return language.ngettext(
             "One of our communes answered.", "%(number)s of our communes answered.", number, number=number
         )
@@ -51,14 +51,14 @@ def _list_sentences(totals: AnswerTotals, question: BallotQuestion, language: La
     else:
         advice = gettext_noop("Our advice: %(what)s.")
         earlier_advice = gettext_noop("Until then, our advice was: %(what)s.")
-    if totals.can_lead:
+    if totals.can_lead or totals.can_bind:
         advice = gettext_noop("Added up, our answers give: %(what)s.")
         earlier_advice = gettext_noop("Until then, they gave: %(what)s.")
     if totals.choice is not None:
         yield language.gettext(advice, what=format_choice(question, totals.choice, language))
     if totals.tied or totals.choice is None:
         yield language.gettext("There was a tie.")
-    if totals.can_lead and totals.of_delegates:
+    if totals.can_bind:
         yield language.gettext("If enough of our communes give the same answer in time, that is our vote.")
     if totals.delegate is None:
         return

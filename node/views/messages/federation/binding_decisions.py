@@ -3,10 +3,12 @@
 from collections.abc import Sequence
 
 from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages.federation.head_counts import add_reported_heads
 from node.views.messages.phrases import format_one_line
 from node.views.messages.reader_context import Reader, StatusText
 from node.views.schemas.ballots import ResultLine
 from node.views.schemas.endorsements import BindingAnswer, EndorserAnswer, PassedAnswer
+from node.views.schemas.head_counts import HeadLine
 from node.views.schemas.news import DecidedAnswer, TextOutcome
 
 _SIDE_TEXTS = {
@@ -141,7 +143,14 @@ def describe_binding_decision(answer: BindingAnswer, reader: Reader) -> StatusTe
     It names the councils that were for and against it, with their reasons. A refusal only names those that caused it.
     """
     sides = _list_sides(answer.endorsement.councils, reader.language, _choose_sides(answer))
-    return StatusText(answer.state, " ".join((describe_binding_outcome(answer, reader), *sides)))
+    words = " ".join((describe_binding_outcome(answer, reader), *sides))
+    return StatusText(answer.state, add_reported_heads(words, get_outcome_heads(answer), reader.language))
+
+
+def get_outcome_heads(answer: BindingAnswer) -> HeadLine | None:
+    """Return who is behind a text's outcome. None if the answers that were counted did not bring it about."""
+    heads = answer.endorsement.heads
+    return None if heads is None or answer.state in ("answered", "lapsed") else heads.total
 
 
 def _choose_sides(answer: BindingAnswer) -> tuple[str, ...]:

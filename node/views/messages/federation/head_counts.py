@@ -7,6 +7,7 @@ from node.formats.i18n.languages import Language, gettext_noop
 from node.views.schemas.head_counts import HeadLine, HeadRow
 
 OWN_FIGURES: Final = gettext_noop("Each commune supplies its own figures. They are minimums.")
+HEAD_NOTICE: Final = gettext_noop("The federation is told how many of us gave the answer that counts, without names.")
 WEIGHTS_NOTE: Final = gettext_noop("The figures of this count are the communes’ weights, not numbers of votes.")
 
 _BEHIND_TEXTS: Final = {
@@ -54,6 +55,11 @@ def describe_verdict(total: HeadLine, language: Language, *, adopted: bool) -> s
 def describe_heads(total: HeadLine, language: Language) -> str:
     """Say how many members are behind a result, and which figures are missing. Empty if there is nothing to say."""
     return " ".join(_list_head_sentences(total, language))
+
+
+def add_reported_heads(words: str, total: HeadLine | None, language: Language) -> str:
+    """Return the outcome of a text, followed by `describe_heads` if a figure has arrived."""
+    return f"{words} {describe_heads(total, language)}" if total is not None and total.behind else words
 
 
 def _list_head_sentences(total: HeadLine, language: Language) -> Iterator[str]:

@@ -2,6 +2,7 @@
 
 from node.formats.i18n.languages import Language
 from node.views.messages.ballots.assembly_rules import describe_share_risk
+from node.views.messages.federation.head_counts import HEAD_NOTICE
 from node.views.messages.federation.majorities import describe_applicant_share
 from node.views.messages.federation.matters import list_matter_consequences
 from node.views.messages.federation.rival_histories import list_rival_warnings
@@ -15,7 +16,7 @@ from protocol.council.council import Council
 from protocol.council.epoch.motions import MotionCount
 from protocol.council.epoch.record import Motion
 from protocol.council.operations.kinds import CharterChange, Effect, Rekey, Remove, SetShares, TellersChange
-from protocol.council.operations.seats import HandUp, Join, Part, SeatChild
+from protocol.council.operations.seats import HandUp, Instruct, Join, Part, SeatChild
 
 
 def preview_assent_count(council: Council, effect: Effect) -> MotionCount:
@@ -61,6 +62,8 @@ def list_motion_consequences(council: Council, names: PeopleNames, effect: objec
                 ),
                 *describe_handover(council.head.profile, profile, language),
             ]
+        case Instruct() if not council.head.seats:
+            return [language.gettext(HEAD_NOTICE)]
         case SetShares():
             return [*filter(None, [describe_share_risk(council, language)])]
         case _:

@@ -11,7 +11,7 @@ from node.views.queries.motions.group_seats import list_seat_warnings
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import CharterChange
-from protocol.council.operations.seats import SeatChild
+from protocol.council.operations.seats import Instruct, SeatChild
 from protocol.council.voting.ballot import Ballot
 
 
@@ -20,7 +20,8 @@ def list_ballot_consequences(service: CouncilSource, council: Council, names: Pe
     effect = read_effect(ballot.body.effect)
     language = names.language
     notes = list(hooks.list_ballot_notes.collect(service.faults, service, council, names, ballot))
-    if isinstance(effect, CharterChange):
+    is_reported = isinstance(effect, Instruct) and not (ballot.secret or ballot.body.hidden)
+    if is_reported or isinstance(effect, CharterChange):
         notes += list_motion_consequences(council, names, effect, language)
     if isinstance(effect, SeatChild):
         notes += list_rival_warnings(council, names, effect.application)

@@ -34,6 +34,7 @@ from node.views.messages.ballots.elections import describe_departed_winners, des
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.effects import describe_effect, find_unendorsed_subject
 from node.views.messages.failure_reasons import BALLOT_OUT_OF_TERM
+from node.views.messages.federation.head_counts import WEIGHTS_NOTE
 from node.views.messages.federation.referrals import find_entry_referral, find_referral, get_latest_entry, is_referred
 from node.views.messages.json_data import to_json_value
 from node.views.messages.people import PeopleNames
@@ -152,7 +153,8 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
     fields = _get_record_fields(certified)
     question = build_shown_question(names, ballot)
     outcome = read_outcome(fields)
-    voter = "council" if ballot.endorsing else "person"
+    heads = build_head_counts(service, council, ballot)
+    voter = "council" if ballot.endorsing or heads else "person"
     data: dict[str, Any] | None = fields.get("result")
     unweighted: dict[str, Any] | None = fields.get("equal")
     classes: list[Any] = fields.get("classes", [])
@@ -177,7 +179,11 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
     else:
         headline = _describe_count(council, names, ballot, certified, question)
         figure = format_result(question, _remove_winners(data, dropped))
-        explanation = explain_rounds(question, data)
+        by_weight = is_weighted_by_council(ballot) and "refused" not in data
+        explanation = explain_rounds(question, data, by_weight=by_weight)
+        if by_weight:
+            explanation.append(WEIGHTS_NOTE)
+            figure = figure if question.options else f"{figure} by weight"
         if ballot.endorsing and epoch_effect is not None and find_referral(council, ballot.body.endorses):
             # The count alone does not decide: a council is left out of a decision about its own seat.
             headline = f"{capitalize(describe_effect(service, council, names, epoch_effect[1]))}."
@@ -234,7 +240,7 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
         vain=_find_no_effect_reason(ballot, certified) if _is_adopted(ballot, fields) else None,
         endorses=None if epoch_effect is None else find_unendorsed_subject(council, epoch_effect[1]),
         votes=ballot.choices(certified),
-        heads=build_head_counts(service, council, ballot) or UNSET,
+        heads=heads or UNSET,
     )
 
 

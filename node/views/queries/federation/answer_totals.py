@@ -78,11 +78,12 @@ def _add_lead(totals: AnswerTotals, standing: AnswerStanding | None) -> AnswerTo
 
 
 def _add_tier_leads(totals: AnswerTotals, passed: PassedQuestion | None) -> AnswerTotals:
-    """Return a middle tier's totals as they are shown while its communes' leads can still bind its delegate."""
+    """Return a middle tier's totals as they are shown while its communes' answers can still bind its delegate."""
     if passed is None or not passed.is_by_vote:
         return totals
-    can_bind = any(one.ballot.standpoints.counts_leads and not one.ballot.certified for one in passed.ballots)
-    return _allow_lead(totals) if can_bind else totals
+    uncounted = [one.ballot for one in passed.ballots if not one.ballot.certified]
+    totals = replace(totals, can_bind=bool(uncounted))
+    return _allow_lead(totals) if any(one.standpoints.counts_leads for one in uncounted) else totals
 
 
 def _allow_lead(totals: AnswerTotals) -> AnswerTotals:
@@ -158,6 +159,8 @@ def build_answer_totals(service: CouncilSource, council: Council, ballot: Ballot
             unchanged=totals.voted_first and advice.choice not in (None, voted),
         )
     totals = _add_lead(totals, standing)
+    if tier is not None and tier.middle is council and tier.can_bind:
+        totals = replace(totals, can_bind=any(not one.ballot.certified for one in tier.ballots))
     return _add_summary(_add_tier_leads(totals, passed), council, question, names)
 
 

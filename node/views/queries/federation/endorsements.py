@@ -41,6 +41,7 @@ from node.views.queries.federation.endorsement_subjects import (
     get_ballot_subject,
 )
 from node.views.queries.federation.endorsers import list_future_endorsers
+from node.views.queries.federation.head_counts import build_head_counts
 from node.views.queries.federation.late_instructions import find_referral_failure
 from node.views.queries.federation.recorded_outcomes import TERMS, Outcome, find_void_cause, is_refused
 from node.views.queries.federation.repeated_endorsements import list_answers
@@ -283,6 +284,7 @@ def _build_answer(
         kind="adopt" if subject.asked is None else str(subject.asked.sheet.effect.data()["kind"]),
         concerned=None if concerned is None else concerned.name,
         again=again,
+        heads=None if ballot is None else build_head_counts(service, council, ballot),
         ending=ending,
         key_refusal=check_ballot_keys(service, council, ballot).refusal
         if ballot and standing and standing.takes_votes

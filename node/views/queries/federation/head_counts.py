@@ -21,6 +21,7 @@ from node.engine.federation.head_counts import (
 from node.engine.federation.inner_seats import has_seats
 from node.formats.i18n.languages import Language
 from node.formats.parsing.ballot_question import get_rule
+from node.views.messages.audience_language import audience_language
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import format_choice
 from node.views.messages.people import PeopleNames
@@ -33,36 +34,65 @@ from protocol.ids import Membership, format_operation_id
 from protocol.tellers.ballot_close import CastVote
 from protocol.tellers.ballot_question import BallotQuestion, check_choice
 
-_SIDES: Final = {"yes": ("yes", "agree"), "no": ("no", "disagree", "block")}
+_Side = Literal["yes", "no"]
+_SIDES: Final[dict[_Side, tuple[str, ...]]] = {"yes": ("yes", "agree"), "no": ("no", "disagree", "block")}
 
 
 def build_head_counts(service: CouncilSource, council: Council, ballot: Ballot) -> HeadCounts | None:
     """Return the total and a row for each member council. None as for `build_head_line`."""
     total = build_head_line(service, council, ballot)
-    return None if total is None else HeadCounts(total, _RowBuilder(service, council, ballot).list_rows(ballot))
+    if total is None:
+        return None
+    question = build_shown_question(PeopleNames(service, council), ballot)
+    return HeadCounts(total, _RowBuilder(service, council, ballot.id, question).list_rows(ballot))
+
+
+def build_tier_counts(service: CouncilSource, middle: Council, above: bytes, *, is_consent: bool) -> HeadCounts | None:
+    """Return how a middle tier's councils answered the yes-or-no vote `above`, which need not be here.
+
+    The total is about the best supported answer. None until a ballot that offers a yes or a no is counted.
+    """
+    question = BallotQuestion("consent/1" if is_consent else "majority-simple/1")
+    builder = _RowBuilder(service, middle, above, question)
+    offers = builder.list_offers(middle)
+    totals = [
+        (replace(_add_up(service, middle, ballot, "yes"), answer=side), ballot)
+        for ballot, choice in offers
+        for side, choices in _SIDES.items()
+        if choice in choices
+    ]
+    if not totals:
+        return None
+    total, best = max(totals, key=lambda one: one[0].councils)
+    return HeadCounts(total, builder.list_rows(best, offers))
 
 
 def build_head_line(service: CouncilSource, council: Council, ballot: Ballot) -> HeadLine | None:
     """Add up who is behind a result. None until votes are counted, and unless only member councils were asked."""
-    if ballot.final is None or not _is_counted_among_councils(ballot):
+    if not _is_counted_among_councils(ballot):
         return None
+    return _add_up(service, council, ballot, _choose_answer(ballot))
+
+
+def _add_up(service: CouncilSource, council: Council, ballot: Ballot, answer: _Side | None) -> HeadLine:
     casts = list_counted_casts(ballot)
-    choices = (ballot.choices(ballot.final) or []) if ballot.secret else [cast.choice for cast in casts]
-    answer = _choose_answer(ballot, choices)
+    choices = _list_choices(ballot)
 
     def is_meant(choice: Any) -> bool:
         return answer is None or choice in _SIDES[answer]
 
     meant = [] if ballot.secret else [cast for cast in casts if is_meant(cast.choice)]
-    answering = [cast.voter for cast in meant if _find_source(find_standpoint(ballot, cast)) != "delegate"]
-    counts = {seat: read_head_count(service, council, ballot, seat) for seat in answering}
+    counts = {cast.voter: read_head_count(service, council, ballot, cast.voter) for cast in meant}
+    for cast in meant:
+        if _find_source(find_standpoint(ballot, cast), counts[cast.voter]) == "delegate":
+            del counts[cast.voter]
     reported = [one for one in counts.values() if one is not None and _has_figure(one)]
     unknown = [count_seat_people(ballot, seat) if one is None else one.unknown for seat, one in counts.items()]
     return HeadLine(
         answer=answer,
         councils=sum(map(is_meant, choices)),
         asked=len(ballot.roll),
-        by_delegates=len(meant) - len(answering),
+        by_delegates=len(meant) - len(counts),
         behind=sum(one.behind for one in reported) if reported else None,
         people=sum(count_seat_people(ballot, seat) for seat in ballot.roll),
         unknown=sum(unknown),
@@ -78,18 +108,29 @@ def is_weighted_by_council(ballot: Ballot) -> bool:
 
 
 def _is_counted_among_councils(ballot: Ballot) -> bool:
-    assert ballot.final is not None
-    if ballot.drawn or not ballot.roll or any(member.seat is None for member in ballot.roll.values()):
+    if (
+        ballot.final is None
+        or ballot.drawn
+        or not ballot.roll
+        or any(member.seat is None for member in ballot.roll.values())
+    ):
         return False
     return "result" in read_decision(ballot.final.record)
 
 
-def _choose_answer(ballot: Ballot, choices: Sequence[Any]) -> Literal["yes", "no"] | None:
+def _list_choices(ballot: Ballot) -> list[Any]:
+    assert ballot.final is not None
+    if ballot.secret:
+        return ballot.choices(ballot.final) or []
+    return [cast.choice for cast in list_counted_casts(ballot)]
+
+
+def _choose_answer(ballot: Ballot) -> _Side | None:
     assert ballot.final is not None
     if not get_rule(ballot.body.question).answers:
         return None
     is_refused = not is_decision_adopted(read_decision(ballot.final.record))
-    return "no" if is_refused and any(choice in _SIDES["no"] for choice in choices) else "yes"
+    return "no" if is_refused and any(choice in _SIDES["no"] for choice in _list_choices(ballot)) else "yes"
 
 
 def _has_figure(count: HeadCount) -> bool:
@@ -97,21 +138,26 @@ def _has_figure(count: HeadCount) -> bool:
     return bool(count.behind or not count.unknown)
 
 
-def _find_source(point: Standpoint | None) -> Literal["decision", "lead", "delegate"]:
-    if point is None or point.instruction is None or point.instruction.alone:
+def _find_source(point: Standpoint | None, count: HeadCount | None) -> Literal["decision", "lead", "delegate"]:
+    if point is None or point.instruction is None:
+        return "delegate"
+    # Only its report shows whether any commune was behind the decision of a middle tier's own vote.
+    if point.instruction.alone and count == HeadCount(0, 0):
         return "delegate"
     return "lead" if point.is_lead else "decision"
 
 
 class _RowBuilder:
-    """Builds the rows for one ballot, and for the ballots by which middle tiers found their answers to it."""
+    """Builds the rows for one ballot, and for the ballots by which middle tiers found their answers to it.
 
-    def __init__(self, service: CouncilSource, council: Council, top: Ballot) -> None:
-        names = PeopleNames(service, council)
+    top, question: that ballot's id and question.
+    """
+
+    def __init__(self, service: CouncilSource, council: Council, top: bytes, question: BallotQuestion) -> None:
         self._service = service
         self._top = top
-        self._language = names.language
-        self._question = build_shown_question(names, top)
+        self._language = audience_language(service)
+        self._question = question
         self._visited = {council.id}  # Seats can form a circle.
 
     def list_rows(self, ballot: Ballot, offers: Sequence[tuple[Ballot, Any]] = ()) -> list[HeadRow]:
@@ -144,12 +190,14 @@ class _RowBuilder:
         if cast is None or ballot.secret:
             return row
         point = find_standpoint(ballot, cast)
-        row = replace(row, answer=_format_cast(self._question, cast, self._language), source=_find_source(point))
-        if point is None or row.source == "delegate":
-            return row
-        row = replace(row, councils=self._list_rows_below(ballot, point))
         count = read_head_count(service, council, ballot, seat)
-        if count is None:
+        row = replace(
+            row,
+            answer=_format_cast(self._question, cast, self._language),
+            source=_find_source(point, count),
+            councils=[] if point is None else self._list_rows_below(ballot, point),
+        )
+        if count is None or row.source == "delegate":
             return row
         return replace(row, behind=count.behind if _has_figure(count) else None, unknown=count.unknown)
 
@@ -164,18 +212,23 @@ class _RowBuilder:
         if own is None or own.secret or not _is_counted_among_councils(own):
             return []
         if own.endorsing:
-            return self.list_rows(own) if self._top.endorsing else []
-        others = [one for one in list_instructing_ballots(middle, self._top.id) if one is not own]
-        offers = [offer for one in (*others, own) if (offer := self._read_offer(one))]
-        return self.list_rows(own, offers) if self._read_offer(own) else []
+            return self.list_rows(own) if ballot.endorsing else []
+        # If a delegate supported several answers, the one that won comes last, and stays.
+        offers = sorted(self.list_offers(middle), key=lambda offer: offer[0] is own)
+        return self.list_rows(own, offers) if offers and offers[-1][0] is own else []
+
+    def list_offers(self, middle: Council) -> list[tuple[Ballot, Any]]:
+        """List a middle tier's counted ballots that each offer one answer, with that choice."""
+        ballots = filter(_is_counted_among_councils, list_instructing_ballots(middle, self._top))
+        return list(filter(None, map(self._read_offer, ballots)))
 
     def _read_offer(self, ballot: Ballot) -> tuple[Ballot, Any] | None:
         """Return a middle tier's ballot with the whole answer that it offers, or None if it offers none."""
         effect = read_instruction(ballot)
-        if effect is None or effect.ballot != self._top.id or ballot.secret or len(effect.split) != 1:
+        if effect is None or ballot.secret or len(effect.split) != 1:
             return None
         part, whole, choice = effect.split[0]
-        return (ballot, choice) if part == whole and check_choice(self._top.body.question, choice) is None else None
+        return (ballot, choice) if part == whole and check_choice(self._question, choice) is None else None
 
 
 def _format_cast(question: BallotQuestion, cast: CastVote, language: Language) -> str:

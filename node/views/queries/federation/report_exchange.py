@@ -10,7 +10,7 @@ from node.engine.councils.council_service import CouncilService
 from node.engine.councils.history_index import list_endorsements_about
 from node.engine.councils.relayed_words import is_relay
 from node.engine.councils.visitor_view import VisitorView
-from node.views.messages.federation.binding_decisions import get_decision_outcome
+from node.views.messages.federation.binding_decisions import get_decision_outcome, get_outcome_heads
 from node.views.messages.federation.passed_words import find_passing_tier
 from node.views.queries.federation.councils_above import has_logs_above, is_debate_readable
 from node.views.queries.federation.held_reports import list_held_reports, load_recent_report, save_report
@@ -73,7 +73,11 @@ class ReportExchange:
         if not below and peer not in council.head.listed():
             return None
         parts = [
-            *(part for one in self._view.councils.values() for part in (one.head, one.box.results)),
+            *(
+                part
+                for one in self._view.councils.values()
+                for part in (one.head, one.box.results, len(one.passes.said))
+            ),
             *(held.report for held in list_held_reports(self._view, council)),
         ]
         cached = self._written.setdefault((id, below), CachedValue())
@@ -93,9 +97,10 @@ def write_report(service: VisitorView, council: Council, *, below: bool) -> byte
             break
         with service.faults.isolate("features", "a result to report"):
             if (row := outcomes.find(id)) is not None and not outcomes.is_step_above(id):
-                votes = outcomes.list_votes(id) if not below or _is_readable_below(service, council, row) else []
+                is_readable = not below or _is_readable_below(service, council, row)
+                votes = outcomes.list_votes(id) if is_readable else []
                 ids = _list_ids_below(service, council, row) if below else [id]
-                results += [_summarize(row, one, votes) for one in ids]
+                results += [_summarize(row, one, votes, with_heads=is_readable) for one in ids]
     return encode_report(results, [one.text for one in list_texts_above(service, council, below=below)])
 
 
@@ -114,9 +119,13 @@ def _is_readable_below(service: VisitorView, council: Council, row: DecidedAnswe
     return parent is not None and parent.id in council.head.parents and is_debate_readable((council, parent))
 
 
-def _summarize(row: DecidedAnswer, id: bytes, votes: list[str]) -> ReportedResult:
+def _summarize(row: DecidedAnswer, id: bytes, votes: list[str], *, with_heads: bool) -> ReportedResult:
     """Return an outcome without the answers of single councils, and without the names of those who pledged."""
     assert row.council is not None
+    outcome = get_decision_outcome(row)
+    if outcome is not None:
+        heads = outcome.heads if row.above is None else get_outcome_heads(row.above)
+        outcome = replace(outcome, heads=heads if with_heads else None)
     return ReportedResult(
         id=format_operation_id(id),
         title=(row.title or row.words)[:MAX_TITLE_LENGTH],
@@ -124,7 +133,7 @@ def _summarize(row: DecidedAnswer, id: bytes, votes: list[str]) -> ReportedResul
         council_name=(row.council_name or "")[:MAX_NAME_LENGTH],
         time=row.time,
         vote=None if row.brief is None else replace(row.brief, here=UNSET),
-        outcome=get_decision_outcome(row),
+        outcome=outcome,
         committee=row.committee and row.committee[:MAX_NAME_LENGTH],
         votes=tuple(votes[-MAX_VOTES:]),
     )

@@ -116,7 +116,8 @@ def _decode_entry(raw: Raw, shape: type[_E], limit: int) -> _E | None:
 def _can_be_worded(result: ReportedResult) -> bool:
     """Return whether the figures with which sentences compute are in range."""
     if result.outcome is not None:
-        return result.vote is None and 0 <= (result.outcome.since or 0) <= _MAX_TIME
+        is_small = _has_small_numbers(msgspec.to_builtins(result.outcome))
+        return result.vote is None and is_small and 0 <= (result.outcome.since or 0) <= _MAX_TIME
     if (vote := result.vote) is None or vote.here or not _has_small_numbers(msgspec.to_builtins(vote)):
         return False
     counts = (count for one in vote.candidates or () for count in (one.yes, one.no))

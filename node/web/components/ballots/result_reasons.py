@@ -4,6 +4,7 @@ from collections.abc import Iterable
 from typing import Any, Final, NamedTuple
 from urllib.parse import urlencode
 
+from node.engine.federation.head_counts import list_counted_casts
 from node.formats.documents.result_explanation import get_median_marks, list_winners
 from node.formats.i18n.languages import Language
 from node.formats.parsing.opened_ballots import has_chosen_weights
@@ -19,6 +20,7 @@ from node.views.messages.ballots.budget_results import (
 from node.views.messages.ballots.count_rounds import describe_threshold
 from node.views.messages.ballots.vote_counts import describe_count_chart
 from node.views.messages.effects import describe_effect
+from node.views.messages.federation.head_counts import WEIGHTS_NOTE
 from node.views.messages.reader_context import capitalize
 from node.views.queries.ballots import ballots
 from node.views.queries.motions.committee_elections import describe_seats_at_stake, match_members, read_subject
@@ -29,6 +31,7 @@ from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.council import lapse_reasons
 from protocol.council.assembly.item_ballot import ItemBallot
+from protocol.council.federation.seat_votes import list_weighted_votes
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Elect, Office
 from protocol.council.voting.ballot import Ballot
@@ -62,12 +65,14 @@ def explain_result(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> dict[s
     language = get_reader(visit).language
     result = answer.result.result
     if not _is_budget_result(answer):
-        reasons = describe_threshold(answer.question, result, language)
+        reasons = [*list_weight_notes(answer, language), *describe_threshold(answer.question, result, language)]
         wishes = {}
     else:
         reasons = [describe_shares(answer.question, answer.result.voted, language)]
+        if answer.brief is not None and answer.brief.by_weight:
+            reasons = [language.gettext("Each commune that voted had a share of the money, according to its weight.")]
         reasons += describe_completion(answer.question, result or {}, language)
-        wishes = describe_wishes(answer.question, result or {}, _list_choices(answer), language)
+        wishes = describe_wishes(answer.question, result or {}, _list_choices(ballot, answer), language)
     reasons += describe_equal_count(ballot, answer, language)
     steps = _list_next_steps(visit, ballot, answer)
     if address := find_second_round(visit, ballot, answer):
@@ -75,6 +80,11 @@ def explain_result(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> dict[s
         words = " ".join([language.gettext("A seat is still empty."), *at_stake])
         steps.insert(0, NextStep(words, language.gettext("Elect again"), address))
     return {"reasons": reasons, "wishes": wishes, "steps": steps}
+
+
+def list_weight_notes(answer: BallotAnswer, language: Language) -> list[str]:
+    """Return the sentence that the figures of a count are member councils' weights, if they are."""
+    return [language.gettext(WEIGHTS_NOTE)] if answer.brief is not None and answer.brief.by_weight else []
 
 
 def describe_equal_count(ballot: Ballot, answer: BallotAnswer, language: Language) -> list[str]:
@@ -102,11 +112,14 @@ def _is_budget_result(answer: BallotAnswer) -> bool:
     return COUNTING_RULES[answer.question.rule].takes is BudgetElection and "digest" not in rounds[0]
 
 
-def _list_choices(answer: BallotAnswer) -> list[Any]:
-    """List the choices of all voters whose votes were counted."""
+def _list_choices(ballot: Ballot, answer: BallotAnswer) -> list[Any]:
+    """List what each counted vote on a budget wants. A member council's may be its own answer, or be split."""
     if answer.result is not None and answer.result.votes is not None:
         return answer.result.votes
-    return [vote.cast.choice for vote in answer.votes if vote.cast is not None and vote.cast.counted]
+    votes = (list_weighted_votes(cast, 1) for cast in list_counted_casts(ballot))
+    return [
+        list({option: points for _, choice in parts for option, points in choice if points}.items()) for parts in votes
+    ]
 
 
 def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list[NextStep]:

@@ -19,6 +19,7 @@ from node.views.queries.federation.federation_questions import (
     find_delegate_assent,
     find_question_title,
 )
+from node.views.queries.federation.head_counts import build_head_counts
 from node.views.queries.federation.late_instructions import find_referral_failure
 from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.schemas.endorsements import EndorsementAnswer
@@ -54,7 +55,9 @@ def describe_course(visit: Visit, parent: Council, question: FederationQuestion)
     asking = question.asking if parent is visit.council else None
     detailed = [vote, asking] if is_readable else []
     seat = None if vote is None or question.asking is None else find_own_seat(visit, vote)
+    heads = build_head_counts(service, parent, vote) if vote and is_readable and not question.asking else None
     return {
+        "counts": [] if heads is None else [(PeopleNames(service, parent).council(parent.id), heads)],
         "question": question,
         "title": find_question_title(service, parent, question),
         "stage": describe_stage(visit, parent, question),

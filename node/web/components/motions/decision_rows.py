@@ -7,6 +7,7 @@ from node.views.messages import status
 from node.views.messages.ballots.ballot_outcomes import describe_lot
 from node.views.messages.ballots.elections import describe_candidates
 from node.views.messages.discussion.attachments import proposal_title
+from node.views.messages.federation.head_counts import WEIGHTS_NOTE, add_reported_heads
 from node.views.messages.motions.assignments import describe_assignment
 from node.views.messages.motions.effect_sentences import format_question, summarize_effect
 from node.views.queries.discussion.proposal_status import ProposalStatuses
@@ -82,6 +83,10 @@ def build_decision_row(visit: Visit, decision: DecidedAnswer) -> DecisionRow:
         words = " ".join([words, *describe_lot(decision.brief, reader.language)])
     if decision.brief and decision.brief.candidates:
         words = f"{words} {describe_candidates(decision.brief.candidates, reader.language)}."
+        if decision.brief.by_weight:
+            words = f"{words} {reader.language.gettext(WEIGHTS_NOTE)}"
+    if decision.brief and decision.brief.heads:
+        words = add_reported_heads(words, decision.brief.heads, reader.language)
     is_told = decision.kind in ("instruct", "referred") or (
         decision.brief and (decision.brief.elected or decision.brief.candidates)
     )
