@@ -7,6 +7,7 @@ from collections.abc import Callable, Container, Mapping, Sequence
 from fractions import Fraction
 from typing import Any, Final, NamedTuple
 
+from node.formats.documents.budget_rounds import list_budget_rounds
 from node.formats.parsing.ballot_question import get_rule
 from node.formats.parsing.elections import count_ticks, is_election
 from node.formats.parsing.pledges import AMOUNT_NAMES, QuestionLike, describe_totals, sum_pledges
@@ -226,11 +227,14 @@ def list_bars(question: BallotQuestion, result: Data) -> list[ResultBar]:
     return [ResultBar(name, str(value), float(Fraction(value) / highest), won) for name, value, won in rows]
 
 
-def explain_rounds(question: BallotQuestion, result: Data, *, by_weight: bool = False) -> list[str]:
+def explain_rounds(
+    question: BallotQuestion, result: Data, *, by_weight: bool = False, in_shares: bool = False
+) -> list[str]:
     """Explain in sentences how a ballot was counted, such as the votes in each round and the final order.
 
     result: the result that the tellers signed, as plain data.
     by_weight: whether to call the sum of the votes a weight.
+    in_shares: whether to give a budget's signed figures, which can exceed the money that is left.
     """
     if "refused" in result:
         return ["The votes could not be counted with this rule."]
@@ -262,7 +266,8 @@ def explain_rounds(question: BallotQuestion, result: Data, *, by_weight: bool = 
         lines = [_explain_draw(question, round) for round in rounds]
     else:
         assert election_type is BudgetElection
-        lines = [_explain_purchase(question, round) for round in rounds]
+        purchases = rounds if in_shares else list_budget_rounds(question.settings, result)
+        lines = [_explain_purchase(question, round) for round in purchases]
     if len(result["ranking"]) > 1:
         lines.append(f"Order: {_format_ranking(question, result['ranking'])}.")
     for tier in result["ranking"]:
@@ -441,6 +446,8 @@ def _explain_purchase(question: BallotQuestion, round: Data) -> str:
         return f"{name} is added from what was left; {_format_money(round['left'])} is left."
     if not Fraction(round["supporters"]):
         return f"{name} is not bought: no one supports it."
+    if "cost" in round:
+        return f"{name} is not bought: it costs {_format_money(round['cost'])}, and only {_format_money(round['funds'])} is left."
     return f"{name} is not bought: its supporters had only {_format_money(round['funds'])} left."
 
 

@@ -54,6 +54,7 @@ def list_project_lines(counted: CountedElection) -> list[ProjectLine]:
     funded: list[ProjectLine] = []
     unfunded: list[ProjectLine] = []
     funds_label = "left"
+    rest = Fraction(election.budget) - sum(Fraction(election.projects[one].cost) for one in counted.result.elected)
     for round in counted.result.rounds:
         if isinstance(round, RaisedShares):
             funds_label = "left of their raised shares"
@@ -69,9 +70,11 @@ def list_project_lines(counted: CountedElection) -> list[ProjectLine]:
             funded.append(ProjectLine(round.project, cost, True, cost, note))
         elif isinstance(round, Shortfall):
             note = f"{_format_weight(round.supporters)} wanted it and had {format_money(round.funds)} {funds_label}"
+            if round.funds > rest:
+                note = f"{_format_weight(round.supporters)} wanted it, but only {format_money(rest)} is left"
             if not round.supporters:
                 note = "no one wanted it"
-            unfunded.append(ProjectLine(round.project, cost, False, min(round.funds, cost), note))
+            unfunded.append(ProjectLine(round.project, cost, False, min(round.funds, rest, cost), note))
     unfunded.sort(key=lambda line: (-line.covered / line.cost if line.cost else 0, line.project))
     return funded + unfunded
 

@@ -5,6 +5,7 @@ from fractions import Fraction
 from math import ceil
 from typing import Any
 
+from node.formats.documents.budget_rounds import list_budget_rounds
 from node.formats.i18n.languages import Language
 from node.views.schemas.ballots import QuestionAnswer
 
@@ -16,7 +17,8 @@ def describe_wishes(
 
     choices: the votes that were counted.
     """
-    funds = {round["project"]: Fraction(round["funds"]) for round in result["rounds"] if "funds" in round}
+    rounds = list_budget_rounds(question.settings, result)
+    funds = {round["project"]: Fraction(round["funds"]) for round in rounds if "funds" in round}
     if _spends_the_rest(question):
         funds = dict.fromkeys(funds, Fraction(get_money_left(question, result)))
     phrases = {}

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from fractions import Fraction
 from typing import Any, Final
 
+from node.formats.documents.budget_rounds import list_budget_rounds
 from node.formats.i18n.languages import Language, gettext_noop
 from node.formats.parsing.elections import is_election
 from node.formats.parsing.pledges import read_pledge_question
@@ -288,7 +289,7 @@ def _describe_seats(question: QuestionAnswer, stages: Sequence[Data], language: 
 def _describe_budget(question: QuestionAnswer, result: Data, language: Language) -> Iterator[str]:
     yield language.gettext("Everyone has the same share of the money.")
     yield language.gettext("Something is paid for if those who want it have enough for it between them.")
-    for round in result["rounds"]:
+    for round in list_budget_rounds(question.settings, result):
         if "by" in round:
             yield language.gettext(
                 "Some money was left, so every share was raised by %(by)s.", by=language.number(round["by"])
@@ -305,6 +306,13 @@ def _describe_budget(question: QuestionAnswer, result: Data, language: Language)
             yield language.gettext("%(option)s is paid for from what was left over.", option=name)
         elif not Fraction(round["supporters"]):
             yield language.gettext("%(option)s is not paid for: no one wants it.", option=name)
+        elif "cost" in round:
+            yield language.gettext(
+                "%(option)s is not paid for: it costs %(cost)s, and only %(left)s is left.",
+                option=name,
+                cost=language.number(round["cost"]),
+                left=language.number(round["funds"]),
+            )
         else:
             yield language.gettext(
                 "%(option)s is not paid for: those who want it have only %(funds)s left.",

@@ -166,7 +166,7 @@ def test_raised_shares_and_added_projects_are_explained() -> None:
     assert [line.said for line in list_project_lines(count)] == [
         "1 paid, each at most 9",
         "added from what was left, which is then 9",
-        "1 wanted it and had 11 left of their raised shares",
+        "1 wanted it, but only 9 is left",
         "no one wanted it",
     ]
     assert "shares raised by 1" in draw_svg(count)

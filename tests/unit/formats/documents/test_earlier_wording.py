@@ -31,7 +31,7 @@ def describe_example(example: dict[str, Any]) -> dict[str, Any]:
         "terms": describe_terms(question),
         "words": describe_outcome(question, result),
         "figures": format_result(question, result),
-        "explanation": explain_rounds(question, result),
+        "explanation": explain_rounds(question, result, in_shares=True),
         "ties": [describe_ties(question, result, f) for f in (0, 1, 3)],
     }
 
@@ -47,6 +47,14 @@ def test_a_certificate_file_with_earlier_sentences_is_read() -> None:
     certificate = next(one for one in map(read_vector, vectors) if describe_certificate(one)["weights"])
     file = to_json(certificate)
     file["reads"]["weights"] = [file["reads"]["weights"][0].partition(", as ")[0] + ", by the opener's word"]
+    assert read_certificate_file(json.dumps(file).encode()) == certificate
+
+
+def test_a_budgets_file_keeps_the_figures_that_earlier_versions_compare() -> None:
+    vectors = json.loads(Path("tests/vectors/certificates-door.json").read_text("utf-8"))["certificates"]
+    certificate = next(read_vector(one) for one in vectors if "add1" in one["from"])
+    file = to_json(certificate)
+    assert file["reads"]["explanation"] != describe_certificate(certificate)["explanation"]
     assert read_certificate_file(json.dumps(file).encode()) == certificate
 
 

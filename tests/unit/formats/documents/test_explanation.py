@@ -1,6 +1,8 @@
 """Tests of texts that explain a ballot's result, made from the data that tellers sign."""
 
+import re
 from fractions import Fraction
+from itertools import combinations
 from typing import Any
 
 import pytest
@@ -231,6 +233,24 @@ def test_the_purchases_from_a_budget_are_explained() -> None:
     )
     lines = explain_rounds(completed, count_votes(completed, *repeat_votes((3, [[0, 1]]), (1, [[1, 1]]))))
     assert any("raised by" in line or "is added from what was left" in line for line in lines)
+
+
+@pytest.mark.parametrize("completion", ["", "-add1", "-utilitarian", "-add1-utilitarian"])
+@pytest.mark.parametrize("worth", ["cost", "cardinality"])
+def test_no_round_of_a_budget_names_more_money_than_is_left(worth: str, completion: str) -> None:
+    costs = {"Shed": 25, "Laundry": 30, "Garden": 15, "Tools": 10}
+    settings = {"budget": 60, "costs": list(costs.values())}
+    question = BallotQuestion(f"equal-shares-{worth}{completion}/1", list(costs), settings=settings)
+    ticks = [[[one, 1] for one in pair] for pair in combinations(range(4), 2)]
+    for first, second in combinations(ticks, 2):
+        left = 60
+        for line in explain_rounds(question, count_votes(question, (2, first), (1, second))):
+            if bought := re.match(r"(\w+) is (?:bought|added)", line):
+                left -= costs[bought[1]]
+            if said := re.search(r"([\d.]+) is left", line):
+                assert float(said[1]) == left, line
+            if said := re.search(r"had only ([\d.]+) left", line):
+                assert float(said[1]) <= left, line
 
 
 def test_a_weighted_question_keeps_its_fractions() -> None:
