@@ -59,12 +59,13 @@ def test_log_shows_its_decisions_and_whether_they_still_stand(tmp_path: Path) ->
     file.write_bytes(b"".join(pack_log(head, ((envelope, ()) for envelope in cases.said))))
     answer = home.moot("verify", str(file), "--json").json
     assert [one["stands"] for one in answer["decisions"]].count(False) == 1
-    assert "It no longer stands: our rules have changed again since." in home.moot("verify", str(file)).out
+    assert "no longer applies: our rules have changed again since." in home.moot("verify", str(file)).out
     with zipfile.ZipFile(tmp_path / "all.zip", "w") as archive:
         archive.write(file, "Mill/council.log")
     shown = home.moot("verify", str(tmp_path / "all.zip"), "--decision", "a bench", "--seal", answer["seals"][0]).out
-    assert "It still stands at the end of this file.\n    Its wording:\n    > Of oak.\n    > Proved:\n" in shown
-    assert ("\x1b" in shown, "no longer stands" in shown) == (False, False)
+    assert "\n    > Of oak.\n    > Proved:\n" in shown
+    assert "It still stands at the end of this file." in shown
+    assert ("\x1b" in shown, "no longer applies" in shown) == (False, False)
     assert ("It has the seal" in shown, "the council's only history" in shown) == (True, True)
     assert "No decision in this file has the title" in home.moot("verify", str(file), "--decision", "A ferry").out
     other = home.moot("verify", str(file), "--seal", "0" * 20)
@@ -115,7 +116,7 @@ def test_a_title_that_was_cut_from_a_log_is_not_replaced_by_an_earlier_one(tmp_p
     cases.said[cases.said.index(amendment)] = Envelope(amendment.operation, (None, amendment.contents[1]))
     (tmp_path / "log").write_bytes(export_log(cases))
     shown = Home(tmp_path / "home").moot("verify", str(tmp_path / "log")).out
-    assert "Decided without a vote" in shown
+    assert "of us agreed" in shown
     assert "Sell the hall" not in shown
     assert "That the dates are true" in shown
 

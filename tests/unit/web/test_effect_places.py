@@ -13,11 +13,18 @@ from itertools import chain, cycle
 import pytest
 from msgspec import inspect
 
-from node.cli.commands.minutes import _list_changes
 from node.cli.terminal.effect_rows import print_rows
-from node.formats.documents.resolution import Resolution, format_resolution_html, format_resolution_text
+from node.formats.documents.report_sheet import (
+    ReportLine,
+    ReportSheet,
+    SheetEntry,
+    format_report_html,
+    format_report_text,
+)
+from node.formats.i18n.english import TERMINAL_LANGUAGE
 from node.formats.i18n.languages import list_languages
 from node.views.messages.motions.charter_sentences import find_changed_rules
+from node.views.messages.motions.effect_lines import list_row_lines
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballots import build_ballot_answer
 from node.views.queries.motions.motions import build_motion_answer
@@ -184,10 +191,8 @@ def read_terminal(answer, capsys):
 
 
 def build_minutes(answer):
-    texts = ("council", "council_id", "purpose", "title", "decided", "text", "mover", "reason", "threshold", "motion")
-    blank = dict.fromkeys(texts, "") | dict.fromkeys(("assents", "councils", "review"), ())
-    blank |= {"moved": 0, "entered": 0, "epoch": 1, "epoch_digest": "", "endorsement": None}
-    return Resolution(**blank, changes=_list_changes(answer.effect_rows)).retitle(answer.effect_title)
+    lines = [ReportLine(line) for line in list_row_lines(answer.effect_rows, TERMINAL_LANGUAGE)]
+    return ReportSheet("", answer.effect_title, [], [SheetEntry("", lines)])
 
 
 def list_alike(names, texts):
@@ -246,8 +251,8 @@ async def test_effects_that_differ_in_any_field_read_differently_everywhere(tmp_
         answers = [fetch_answer(pages, id) for id in ids]
         words = {
             "terminal": [read_terminal(answer, capsys) for answer in answers],
-            "minutes": [format_resolution_text(build_minutes(answer)) for answer in answers],
-            "printed minutes": [format_resolution_html(build_minutes(answer)) for answer in answers],
+            "minutes": [format_report_text(build_minutes(answer)) for answer in answers],
+            "printed minutes": [format_report_html(build_minutes(answer)) for answer in answers],
         }
         for language in list_languages():
             said = await read_presses(pages, PEOPLE[2], [[id] for id in ids], language)

@@ -14,6 +14,7 @@ from node.engine.serialization.log_export import LOG_NAME, ZIP_MAGIC, ChunkReade
 from node.errors import Refused
 from node.formats.documents.certificate_file import FIRST_CERTIFICATE_FIELDS, is_readable_certificate
 from node.support.bundle_detection import is_bundle
+from node.views.messages.period_report import Period
 from protocol.codec import encode
 from protocol.council.assembly.assembly_file import is_assembly_file
 
@@ -21,23 +22,24 @@ _CHUNK_BYTES: Final = 1 << 16
 _KINDS: Final = "a council's log, the proof of a vote or an assembly, or a trace"
 
 
-def check_file(stream: IO[bytes], seals: Set[str], title: str | None, *, details: bool) -> ProofReport:
+def check_file(stream: IO[bytes], seals: Set[str], wanted: str | Period | None, *, details: bool) -> ProofReport:
     """Check a log, also in a ZIP file, a certificate, the proof of an assembly or a trace.
 
     Raise `Refused` or `Malformed`, or return a report with a refusal, unless the file is valid.
 
     seals: those that the reader typed.
-    title: the decision in a log that the reader asks about.
+    wanted: the title of a decision in a log, or the period, that the reader asks about.
     """
     beginning = stream.read(_CHUNK_BYTES)
     if beginning.startswith(ZIP_MAGIC):
-        return _check_archive(beginning + stream.read(), seals, title, details=details)
+        return _check_archive(beginning + stream.read(), seals, wanted, details=details)
     kind = _guess_kind(beginning)
     if kind == "log":
         chunks = chain([beginning], iter(partial(stream.read, _CHUNK_BYTES), b""))
-        return check_log_chunks(chunks, seals, title, details=details)
-    if title is not None:
-        raise Refused("verify-decision", "Only a council's log has decisions to choose from. Leave out --decision.")
+        return check_log_chunks(chunks, seals, wanted, details=details)
+    if wanted is not None:
+        option = "--decision" if isinstance(wanted, str) else "--since and --until"
+        raise Refused("verify-decision", f"Only a council's log has decisions to choose from. Leave out {option}.")
     if kind == "trace":
         from node.cli.actions.proofs.traces import check_trace, report_trace
 
@@ -47,12 +49,14 @@ def check_file(stream: IO[bytes], seals: Set[str], title: str | None, *, details
     return check_votes(beginning + stream.read(), seals)
 
 
-def check_log_chunks(chunks: Iterator[bytes], seals: Set[str], title: str | None, *, details: bool) -> ProofReport:
+def check_log_chunks(
+    chunks: Iterator[bytes], seals: Set[str], wanted: str | Period | None, *, details: bool
+) -> ProofReport:
     """Check a log that arrives in pieces. The other arguments are those of `check_file`."""
     from node.cli.actions.proofs.logs import report_log
 
     checked = check_log(ChunkReader(chunks), keeps_operations=True)
-    report = report_log(checked, seals, title)
+    report = report_log(checked, seals, wanted)
     return add_details(report, checked) if details else report
 
 
@@ -75,9 +79,9 @@ def _guess_kind(beginning: bytes) -> FileKind:
     raise Refused("archive", f"This is not a file that Folkmoot can check. Name {_KINDS}.")
 
 
-def _check_archive(data: bytes, seals: Set[str], title: str | None, *, details: bool) -> ProofReport:
+def _check_archive(data: bytes, seals: Set[str], wanted: str | Period | None, *, details: bool) -> ProofReport:
     """Check the log in the ZIP file of "Download everything"."""
     chunks = read_archived_log(io.BytesIO(data), "archive", "This ZIP file")
-    report = check_log_chunks(chunks, seals, title, details=details)
+    report = check_log_chunks(chunks, seals, wanted, details=details)
     limit = f"Any other file in this ZIP file: only its {LOG_NAME} was checked."
     return report if report.refusal else replace(report, unproved=[*report.unproved, limit])

@@ -15,27 +15,26 @@ from node.cli.actions.proofs.report import (
     ShortCaveat,
     describe_owner,
     quote_name,
-    quote_wording,
 )
 from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import now_ms, one_line, pluralize
-from node.engine.councils.council_service import CouncilService
 from node.engine.councils.exported_council import open_exported_council
 from node.engine.serialization.log_export import LogCheck
 from node.errors import Refused
 from node.formats.documents.minutes import format_long_date, format_long_time
 from node.formats.documents.proof_limits import NO_SEAL, SEAL_MATCHES, WRONG_SEAL
+from node.formats.documents.report_sheet import list_entry_lines
 from node.formats.i18n.english import PRINTED_LANGUAGE
 from node.support.name_matching import find_by_title
-from node.views.messages.motions.effect_lines import list_decided_lines
-from node.views.messages.reader_context import Reader, capitalize
-from node.views.messages.status import describe_decision
-from node.views.queries.motions.decisions import list_decisions
+from node.views.messages.period_report import Period, describe_final_outcome, word_entry, word_report
+from node.views.messages.reader_context import capitalize
+from node.views.queries.period_report import build_period_report
 from node.views.queries.tellers.seals import compute_council_seal, list_earlier_seals
 from node.views.schemas.news import DecidedAnswer
+from node.views.schemas.period_report import PeriodReport, ReportEntry
 from protocol.council.charter import TELLER_PROFILES
 from protocol.council.council import Council
-from protocol.ids import format_operation_id, parse_operation_id
+from protocol.ids import format_operation_id
 
 _LATEST: Final = 5
 """How many decisions are shown, unless the reader asks for one."""
@@ -49,6 +48,9 @@ _REPLACED: Final = (
     "That the council accepts its new counting computers: members replaced the old ones, which did not sign that."
 )
 _SEAL_UNUSED: Final = "That the counting computers with this seal accept this history: the file ends when they take over. Ask for a later copy."
+_ABOVE_MISSING: Final = (
+    "This file has the council's answers to its federation. For the outcomes, check the federation's log."
+)
 _LEFT_OUT: Final = "One computer counted alone, at least for a time, and could have left votes out."
 _ROUTINE_CAVEATS: Final = {
     NO_SEAL: ShortCaveat(),
@@ -59,11 +61,11 @@ _ROUTINE_CAVEATS: Final = {
 }
 
 
-def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofReport:
+def report_log(checked: LogCheck, seals: Set[str], wanted: str | Period | None) -> ProofReport:
     """Return the report on a checked log, whose operations were kept.
 
     seals: those that the reader typed.
-    title: the title or id of the decision that the reader asks about, or None for the latest ones.
+    wanted: the title or id of the decision that the reader asks about, a period, or None for the latest ones.
     """
     report = report_validity(checked)
     council = checked.state
@@ -73,27 +75,34 @@ def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofRe
     if seals and seals.isdisjoint(own_seals):
         refusal = Refused("verify-seal", f"This log proves nothing about your council: {WRONG_SEAL.message}")
         return ProofReport("log", {**report.fields, "ok": False}, seals=own_seals, refusal=refusal)
+    period = wanted if isinstance(wanted, Period) else Period()
     with open_exported_council(council, checked.envelopes, now_ms()) as source:
-        decisions = list_decisions(source, council)
-        shown = decisions[:_LATEST] if title is None else _find_decisions(decisions, title)
-        wordings = [None if title is None else _find_wording(source, council, decision) for decision in shown]
-        unreadable = source.faults.counts.total()
-    decided = [line for pair in zip(shown, wordings, strict=True) for line in _describe_decision(*pair)]
-    if title is not None and not shown:
-        decided.append(f"No decision in this file has the title “{one_line(title, MAX_TITLE)}”.")
-    elif title is None and shown:
-        decided.append(
-            f"Shown: {len(shown)} of {len(decisions)}, the newest first, without admissions. For any one, with its wording, add --decision TITLE."
-        )
-    warnings = [f"{pluralize(unreadable, 'decision')} could not be described."] if unreadable else []
-    untitled = [] if title is None else _describe_untitled(decisions, shown)
-    results = _describe_latest(decisions, checked.last_time) if title is None else decided
+        found = build_period_report(source, council, *period.compute_times(PRINTED_LANGUAGE))
+    entries = found.entries[::-1]
+    decisions = [entry.decision for entry in entries]
+    fields: dict[str, Any] = {}
+    untitled = []
+    if isinstance(wanted, Period):
+        shown = found.entries
+        fields["report"] = found
+        decided = results = _describe_period(found, wanted)
+    elif wanted is not None:
+        shown = _find_entries(entries, wanted)
+        missing = f"No decision in this file has the title “{one_line(wanted, MAX_TITLE)}”."
+        decided = results = _describe_entries(shown) or [missing]
+        untitled = _describe_untitled(decisions, [entry.decision for entry in shown])
+    else:
+        shown = [msgspec.structs.replace(entry, wording=[]) for entry in entries[:_LATEST]]
+        extent = f"Shown: {len(shown)} of {len(entries)}, the newest first, without admissions. For any one, with its wording, add --decision TITLE."
+        decided = [*_describe_entries(shown), extent] if shown else []
+        results = _describe_latest(decisions, checked.last_time)
+    warnings = [f"{pluralize(found.unreadable, 'decision')} could not be described."] if found.unreadable else []
     name = council.charter.name
     shown_seals = [seal for seal in own_seals if seal == own_seals[0] or seal in seals]
-    rows = [_to_json(*pair) for pair in zip(shown, wordings, strict=True)]
+    rows = [_to_json(entry) for entry in shown]
     return replace(
         report,
-        fields={**report.fields, "name": name, "decisions": rows},
+        fields={**report.fields, "name": name, "decisions": rows, **fields},
         summary=[*report.summary, f"This is a council's history up to {format_long_time(checked.last_time)}."],
         seals=own_seals,
         whose=[
@@ -103,13 +112,40 @@ def report_log(checked: LogCheck, seals: Set[str], title: str | None) -> ProofRe
         decided=[*decided, *warnings] or ["Nothing yet, apart from admitting members."],
         proved=[
             "Everything in the file was signed by those who had the right to, and followed the council's rules.",
-            *(["The titles and wordings shown are those that the members signed or voted on."] if shown else []),
+            *(
+                ["The titles and wordings shown are those that the members signed or voted on."]
+                if shown or fields
+                else []
+            ),
             *([SEAL_MATCHES] if seals else []),
         ],
         unproved=[*untitled, *_list_limits(council, seals, own_seals[0])],
         checked=council,
         brief=Brief(name, results, _ROUTINE_CAVEATS, [*warnings, *report.footer]),
     )
+
+
+def _describe_period(report: PeriodReport, period: Period) -> list[str]:
+    sheet = word_report(msgspec.structs.replace(report, max_reported=None), period, PRINTED_LANGUAGE)
+    notes = [] if report.max_reported is None else [_ABOVE_MISSING]
+    return [f"{sheet.title}.", *sheet.notes, *notes, *_describe_entries(report.entries)]
+
+
+def _describe_entries(entries: Sequence[ReportEntry]) -> list[str]:
+    """Word entries as the report does, and say which still stand. No title can pass for a sentence of the check."""
+    lines = []
+    for entry in entries:
+        decision = entry.decision
+        if is_read_at_terminal():
+            decision = _quote_options(decision)
+        title = quote_name(decision.title) if decision.title else _format_title(decision)
+        options = [quote_name(option)[1:-1] for option in entry.options]  # The report adds the quotation marks.
+        quoted = msgspec.structs.replace(
+            entry, decision=msgspec.structs.replace(decision, title=title), options=options
+        )
+        lines += list_entry_lines(word_entry(quoted, PRINTED_LANGUAGE))
+        lines += ["  It still stands at the end of this file."] if _is_standing(decision) else []
+    return lines
 
 
 def _describe_untitled(decisions: Sequence[DecidedAnswer], shown: Sequence[DecidedAnswer]) -> list[str]:
@@ -131,9 +167,8 @@ def _describe_latest(decisions: Sequence[DecidedAnswer], last_time: int) -> list
     if not decisions:
         return [extent]
     latest = decisions[0]
-    outcome = _describe_outcome(_quote_options(latest))
     title = quote_name(latest.title) if latest.title else _format_title(latest)
-    return [f"{extent} The latest:", " ".join([f"{title}:", outcome, *_describe_end(latest, outcome)])]
+    return [f"{extent} The latest:", f"{title}: {describe_final_outcome(_quote_options(latest), PRINTED_LANGUAGE)}"]
 
 
 def _quote_options(decision: DecidedAnswer) -> DecidedAnswer:
@@ -148,22 +183,10 @@ def _quote_options(decision: DecidedAnswer) -> DecidedAnswer:
     return msgspec.structs.replace(decision, brief=quoted, assessment=None)
 
 
-def _find_decisions(decisions: Sequence[DecidedAnswer], title: str) -> list[DecidedAnswer]:
-    return find_by_title(decisions, title, lambda one: [one.title, _format_title(one)], lambda one: [one.id])
-
-
-def _find_wording(source: CouncilService, council: Council, decision: DecidedAnswer) -> str | None:
-    """Return the text that was adopted, or else that of the question. Empty if it has one that cannot be shown."""
-    id = parse_operation_id(decision.on or decision.id)
-    ballot = council.box.ballots.get(id)
-    if ballot is not None and ballot.body.effect is not None and ballot.body.effect.get("kind") == "adopt":
-        id = ballot.body.effect["version"]
-    envelope = source.find_envelope(council.id, id)
-    index = None if envelope is None else envelope.operation.body.get("text")
-    if not isinstance(index, int):
-        return None
-    content = source.find_attachment(council.id, id, index)
-    return "" if content is None else content.data.decode("utf-8", "replace")
+def _find_entries(entries: Sequence[ReportEntry], title: str) -> list[ReportEntry]:
+    return find_by_title(
+        entries, title, lambda one: [one.decision.title, _format_title(one.decision)], lambda one: [one.decision.id]
+    )
 
 
 def _format_title(decision: DecidedAnswer) -> str:
@@ -180,37 +203,9 @@ def _is_standing(decision: DecidedAnswer) -> bool:
     return decision.ended is None and not decision.waits and decision.kind not in ("referred", "returned")
 
 
-def _describe_outcome(decision: DecidedAnswer) -> str:
-    if decision.agreed is None or decision.waits or decision.kind == "referred":
-        return describe_decision(decision, Reader(now_ms(), None, PRINTED_LANGUAGE)).words
-    return f"Decided without a vote: {pluralize(decision.agreed, 'member')} agreed."
-
-
-def _describe_end(decision: DecidedAnswer, outcome: str) -> list[str]:
-    """Say why a decision no longer stands, unless it does, or its `outcome` already says that."""
-    if decision.ended is None or decision.ended in outcome:
-        return []
-    return [f"It no longer stands: {decision.ended}."]
-
-
-def _describe_decision(decision: DecidedAnswer, wording: str | None) -> list[str]:
-    title = _format_title(decision)
-    if is_read_at_terminal():
-        title = quote_name(decision.title) if decision.title else title
-        decision = _quote_options(decision)
-    outcome = _describe_outcome(decision)
-    lines = [f"{format_long_time(decision.time)}: {outcome}", *list_decided_lines(decision, PRINTED_LANGUAGE)]
-    if _is_standing(decision):
-        lines.append("It still stands at the end of this file.")
-    lines += _describe_end(decision, outcome)
-    if wording == "":
-        lines.append("Its wording cannot be shown: it was deleted, is not in the file, or is very long.")
-    quoted = ["  Its wording:", *quote_wording(wording)] if wording else []
-    return [title, *(f"  {line}" for line in lines), *quoted]
-
-
-def _to_json(decision: DecidedAnswer, wording: str | None) -> dict[str, Any]:
-    return {"decision": decision, "stands": _is_standing(decision), "wording": wording or None}
+def _to_json(entry: ReportEntry) -> dict[str, Any]:
+    wording = "\n\n".join(filter(None, entry.wording))
+    return {"decision": entry.decision, "stands": _is_standing(entry.decision), "wording": wording or None}
 
 
 def _list_limits(council: Council, seals: Set[str], latest_seal: str) -> list[str]:

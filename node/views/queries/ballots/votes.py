@@ -116,7 +116,7 @@ def _build_vote(
         revision=cast.revision,
         choice=choice,
         words=None if choice is None else format_choice(question, choice),
-        reason=_find_reason(service, council, cast.id),
+        reason=find_vote_reason(service, council, cast.id),
         seen=len(ballot.seen.get(cast.id, ())),
         counted=None if counted is None else cast.id in counted,
         stands=_describe_vote_state(facts, cast, state, certified, last),
@@ -129,7 +129,8 @@ def _build_vote(
     )
 
 
-def _find_reason(service: CouncilSource, council: Council, cast: bytes) -> str | None:
+def find_vote_reason(service: CouncilSource, council: Council, cast: bytes) -> str | None:
+    """Return the reason that a voter gave with the vote `cast`. None if there is none, or it is not here."""
     indexes = _REASON_INDEXES.setdefault(council, {})
     if cast not in indexes:
         envelope = service.find_envelope(council.id, cast)

@@ -160,11 +160,11 @@ def get_endorsement(service: CouncilSource, council: Council, subject_id: bytes)
     if subject is None:
         raise Refused("unknown-endorsement", "The communes have never been asked to endorse this.")
     return msgspec.structs.replace(
-        _build_answer(service, council, subject, ballot), text=_get_subject_text(service, council, subject, ballot)
+        _build_answer(service, council, subject, ballot), text=get_subject_text(service, council, subject, ballot)
     )
 
 
-def _get_subject_text(
+def get_subject_text(
     service: CouncilSource, council: Council, subject: EndorsementSubject, ballot: Ballot | None
 ) -> str | None:
     """Return the full text to endorse. For a parent council's text, that in the highest log that has it."""

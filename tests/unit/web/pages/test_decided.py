@@ -74,6 +74,7 @@ async def test_decisions_are_grouped_into_rules_tasks_and_roles(tmp_path: Path, 
             *("To do", "A bike stand", "No one yet", "I’ll do it"),
             *("Repair the light", "You, by 20 January 2099", "Done"),
             *("Roles", "Ada", "Treasurer"),
+            "A report to print",
         ]
         world.say(BEN, "talk.deed", {"on": light, "stands": "done"}, (light,))
         world.say(ADA, "talk.deed", {"on": stand, "does": True}, (stand,))
@@ -163,7 +164,7 @@ async def test_latest_decisions_include_votes_and_show_the_adopted_version(tmp_p
         hold_vote(world, f"No one voted {number}", yes_or_no, (), [])
     async with open_pages(tmp_path / "home", world) as hall:
         texts = await read_texts(hall)
-        assert texts[8:-3] == [
+        assert texts[8:-4] == [
             *("A high fee", "400 euros.", "Approved, 2 to 0."),
             *("Who takes the chair?", "Ada is elected."),
             *("Dogs", "Buy a stove."),

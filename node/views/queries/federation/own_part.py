@@ -1,0 +1,143 @@
+"""What a commune and its delegates did about a question that has its outcome."""
+
+from bisect import bisect_right
+from collections import Counter
+from collections.abc import Iterator
+from typing import Any, Literal
+
+from node.engine.councils.history_index import list_instructing_ballots
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_results import read_choice
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.ballots.votes import find_vote_reason
+from node.views.queries.federation.delegate_votes import asks_member_councils, list_delegate_votes
+from node.views.queries.federation.federation_questions import FederationQuestion
+from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
+from node.views.queries.federation.member_answers import map_answers_to
+from node.views.queries.motions.ballot_decisions import build_ballot_decision
+from node.views.schemas.leads import SupportedAnswer
+from node.views.schemas.period_report import DelegateStep, OwnPart
+from protocol.codec import decode, encode
+from protocol.council.council import Council
+from protocol.council.federation.seat_votes import SplitChoice
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership
+from protocol.tellers.ballot_question import check_choice
+
+
+def build_own_part(service: CouncilSource, home: Council, id: bytes, ballot: Ballot | None, time: int) -> OwnPart:
+    """Return how `home` answered the ballot `id` above it.
+
+    ballot: None if its log is not here.
+    time: that of the outcome, in ms.
+    """
+    names = PeopleNames(service, home)
+    end = time if ballot is None else min(time, find_standing(service, service.councils[ballot.council], ballot).end)
+    parents = () if ballot is None else (ballot.council,)
+    given = Counter(map(encode, map_answers_to(service, home, id, end, *parents).values()))
+    choices = [(decode(data, len(data)), count) for data, count in given.most_common()]
+    links = home.branch.links
+    epoch = links[bisect_right(links, end, lo=1, key=lambda link: home.time_of(link.operation)) - 1]
+    answer, source = (None, None) if ballot is None else _find_counted_answer(service, home, ballot)
+    return OwnPart(
+        answer=answer,
+        source=source,
+        votes=[
+            build_ballot_decision(service, home, names, one)
+            for one in list_instructing_ballots(home, id)
+            if one.final is not None
+        ],
+        answers=[
+            SupportedAnswer(choice, _format_answer(service, names, ballot, choice), count) for choice, count in choices
+        ],
+        people=sum(member.has_vote for member in epoch.members.values()),
+    )
+
+
+def _find_counted_answer(
+    service: CouncilSource, home: Council, ballot: Ballot
+) -> tuple[str | None, Literal["decision", "lead", "delegate", "none"] | None]:
+    """Return the answer that a ballot counted for `home`, and whose it was. Unlike head counts, it needs no quorum."""
+    seat = next((seat for seat, member in ballot.roll.items() if member.seat and member.person == home.id), None)
+    if seat is None or ballot.final is None or ballot.secret or ballot.drawn:
+        return None, None
+    (vote,) = list_delegate_votes(service.councils[ballot.council], ballot, seat)
+    if vote.counted is None:
+        return None, "none"
+    answer = _format_answer(service, PeopleNames(service, home), ballot, read_choice(ballot, vote.counted))
+    if vote.instruction is None or vote.instruction.alone:
+        return answer, "delegate"
+    return answer, "lead" if vote.instruction.is_lead else "decision"
+
+
+def _format_answer(service: CouncilSource, names: PeopleNames, ballot: Ballot | None, choice: Any) -> str:
+    language = names.language
+    if isinstance(choice, SplitChoice):
+        return language.gettext("a split vote")
+    if ballot is None and isinstance(choice, str) and choice in ANSWER_LABELS:
+        return language.gettext(ANSWER_LABELS[choice])
+    if ballot is None or check_choice(ballot.body.question, choice) is not None:
+        return language.gettext("an answer that is not on the list")
+    question = build_shown_question(PeopleNames(service, service.councils[ballot.council]), ballot)
+    return format_choice(question, choice, language)
+
+
+def list_delegate_steps(
+    service: CouncilSource,
+    federation: Council,
+    home: Council | None,
+    question: FederationQuestion | None,
+    ballot: Ballot | None,
+) -> list[DelegateStep]:
+    """List the delegates' agreements to a question and their votes on it, the oldest first.
+
+    home: the commune whose delegates to list; None for all.
+    ballot: the one that gave the question its outcome.
+    """
+    seats = {
+        seat
+        for seat, member in federation.branch.people.items()
+        if member.seat is not None and (home is None or member.person == home.id)
+    }
+    steps: list[DelegateStep] = []
+    vote = question.vote if question is not None and (ballot is None or ballot.endorsing) else ballot
+    if vote is not None and not vote.endorsing and asks_member_councils(vote):
+        steps += _list_votes(service, federation, vote, seats, names_commune=home is None)
+    for seat, assent in () if question is None else question.assents.items():
+        if seat in seats and (envelope := service.find_envelope(federation.id, assent)):
+            key = envelope.operation.author
+            name, commune = _name_delegate(service, federation, Membership(seat), key)
+            steps.append(DelegateStep(name, commune if home is None else None, federation.time_of(assent)))
+    return sorted(steps, key=lambda step: step.time)
+
+
+def _list_votes(
+    service: CouncilSource, federation: Council, ballot: Ballot, seats: set[Membership], *, names_commune: bool
+) -> Iterator[DelegateStep]:
+    names = PeopleNames(service, federation)
+    for vote in list_delegate_votes(federation, ballot):
+        for cast in filter(None, (vote.former, vote.own)) if vote.seat in seats else ():
+            if (choice := read_choice(ballot, cast)) is None:
+                continue
+            name, commune = _name_delegate(service, federation, vote.seat, cast.device)
+            yield DelegateStep(
+                name=name,
+                commune=commune if names_commune else None,
+                time=federation.time_of(cast.id),
+                choice=_format_answer(service, names, ballot, choice),
+                reason=find_vote_reason(service, federation, cast.id),
+                differs=vote.counted is None or read_choice(ballot, vote.counted) != choice,
+            )
+
+
+def _name_delegate(service: CouncilSource, federation: Council, seat: Membership, key: bytes) -> tuple[str, str]:
+    """Return the names of the delegate who signed with `key`, and of their commune."""
+    names = PeopleNames(service, federation)
+    commune = federation.branch.people[seat].person
+    delegate = list_seat_delegates(federation, seat).get(key)
+    if delegate is None:
+        return names.language.gettext("someone"), names.council(commune)
+    return get_delegate_name(service, federation, commune, delegate[0], names), names.council(commune)

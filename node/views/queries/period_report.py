@@ -1,0 +1,181 @@
+"""The query for the report on a period. The command, the page, the download and the check of a log all ask here."""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from msgspec.structs import replace
+
+from node.engine.councils.relayed_words import is_relay
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.parsing.pledges import read_pledge_question
+from node.support.white_space import collapse_spaces
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.discussion.attachments import attachment_text, proposal_title
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_results import find_epoch_effect
+from node.views.queries.federation.councils_above import find_item_above, has_logs_above
+from node.views.queries.federation.departures import list_all_parents
+from node.views.queries.federation.endorsement_subjects import get_ballot_subject
+from node.views.queries.federation.endorsements import get_subject_text
+from node.views.queries.federation.federation_questions import FederationQuestion, list_federation_questions
+from node.views.queries.federation.head_counts import build_head_counts
+from node.views.queries.federation.own_part import build_own_part, list_delegate_steps
+from node.views.queries.federation.passed_questions import find_passed_question
+from node.views.queries.federation.result_reports import MAX_RESULTS
+from node.views.queries.motions.ballot_decisions import ENDORSEMENT_EFFECTS
+from node.views.queries.motions.decisions import list_decisions
+from node.views.queries.tellers.seals import compute_ballot_seal, compute_council_seal
+from node.views.schemas.news import DecidedAnswer
+from node.views.schemas.period_report import PeriodReport, ReportEntry
+from protocol.council.council import Council
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_operation_id, parse_operation_id
+
+
+class _Source(NamedTuple):
+    """Where a decision is recorded. `council` is None if no log here has it."""
+
+    council: Council | None
+    ballot: Ballot | None = None
+    question: FederationQuestion | None = None
+
+
+def build_period_report(service: CouncilSource, home: Council, start: int = 0, end: int | None = None) -> PeriodReport:
+    """Return what was decided from `start` until just before `end` (ms). A decision is dated by its outcome."""
+    faults = service.faults.counts.total()
+    builder = _EntryBuilder(service, home)
+    since = max(start - 1, 0)
+    # The `until` of `list_decisions` would not apply to the councils above.
+    rows = [*list_decisions(service, home, since, above=True), *builder.list_agreed_above(since)]
+    rows = sorted((row for row in rows if end is None or row.time < end), key=lambda row: (row.time, row.id))
+    entries = service.faults.build_each("features", "an entry of a report", rows, builder.build)
+    return PeriodReport(
+        council_name=collapse_spaces(home.charter.name),
+        time=service.clock(),
+        entries=entries,
+        max_reported=None if has_logs_above(service, home) else MAX_RESULTS,
+        unreadable=service.faults.counts.total() - faults,
+    )
+
+
+class _EntryBuilder:
+    """Adds to each decision what the members of `home` may read about it. Do not keep it over changes."""
+
+    def __init__(self, service: CouncilSource, home: Council) -> None:
+        self._service = service
+        self._home = home
+        self._parents = [service.councils[id] for id in sorted(list_all_parents(home)) if id in service.councils]
+        self._questions = {one.id: list_federation_questions(service, one, home) for one in self._parents}
+        has_seats = any(member.seat is not None for member in home.branch.people.values())
+        self._questions[home.id] = list_federation_questions(service, home, None) if has_seats else []
+
+    def list_agreed_above(self, since: int) -> Iterator[DecidedAnswer]:
+        """Yield what the delegates in parent councils decided alone and without a vote, after `since` (ms)."""
+        for parent in self._parents:
+            for row in list_decisions(self._service, parent, since):
+                question = None if row.agreed is None else self._find_source(row, parent).question
+                if question is not None and question.stage == "decided":
+                    name = collapse_spaces(parent.charter.name)
+                    yield replace(row, council=format_operation_id(parent.id), council_name=name, deed=None)
+
+    def build(self, row: DecidedAnswer) -> ReportEntry:
+        service = self._service
+        home = self._home
+        council, ballot, question = self._find_source(row, self._find_council(row))
+        entry = ReportEntry(row)
+        if row.is_from_above and row.sort == "ballot":
+            earlier = question.vote if question is not None and question.vote is not ballot else None
+            entry = replace(entry, ours=[build_own_part(service, home, parse_operation_id(row.id), ballot, row.time)])
+            if earlier is not None:
+                part = build_own_part(service, home, earlier.id, earlier, row.time)
+                entry = replace(entry, ours=[replace(part, is_earlier=True), *entry.ours])
+        if council is None or not self._may_read(council, ballot):
+            return replace(entry, wording=[self._find_passed_text(row)])
+        if question is not None and question.proposal and row.kind in ENDORSEMENT_EFFECTS and council is home:
+            proposal = council.talk.proposals[question.proposal]
+            title = proposal_title(service, council, proposal, proposal.versions.get(question.id))
+            entry = replace(entry, decision=replace(row, title=title))
+        steps = list_delegate_steps(service, council, None if council is home else home, question, ballot)
+        entry = replace(entry, delegates=steps, seal=compute_council_seal(council))
+        if ballot is not None:
+            return _add_ballot(service, council, ballot, entry)
+        version = parse_operation_id(row.on) if row.on else question and question.id
+        is_text = version is not None and version in council.talk.proposal_of
+        return replace(entry, wording=[_read_version(service, council, version)]) if version and is_text else entry
+
+    def _find_council(self, row: DecidedAnswer) -> Council | None:
+        if not row.is_from_above:
+            return self._home
+        id = parse_operation_id(row.id)
+        named = self._service.councils.get(parse_operation_id(row.council)) if row.council else None
+        # The row of a relayed text names the council that decided it, but has the id of the parent's ballot.
+        return next((one for one in (*self._parents, named) if one is not None and id in one), None)
+
+    def _find_source(self, row: DecidedAnswer, council: Council | None) -> _Source:
+        if council is None:
+            return _Source(None)
+        id = parse_operation_id(row.id)
+        questions = self._questions.get(council.id, [])
+        ballot = council.box.ballots.get(id) or _find_endorsement(council, row)
+        if ballot is not None:
+            return _Source(council, ballot, next((one for one in questions if ballot in one.ballots), None))
+        version = parse_operation_id(row.on) if row.on else None
+        return _Source(council, None, next((one for one in questions if one.id == version or id in one.motions), None))
+
+    def _may_read(self, council: Council, ballot: Ballot | None) -> bool:
+        home = self._home
+        if council is home or ballot is None or any(member.person == home.id for member in ballot.roll.values()):
+            return True
+        return find_item_above(self._service, home, ballot.id) is not None
+
+    def _find_passed_text(self, row: DecidedAnswer) -> str | None:
+        passed = find_passed_question(self._service, self._home, parse_operation_id(row.id))
+        return None if passed is None or passed.words is None else passed.words.text
+
+
+def _find_endorsement(council: Council, row: DecidedAnswer) -> Ballot | None:
+    """Return the ballot in which the communes answered, for a federation's row that has the id of a proposal."""
+    if row.kind not in ENDORSEMENT_EFFECTS or row.sort != "proposal":
+        return None
+    proposal = parse_operation_id(row.id)
+    for ballot in reversed(council.box.ballots.values()):
+        if council.talk.proposal_of.get(ballot.body.endorses or b"") == proposal:
+            settled = find_epoch_effect(council, ballot)
+            if settled is not None and row.epoch is not None and settled[0] <= row.epoch:
+                return ballot
+    return None
+
+
+def _read_version(service: CouncilSource, council: Council, id: bytes) -> str | None:
+    version = council.talk.proposals[council.talk.proposal_of[id]].versions[id]
+    return attachment_text(service, council, id, version.body.text)
+
+
+def _list_wording(service: CouncilSource, council: Council, ballot: Ballot) -> list[str | None]:
+    if ballot.endorsing:
+        return [get_subject_text(service, council, get_ballot_subject(service, council, ballot), ballot)]
+    texts = [] if ballot.body.text is None else [attachment_text(service, council, ballot.id, ballot.body.text)]
+    for version in dict.fromkeys((ballot.adopts, *ballot.body.pins)):
+        if version is not None and version in council.talk.proposal_of:
+            texts.append(_read_version(service, council, version))
+    return texts
+
+
+def _add_ballot(service: CouncilSource, council: Council, ballot: Ballot, entry: ReportEntry) -> ReportEntry:
+    question = build_shown_question(PeopleNames(service, council), ballot)
+    entry = replace(
+        entry,
+        wording=_list_wording(service, council, ballot),
+        options=[] if read_pledge_question(question) else list(question.options),
+        heads=build_head_counts(service, council, ballot),
+        counted_in=collapse_spaces(council.charter.name) if is_relay(ballot) else None,
+        asked=council.time_of(ballot.id),
+        seal=compute_ballot_seal(council, ballot),
+    )
+    if "budget" not in question.settings or "costs" not in question.settings:
+        return entry
+    budget = question.settings["budget"]
+    costs = dict(zip(question.options, question.settings["costs"], strict=True))
+    result = entry.decision.brief
+    left = budget - sum(costs[name] for name in result.elected) if result and result.is_decision else None
+    return replace(entry, costs=list(costs.values()), budget=budget, left=left)

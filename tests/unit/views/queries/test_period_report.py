@@ -1,0 +1,100 @@
+"""The report on a period says the same in a terminal, on the page and in the check of a log."""
+
+import io
+import zipfile
+from datetime import UTC, timedelta, timezone
+
+import pytest
+
+from node.formats.documents.report_sheet import format_report_html, list_entry_lines
+from node.formats.i18n.languages import Language
+from node.formats.parsing.dates import today
+from node.views.messages.period_report import Period, word_entry, word_report
+from node.views.queries.period_report import build_period_report
+from protocol.ids import format_operation_id
+from tests.support.federations.endorsing_federations import found_federation, found_named_commune
+from tests.support.federations.lead_laptops import open_laptop
+from tests.support.federations.lead_pages import open_cedar
+from tests.support.federations.leads import Cedar
+from tests.support.nodes.homes import open_service
+
+pytestmark = pytest.mark.slow
+
+OUR_PART = (
+    "Our answer: Yes. That was the leading answer",
+    "6 of our 12 members answered: 5 × Yes; 1 × No.",
+)  # A times sign.
+
+
+def overrule_delegate():
+    cedar = Cedar(12)
+    cedar.answer([5], "no")
+    cedar.answer(range(5), "yes")
+    assert cedar.count(delegate="no") == "yes"
+    return cedar
+
+
+def test_the_command_and_the_check_of_the_federations_log_have_the_same_entry(tmp_path):
+    with open_laptop(tmp_path, overrule_delegate(), 4) as laptop:
+        since = ("--since", "2020-01-01")
+        report = laptop.read("minutes", *since, "-c", laptop.council)
+        checked = laptop.read("verify", *since, "-c", laptop.valley)
+        assert all(words in report for words in OUR_PART)
+        for text in (report, checked):
+            assert "Buy a ferry?" in text
+            assert "No. That vote did not count." in " ".join(text.split())
+        assert "members answered" not in checked
+        assert "No decisions in this period." in laptop.read("minutes", "--since", "2100-01-01", "-c", laptop.council)
+        for wrong in (("--until", "2019-01-01"), ("--until", "9999-12-31"), ("--rules",), ("A ferry",)):
+            assert laptop.home.moot("minutes", *since, *wrong).code == 2
+
+
+@pytest.mark.trio
+async def test_the_page_and_the_download_have_the_report(tmp_path):
+    cedar = overrule_delegate()
+    async with open_cedar(tmp_path, cedar) as pages:
+        text = await pages.read(0, "/decided/report?since=2020-01-01")
+        assert all(words in text for words in OUR_PART)
+        assert "No decisions in this period." in await pages.read(0, "/decided/report?since=2100-01-01")
+        saved = await pages.hall.download(cedar.people[0], f"/everything/{format_operation_id(cedar.council.id)}")
+    with zipfile.ZipFile(io.BytesIO(saved)) as archive:
+        assert sum(b'class="period"' in archive.read(name) for name in archive.namelist() if ".html" in name) == 1
+
+
+def test_a_decision_above_belongs_to_the_day_of_its_outcome_in_the_readers_zone(tmp_path):
+    cedar = overrule_delegate()
+    time = cedar.ballot.final.time
+    with open_service(tmp_path, cedar.world, cedar.top) as service:
+
+        def has_vote(period, zone):
+            report = build_period_report(
+                service, service.councils[cedar.council.id], *period.compute_times(Language(zone))
+            )
+            return any(entry.decision.is_from_above and entry.decision.time == time for entry in report.entries)
+
+        for zone in (timezone(timedelta(hours=-12)), UTC, timezone(timedelta(hours=14))):
+            day = today(time, zone)
+            assert has_vote(Period(day, day), zone)
+            assert not has_vote(Period(until=day - timedelta(days=1)), zone)
+            assert not has_vote(Period(day + timedelta(days=1)), zone)
+
+
+def test_a_refused_text_has_its_title_and_wording_on_both_sides(tmp_path):
+    rule = {"threshold": ["at_least", 2, 3], "notice": 0}
+    top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3), endorsement=rule)
+    _, version = top.adopt()
+    ballot = top.ask(version)
+    top.answer(0, ballot, "no")
+    top.count(ballot)
+    with open_service(tmp_path, top.below[0].world, top.world) as service:
+        wordings = []
+        for id in (top.id, top.below[0].id):
+            report = build_period_report(service, service.councils[id])
+            (entry,) = (one for one in report.entries if one.decision.title == "Heat the hall")
+            text = "\n".join(list_entry_lines(word_entry(entry, Language())))
+            assert "did not come into force" in text
+            assert "Mill: No, its decision." in text
+            assert "today" not in format_report_html(word_report(report, Period(), Language()))
+            wordings += entry.wording
+    assert wordings[0]
+    assert wordings == [wordings[0]] * 2
