@@ -3,11 +3,22 @@
 // tests/unit/features/test_readable_proofs.py compares the two. A `question` is one from readable_questions.js.
 import { formatAmount, sumPledges } from "./readable_questions.js";
 
+/**
+ * @import { Need, Question } from "./readable_questions.js"
+ * @typedef {number | bigint | string} Figure
+ * @typedef {Record<string, any> & {answers: [string, Figure][], grades: Figure[][], elected: number[], pairwise: Figure[][]}} Round
+ * @typedef {{among: number[], chosen: number, round: number, purpose: string}} Lot
+ * @typedef {{rounds: Round[], elected: number[], ranking: number[][], ties?: {lots: Lot[]}}} Result
+ * @typedef {[string, number, number, Result]} ClassResult
+ */
+
 const MAX_LINES = 12;
 const VOTE_UNIT = 100000n;
 const AMOUNT_NAMES = ["Easy", "If that is not enough", "The most"];
 const TOTAL_NAMES = ["the first amounts", "the second amounts", "the most that all can give"];
+/** @type {Record<string, string>} */
 const BASES = { decided: "yes and no", cast: "all votes cast", roll: "the whole roll" };
+/** @type {Record<string, string>} */
 const OUTCOMES = {
   adopted: "Adopted.",
   rejected: "Rejected.",
@@ -17,17 +28,20 @@ const OUTCOMES = {
 };
 
 // A figure is an integer, or a text such as "3/2".
+/** @type {(figure: Figure) => bigint[]} */
 function readFraction(figure) {
   const [numerator, denominator = "1"] = String(figure).split("/");
   return [BigInt(numerator), BigInt(denominator)];
 }
 
+/** @type {(first: Figure, second: Figure) => number} */
 function compareFigures(first, second) {
   const [a, b] = readFraction(first);
   const [c, d] = readFraction(second);
   return Number(a * d - c * b);
 }
 
+/** @type {(figure: Figure) => string} */
 function formatMoney(figure) {
   const [numerator, denominator] = readFraction(figure);
   if (denominator === 1n) return String(numerator);
@@ -35,27 +49,36 @@ function formatMoney(figure) {
   return (amount % 0.5 === 0.125 ? amount - 0.001 : amount).toFixed(2);  // Python rounds an exact half to the even digit
 }
 
+/** @type {(figure: Figure) => boolean} */
 const isPositive = (figure) => compareFigures(figure, 0) > 0;
+/** @type {(items: object[]) => boolean} */
 const isDigest = (items) => items.length > 0 && "digest" in items[0];
+/** @type {(threshold: {strict: boolean, share: Figure}) => string} */
 const formatShare = ({ strict, share }) => `${strict ? "more than" : "at least"} ${readFraction(share).join("/")}`;
+/** @type {(units: Figure) => string} */
 const formatVotes = (units) => `${BigInt(units) / VOTE_UNIT}.${String(BigInt(units) % VOTE_UNIT).padStart(5, "0")}`;
+/** @type {(question: Question, numbers: number[]) => string[]} */
 const listNames = ({ options }, numbers) => numbers.map((number) => options[number]);
 
+/** @type {(question: Question, numbers: number[]) => string} */
 function formatNames(question, numbers) {
   const names = listNames(question, numbers);
   return names.length > 1 ? `${names.slice(0, -1).join(", ")} and ${names.at(-1)}` : names[0];
 }
 
+/** @type {(question: Question, result: Result) => string[]} */
 export function listWinners(question, { elected }) {
   const count = question.options.length - (question.isElection ? 1 : 0);
   return listNames(question, elected.filter((number) => number < count));
 }
 
+/** @type {(question: Question, result: Result) => string[]} */
 function listMedians({ options, seats }, { rounds }) {
   const medians = seats >= options.length && rounds?.[0]?.medians;
   return medians ? options.map((name, number) => `${name} ${medians[number] ?? 0}`) : [];
 }
 
+/** @type {(question: Question, result: Result) => string} */
 export function formatResult(question, result) {
   if ("refused" in result) return "not countable";
   if (question.kind === "question") {
@@ -68,13 +91,16 @@ export function formatResult(question, result) {
   return [totals, listMedians(question, result), listWinners(question, result)].find(({ length }) => length)?.join(", ") || "no one";
 }
 
+/** @type {(total: Need & {sums: bigint[]}) => string} */
 function describeTotal({ name, need, sums }) {
   const whole = formatAmount(need) + (name && ` (${name})`);
-  if (sums.at(-1) < need) return `Not enough: ${formatAmount(need - sums.at(-1))} of ${whole} is missing, even with ${TOTAL_NAMES[2]}.`;
-  return `Enough, with ${TOTAL_NAMES[sums.length - 1]}: ${formatAmount(sums.at(-1))} of ${whole}.`;
+  const total = sums[sums.length - 1];
+  if (total < need) return `Not enough: ${formatAmount(need - total)} of ${whole} is missing, even with ${TOTAL_NAMES[2]}.`;
+  return `Enough, with ${TOTAL_NAMES[sums.length - 1]}: ${formatAmount(total)} of ${whole}.`;
 }
 
 // heads: the result with one vote each, if the question needs a majority there too.
+/** @type {(question: Question, result: Result, classes?: ClassResult[], heads?: Result | null) => string} */
 export function describeOutcome(question, result, classes = [], heads = null) {
   const against = classes.filter(([, , , own]) => !own.elected.length).map(([name]) => name);
   if (result.elected.length && against.length) return `Rejected: there is a majority, but not among ${against.join(" or ")}.`;
@@ -90,6 +116,7 @@ export function describeOutcome(question, result, classes = [], heads = null) {
   return `${question.isElection ? "Elected" : verb}: ${names.join(", ")}.`;
 }
 
+/** @type {(question: Question, rounds: Round[]) => Iterable<string>} */
 function* explainAnswers(_, [round]) {
   const { outcome, quorum, block_threshold: blockShare } = round;
   const answers = Object.fromEntries(round.answers);
@@ -105,6 +132,7 @@ function* explainAnswers(_, [round]) {
   if ("yes" in answers && answers.yes === answers.no && isPositive(answers.yes)) yield "There are as many votes for as against. Only the threshold counts, and no lot is drawn.";
 }
 
+/** @type {(question: Question, rounds: Round[]) => string[]} */
 function explainTotals({ options }, [{ sums, cast, medians, grades }]) {
   if (sums) {
     const order = [...options.keys()].sort((a, b) => compareFigures(sums[b], sums[a]));
@@ -116,18 +144,23 @@ function explainTotals({ options }, [{ sums, cast, medians, grades }]) {
   });
 }
 
+/** @type {(question: Question, weakest: number, rounds: Round[], settled: number[]) => string} */
 function explainExclusion(question, weakest, rounds, settled) {
+  /** @type {(round: Round, number: number) => boolean} */
   const isEqual = ({ votes }, number) => votes[number] === votes[weakest];
-  const wasAhead = (number) => isEqual(rounds.at(-1), number) && !rounds.every((round) => isEqual(round, number));
+  /** @type {(number: number) => boolean} */
+  const wasAhead = (number) => isEqual(rounds[rounds.length - 1], number) && !rounds.every((round) => isEqual(round, number));
   const spared = [...question.options.keys()].filter((number) => !settled.includes(number) && wasAhead(number));
   return spared.length ? ` (${formatNames(question, spared)} had equally few votes, but more in an earlier round)` : "";
 }
 
+/** @type {(question: Question, round: Round, format: (figure: Figure) => string, empty: string) => string} */
 function formatCounts({ options }, { votes, exhausted }, format, empty) {
   const counts = options.flatMap((name, number) => (isPositive(votes[number]) ? [`${name} ${format(votes[number])}`] : []));
   return (counts.join(", ") || empty) + (isPositive(exhausted) ? `, no further choice ${format(exhausted)}` : "");
 }
 
+/** @type {(question: Question, rounds: Round[], index: number) => string} */
 function explainRunOff(question, rounds, index) {
   const { excluded } = rounds[index];
   const counts = `Round ${index + 1}: ${formatCounts(question, rounds[index], String, "no votes")}`;
@@ -136,6 +169,7 @@ function explainRunOff(question, rounds, index) {
   return `${counts}; ${question.options[excluded]} is eliminated${explainExclusion(question, excluded, rounds.slice(0, index + 1), settled)}.`;
 }
 
+/** @type {(question: Question, stages: Round[], index: number) => string} */
 function explainStage(question, stages, index) {
   const { action, candidate, elected, votes, quota, lost } = stages[index];
   const earlier = stages.slice(0, index);
@@ -151,6 +185,7 @@ function explainStage(question, stages, index) {
   return line;
 }
 
+/** @type {(question: Question, round: Round) => Iterable<string>} */
 function* explainPairs(question, { pairwise: wins, paths, status_quo: statusQuo, dropped, threshold }) {
   const names = question.options;
   const all = names.flatMap((_, a) => names.map((__, b) => [a, b]));
@@ -167,18 +202,21 @@ function* explainPairs(question, { pairwise: wins, paths, status_quo: statusQuo,
   if (chains.length) yield `Strongest chains of majorities: ${chains.join(", ")}${more}.`;
 }
 
+/** @type {(question: Question, rounds: Round[]) => Iterable<string>} */
 function explainRanking(question, rounds) {
   if ("pairwise" in rounds[0]) return explainPairs(question, rounds[0]);
   const explain = "action" in rounds[0] ? explainStage : explainRunOff;
   return rounds.map((_, index) => explain(question, rounds, index));
 }
 
+/** @type {(question: Question, round: Round) => string} */
 function explainDraw(question, { name, share, order, seats }) {
   const names = listNames(question, order);
   const rest = names.length > seats ? `; after them ${names.slice(seats).join(", ")}` : "";
   return `${name ? `${name}, ${share} of the seats: ` : ""}${names.slice(0, seats).join(", ") || "no one"}${rest}.`;
 }
 
+/** @type {(question: Question, round: Round) => string} */
 function explainPurchase({ options }, round) {
   if ("by" in round) return `Money was left, so everyone's share was raised by ${round.by}.`;
   const name = options[round.project];
@@ -188,12 +226,15 @@ function explainPurchase({ options }, round) {
   return `${name} is not bought: its supporters had only ${formatMoney(round.funds)} left.`;
 }
 
+/** @type {(question: Question, result: Result) => string[]} */
 function explainTicks({ options }, { rounds: [{ pairwise: wins = [] }], elected }) {
+  const noOne = wins.length - 1;
   const candidates = [...wins.keys()].slice(0, -1);
-  candidates.sort((a, b) => elected.includes(b) - elected.includes(a) || compareFigures(wins[b].at(-1), wins[a].at(-1)));
-  return candidates.map((number) => `${options[number]}: ${wins[number].at(-1)} yes, ${wins.at(-1)[number]} no.`);
+  candidates.sort((a, b) => Number(elected.includes(b)) - Number(elected.includes(a)) || compareFigures(wins[b][noOne], wins[a][noOne]));
+  return candidates.map((number) => `${options[number]}: ${wins[number][noOne]} yes, ${wins[noOne][number]} no.`);
 }
 
+/** @type {Record<string, (question: Question, rounds: Round[]) => Iterable<string>>} */
 const EXPLANATIONS = {
   question: explainAnswers,
   approvals: explainTotals,
@@ -203,10 +244,12 @@ const EXPLANATIONS = {
   budget: (question, rounds) => rounds.map((round) => explainPurchase(question, round)),
 };
 
+/** @type {(question: Question, result: Result) => string[]} */
 export function explainRounds(question, result) {
   if ("refused" in result) return ["The votes could not be counted with this rule."];
   const { rounds, ranking, elected } = result;
   if (isDigest(rounds)) return ["The rounds are too long for the record, which only has their digest. Count the votes again to see them."];
+  /** @type {(sums: bigint[]) => string} */
   const formatSums = (sums) => sums.map((sum, level) => `${AMOUNT_NAMES[level]}: ${formatAmount(sum)}`).join(", ");
   const totals = sumPledges(question, result).map(({ name, sums }) => `${name && `${name}. `}${formatSums(sums)}.`);
   if (totals.length) return [...totals, `${rounds[0].cast} voted.`];
@@ -217,6 +260,7 @@ export function explainRounds(question, result) {
   return [...lines, ...tied.map((tier) => `${formatNames(question, tier)} are tied, and all are chosen. They are listed in the order of the options.`)];
 }
 
+/** @type {(question: Question, lot: Lot) => string} */
 function explainLot(question, { among, chosen, round, purpose }) {
   const tied = formatNames(question, among);
   const name = question.options[chosen];
@@ -227,6 +271,7 @@ function explainLot(question, { among, chosen, round, purpose }) {
 }
 
 // liars: how many tellers could be dishonest.
+/** @type {(question: Question, result: Result, liars: number) => string[]} */
 export function describeTies(question, result, liars) {
   const lots = result.ties?.lots ?? [];
   if (!lots.length && (question.kind !== "lot" || "refused" in result)) return [];

@@ -9,13 +9,22 @@ import { readText } from "./proof_signatures.js";
 import { describeOutcome, describeTies, explainRounds, formatResult, listWinners } from "./readable_counts.js";
 import { decodeVote, describeTerms, describeWeights, formatChoice, readQuestion } from "./readable_questions.js";
 
+/**
+ * @import { ClassResult } from "./readable_counts.js"
+ * @import { Question } from "./readable_questions.js"
+ * @typedef {Record<string, any> & {casts: Uint8Array[], roll: [Uint8Array, Uint8Array, number, Uint8Array[]][], signatures: Uint8Array[][], votes?: Uint8Array[]}} Certificate
+ * @typedef {{record: any, opening: any, file: Certificate, tellers: Uint8Array[], title: string | null, profile: {quorum: number}, digest: Uint8Array}} Vote
+ */
+
 const ONLY_BY_WEIGHTS = "Without effect: the result is different with one vote per person.";
+/** @type {Record<string, string>} */
 const UNDECIDED = { "no quorum": "Without effect: too few voted.", lapsed: "There is no result: too few tellers were on." };
 // Python also counts four separators as white space.
 const WHITE_SPACE = /[\p{White_Space}\x1c-\x1f]+/u;
 const REPLACEMENTS = EARLIER_WORDING.unsaid.map(([earlier, current]) => ({ earlier: new RegExp(earlier, "g"), current: current.replace(/\\(\d)/g, "$$$1") }));
 
 // Return a value as JSON that depends neither on the order of its keys nor on the wording of earlier versions.
+/** @type {(value: unknown) => string} */
 export const formatComparable = (value) => JSON.stringify(value, (_, part) => {
   if (typeof part === "bigint") return Number(part);
   if (typeof part === "string") return REPLACEMENTS.reduce((text, { earlier, current }) => text.replace(earlier, current), part);
@@ -24,6 +33,7 @@ export const formatComparable = (value) => JSON.stringify(value, (_, part) => {
 });
 
 // Return the verdict about a decided vote, followed by those that earlier versions wrote.
+/** @type {(vote: Vote, question: Question) => string[]} */
 function listVerdicts(vote, question) {
   const { result, equal, shares, classes } = vote.record;
   const isUnequal = winsOnlyByChosenWeights(vote);
@@ -36,6 +46,7 @@ function listVerdicts(vote, question) {
 }
 
 // Return the fields about the count, once with each verdict.
+/** @type {(vote: Vote, question: Question) => object[]} */
 function listSummaries(vote, question) {
   const { outcome, result, equal, classes = [] } = vote.record;
   if (outcome !== "decided") return [{ words: UNDECIDED[outcome], figures: outcome, equal: null, classes: [], explanation: [], ties: [], elected: [] }];
@@ -43,7 +54,7 @@ function listSummaries(vote, question) {
   const summary = {
     figures: formatResult(question, result),
     equal: equal ? formatResult(question, equal) : null,
-    classes: classes.map(([name, people, , own]) => `${name}: ${formatResult(question, own)} of ${people}, ${own.rounds?.[0].outcome ?? "not countable"}`),
+    classes: /** @type {ClassResult[]} */ (classes).map(([name, people, , own]) => `${name}: ${formatResult(question, own)} of ${people}, ${own.rounds?.[0].outcome ?? "not countable"}`),
     explanation: explainRounds(question, result),
     ties: describeTies(question, result, liars),
     elected: listWinners(question, result),
@@ -51,11 +62,12 @@ function listSummaries(vote, question) {
   return listVerdicts(vote, question).map((words) => ({ ...summary, words }));
 }
 
+/** @type {(file: Certificate, question: Question) => {words: string | null}[]} */
 function describeCasts({ casts, roll }, question) {
   const people = new Map(roll.flatMap(([, person, , devices]) => devices.map((device) => [hex(device), personText(person)])));
   const members = new Map(roll.map(([member, person]) => [hex(member), personText(person)]));
   return casts.map((envelope) => {
-    const [, , author, , , , , body] = decode(decode(envelope)[0]);
+    const [, , author, , , , , body] = /** @type {any[]} */ (decode(/** @type {Uint8Array[]} */ (decode(envelope))[0]));
     const choice = body.commitment || "sealed" in body ? null : body.choice ?? null;
     const words = choice === null ? null : formatChoice(question, choice);
     return { voter: people.get(hex(author)) ?? null, revision: body.revision, choice, words, owner: members.get(hex(body.for ?? [])) };
@@ -63,6 +75,7 @@ function describeCasts({ casts, roll }, question) {
 }
 
 // Return the values that the field `casts` may have. Earlier versions listed sealed votes without the keys to check them.
+/** @type {(vote: Vote, question: Question) => (object[] | null)[]} */
 function listCastFields({ file, record, opening: { body } }, question) {
   if (!file.casts || !file.roll || !file.closes) return [null];
   const casts = describeCasts(file, question);
@@ -70,6 +83,7 @@ function listCastFields({ file, record, opening: { body } }, question) {
   return casts.every(({ words }) => words === null) ? [null, casts] : [null];
 }
 
+/** @type {(vote: Vote, question: Question) => object} */
 function describeTheRest(vote, question) {
   const { record, opening, file } = vote;
   const { rule, options, seats, settings } = question;
@@ -103,6 +117,7 @@ function describeTheRest(vote, question) {
 }
 
 // Return whether `reads` is a readable part that this version or an earlier one writes for a checked certificate.
+/** @type {(vote: Vote, reads: unknown) => boolean} */
 export function isDescribedBy(vote, reads) {
   const question = readQuestion(vote.opening, vote.file.charter);
   const asRanking = question.isElection ? [{ ...question, isElection: false }] : [];  // as earlier versions described it

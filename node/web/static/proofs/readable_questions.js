@@ -4,7 +4,14 @@
 import { isSame } from "./proof_signatures.js";
 import { isTickedElection, isTicks } from "./ticked_elections.js";
 
+/**
+ * @typedef {{name: string, need: bigint, worth: bigint}} Need
+ * @typedef {{rule: string, options: string[], seats: number, settings: Record<string, any>}} Terms
+ * @typedef {Terms & {kind: string, isElection: boolean, needs: Need[]}} Question
+ */
+
 // A counting rule -> the kind of its votes, and its title.
+/** @type {Record<string, string[]>} */
 const RULES = {
   "approval/1": ["approvals", "most approvals"],
   "consent/1": ["question", "agree, abstain, disagree or block"],
@@ -28,7 +35,9 @@ const RULES = {
   "sortition/1": ["lot", "by lot, in shares"],
   "stv-scottish/1": ["rankings", "single transferable vote of Scottish law"],
 };
+/** @type {Record<string, string>} */
 const BASES = { decided: "yes and no", cast: "all votes cast", roll: "the whole roll" };
+/** @type {Record<string, string>} */
 const BLOCKS = {
   stops: "a single block stops it",
   share: "enough blocks stop it",
@@ -37,13 +46,19 @@ const BLOCKS = {
 };
 const MARK_NAMES = ["Easy", "More, if that is not enough", "Still more, at most"];
 
+/** @type {(amount: bigint) => string} */
 export const formatAmount = (amount) => amount.toLocaleString("en");
+/** @type {(threshold: [string, number, number]) => string} */
 const formatThreshold = ([comparison, numerator, denominator]) => `${comparison.replace("_", " ")} ${numerator}/${denominator}`;
+/** @type {(value: any) => boolean} */
 const isCount = (value) => ["number", "bigint"].includes(typeof value) && value > 0;
+/** @type {(day: string) => boolean | undefined} */
 const isDay = (day) => /^\d{4}-\d\d-\d\d$/.test(day) && new Date(day).toJSON()?.startsWith(day);
+/** @type {(days: unknown) => boolean} */
 const isPeriod = (days) => Array.isArray(days) && days.length === 2 && days.every(isDay) && days[0] <= days[1];
 
 // Return what a round of pledges collects for, each as {name, need, worth}. Return nothing for any other question.
+/** @type {(terms: Terms) => Need[]} */
 function readNeeds({ rule, options, seats, settings }) {
   const { best, budget, costs, shares = 1, classes, ...others } = settings;
   const amounts = [budget].flat();
@@ -54,12 +69,14 @@ function readNeeds({ rule, options, seats, settings }) {
     const name = options[3 * index].split(`: ${MARK_NAMES[0]}`).slice(0, -1).join(`: ${MARK_NAMES[0]}`);
     return { name, need: BigInt(need), worth: BigInt(costs[3 * index]) };
   });
+  /** @type {(need: Need) => string[]} */
   const listOptions = ({ name, worth }) => MARK_NAMES.map((mark) => `${name && `${name}: `}${mark}${worth === 1n ? "" : ` (1 = ${worth})`}`);
   const hasCosts = costs.join() === needs.flatMap(({ worth }) => [worth, worth, worth]).join();
   return hasCosts && isSame(needs.flatMap(listOptions), options) ? needs : [];
 }
 
 // Return the question of a ballot's opening, with its `kind`, whether it `isElection`, and the `needs` of its pledges.
+/** @type {(opening: {kind: string, body: any}, charter: any) => Question} */
 export function readQuestion({ kind, body }, charter) {
   const question = { options: [], seats: 1, settings: {}, ...body.question };
   const { options, rule } = question;
@@ -69,6 +86,7 @@ export function readQuestion({ kind, body }, charter) {
 }
 
 // Return the three amounts that these marks stand for, for each need.
+/** @type {(question: {needs: Need[]}, marks: (number | string | null)[]) => bigint[][]} */
 function listAmounts({ needs }, marks) {
   return needs.map(({ worth }, index) => {
     let sum = 0n;
@@ -77,6 +95,7 @@ function listAmounts({ needs }, marks) {
 }
 
 // Return each need with its `sums`, up to the first that is enough.
+/** @type {(question: Question, result: {rounds?: any[]}) => (Need & {sums: bigint[]})[]} */
 export function sumPledges(question, { rounds }) {
   const marks = rounds?.[0]?.sums;
   return listAmounts(marks ? question : { needs: [] }, marks).map((sums, index) => {
@@ -85,9 +104,11 @@ export function sumPledges(question, { rounds }) {
   });
 }
 
+/** @type {(question: Question, name: string) => string | false} */
 function describeSetting({ kind, options, settings }, name) {
   const value = settings[name];
   const base = kind === "question" && BASES[settings.base ?? "decided"];
+  /** @type {Record<string, () => string | false>} */
   const phrases = {
     threshold: () => `it takes ${formatThreshold(value)} ${base ? `of ${base}` : "against the status quo"}`,
     quorum: () => `the rule's own quorum is ${formatThreshold(value)} of the roll`,
@@ -96,11 +117,12 @@ function describeSetting({ kind, options, settings }, name) {
     status_quo: () => value in options && `'${options[value]}' stays in place if nothing wins against it`,
     best: () => `grades go from 0 to ${value}`,
     budget: () => `there are ${Array.isArray(value) ? `[${value.join(", ")}]` : value} to spend`,
-    shares: () => kind === "lot" && `shares of the seats: ${value.map(([group, a, b]) => `${a}/${b} to ${group}`).join(", ")}`,
+    shares: () => kind === "lot" && `shares of the seats: ${/** @type {string[][]} */ (value).map(([group, a, b]) => `${a}/${b} to ${group}`).join(", ")}`,
   };
   return Object.hasOwn(phrases, name) && phrases[name]();
 }
 
+/** @type {(question: Question) => (string | false)[]} */
 export function describeTerms(question) {
   const { rule, kind, seats, needs } = question;
   const totals = needs.map(({ name, need }) => formatAmount(need) + (name && ` (${name})`));
@@ -113,9 +135,11 @@ export function describeTerms(question) {
 }
 
 // stated: the weights that the opener chose, as [voter, numerator, denominator].
+/** @type {(record: {weights?: [string, number, string][], outcome: string}, stated?: number[][]) => string[]} */
 export function describeWeights({ weights, outcome }, stated = []) {
   if (weights) return weights.map(([name, people, weight]) => `${name}: ${people}, and ${people === 1 ? "that" : "each"} vote weighs ${weight}`);
   if (!stated.length || outcome !== "decided") return [];
+  /** @type {(a: bigint, b: bigint) => bigint} */
   const findDivisor = (a, b) => (b ? findDivisor(b, a % b) : a);
   const counts = new Map();
   for (const [, numerator, denominator] of stated) {
@@ -128,20 +152,24 @@ export function describeWeights({ weights, outcome }, stated = []) {
 }
 
 // Return the word for an empty vote. It must not look like the beginning of an option.
+/** @type {(question: Question) => string} */
 function chooseBlankWord({ options, kind }) {
   const usual = { rankings: "nobody", budget: "nothing" }[kind] ?? "none";
   const names = options.map((name) => name.normalize("NFKC").trim().toLowerCase());
   return [usual, "none", "nobody", "nothing"].find((word) => !names.some((name) => name.startsWith(word))) ?? "";
 }
 
+/** @type {(question: Question, choice: any[]) => string} */
 export function formatChoice(question, choice) {
   const { kind, options } = question;
+  /** @type {(numbers: number[], separator: string) => string} */
   const formatNames = (numbers, separator) => numbers.map((number) => options[number]).join(separator);
   if (kind === "question") return String(choice);
   if (question.needs.length) return listAmounts(question, choice).map((amounts) => amounts.slice(0, amounts.indexOf(amounts[2]) + 1).join(", ")).join("; ");
   if (question.isElection && !choice.length) return "abstain";
   const noOne = options.length - 1;
-  if (question.isElection && isTicks(choice, noOne)) return formatNames(choice[0].filter((number) => number !== noOne).sort((a, b) => a - b), ", ") || options[noOne];
+  if (question.isElection && isTicks(choice, noOne)) return formatNames([...options.keys()].filter((number) => number !== noOne && choice[0].includes(number)), ", ") || options[noOne];
+  /** @type {Record<string, () => string>} */
   const formats = {
     rankings: () => choice.map((tier) => formatNames(tier, " = ")).join(" > "),
     approvals: () => formatNames(choice, ", "),
@@ -152,14 +180,17 @@ export function formatChoice(question, choice) {
 }
 
 // Return the choice in an opened secret vote. One that is not the exact encoding of a choice is empty.
+/** @type {(question: Question, vote: Uint8Array | null) => any} */
 export function decodeVote({ rule, kind, options, settings }, vote) {
   const values = [...(vote ?? []).slice(0, kind === "question" ? 1 : options.length)];
+  /** @type {(isWanted: (value: number) => boolean) => number[]} */
   const listGiven = (isWanted) => [...values.keys()].filter((number) => isWanted(values[number]));
   const answers = rule === "consent/1" ? ["agree", "abstain", "disagree", "block"] : ["yes", "no", "abstain"];
   const tiers = new Set(values.filter(Boolean)).size;
-  const highest = { question: answers.length - 1, approvals: 1, grades: Number(settings.best) + 1, rankings: tiers, budget: 255 }[kind];
-  const isValid = Boolean(vote) && values.every((value) => value <= highest) && !vote.slice(values.length).some(Boolean);
+  const highest = { question: answers.length - 1, approvals: 1, grades: Number(settings.best) + 1, rankings: tiers, budget: 255 }[kind] ?? 0;
+  const isValid = vote !== null && values.every((value) => value <= highest) && !vote.slice(values.length).some(Boolean);
   if (!isValid) return { question: "abstain", grades: options.map(() => null) }[kind] ?? [];
+  /** @type {Record<string, () => unknown>} */
   const choices = {
     question: () => answers[values[0]],
     approvals: () => listGiven(Boolean),
