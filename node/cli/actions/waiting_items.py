@@ -21,11 +21,22 @@ if TYPE_CHECKING:
     from node.engine.home.keystore import Person
 
 Step = Literal[
-    "vote", "agreement", "approval", "instruction", "tier vote", "again", "requests", "seat", "joining", "start"
+    "vote",
+    "agreement",
+    "approval",
+    "instruction",
+    "tier vote",
+    "again",
+    "requests",
+    "seat",
+    "joining",
+    "start",
+    "take up",
 ]
 """How an item is answered: as a `QuestionKind`, or by a command of its own.
 
 `again`: a rule change that another one has overtaken. `joining`: joining a federation, together with a delegate.
+`take up`: a text that a member asks her delegate to bring to the federation.
 """
 
 _STEPS: Final[dict[str, Step]] = {
@@ -37,6 +48,7 @@ _STEPS: Final[dict[str, Step]] = {
     r"mandate instruct --vote bafy\w+( .*)?": "tier vote",
     r"admit bafy\w+": "requests",
     r"seat grant bafy\w+": "seat",
+    r"propose --up bafy\w+": "take up",
 }
 """The step for each pattern of the words after `moot` in a pending item's command."""
 _TEXT_KINDS: Final = ("proposal", "changed")

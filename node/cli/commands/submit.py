@@ -16,7 +16,8 @@ def command(caller: CommandContext, file: str) -> None:
     On the offline computer, add `--offline FILE` to your command. This saves a signed record of your action in FILE.
     Bring the file to this computer, and type `moot submit FILE`.
 
-    If the action arrives too late to have an effect, the command tells you.
+    The command names the votes and agreements that were new to this computer. If one arrives too late to have an
+    effect, it tells you.
 
     Arguments:
         FILE: The file that --offline created. If you have a QR code instead, scan it, and enter the resulting text in

@@ -117,6 +117,7 @@ def ask_answer(question: str, advised: str | None = None, *, is_secret: bool = F
     consent.discard_early_answers()
     if consent.may_skip:
         question += " (Enter skips)"
+        print_notes([f"To vote as advised, type: {advised}"] if advised else [])
     elif advised:
         print_notes([f"Press Enter to vote as advised: {advised}"])
     answer: str = ask(question, default="" if consent.may_skip else advised, show_default=False)

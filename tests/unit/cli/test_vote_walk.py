@@ -3,6 +3,7 @@
 import os
 import pty
 import re
+import shutil
 import subprocess
 import sys
 from functools import partial
@@ -12,7 +13,7 @@ import pytest
 from node.engine.home import kernel_keyring
 from node.engine.home.keystore import Keystore
 from tests.support.harness.dialogues import CTRL_C, CTRL_D, converse
-from tests.support.nodes.homes import PASSPHRASE, run_in_thread
+from tests.support.nodes.homes import PASSPHRASE, Home, run_in_thread
 from tests.support.nodes.two_computers import SPANS, WAIT, wait_until
 
 pytestmark = pytest.mark.long
@@ -118,11 +119,33 @@ def test_stopping_keeps_what_was_signed(home, mill, talk, key):
     assert [list_choices(home, id) for id in ids] == [["yes"], []]
 
 
+def test_answers_on_a_train_go_into_one_file_for_each_council(tmp_path, real_time_moot):
+    with run_in_thread(tmp_path / "home") as running:
+        home = running.home
+        home.person("ana")
+        for council, titles in (("Mill", ("Tea?", "Milk?")), ("Barn", ("Hay?",))):
+            home.sign("council", "found", "--name", council, "--people", "1", *SPANS)
+            for title in titles:
+                days = 10 + len(title) + 5 * (council == "Barn")
+                home.sign("ballot", "open", title, "--in", f"{days}d", "-c", council, *WAIT)
+    laptop = Home(shutil.copytree(home.path, tmp_path / "laptop"))
+    first, second = tmp_path / "train.slip", tmp_path / "train-2.slip"
+    done = converse(real_time_moot, laptop, f"vote --offline {first}", "yes", "y", "no", "y", "abstain", "y")
+    assert (done.code, done.passphrases, f"moot submit {second}" in done.screen) == (0, 1, True)
+    with run_in_thread(home.path):
+        assert home.moot("submit", str(first)).out.splitlines()[1:] == [
+            "  ana voted in 'Tea?': yes",
+            "  ana voted in 'Milk?': no",
+        ]
+        assert "ana voted in 'Hay?': abstain" in home.moot("submit", str(second)).out
+        assert "voted" not in home.moot("submit", str(first)).out
+
+
 def test_scripts_get_a_usage_error(home, mill, talk):
     open_votes(mill, "Tea?")
     piped = home.moot("--as", "ana", "vote")
     assert (piped.code, "Missing argument 'TITLE'." in piped.err) == (2, True)
-    for option in ("--yes", "--json", "--passphrase-fd 0", "--dry-run", "--offline slip"):
+    for option in ("--yes", "--json", "--passphrase-fd 0", "--dry-run"):
         done = talk(f"vote --as ana {option}")
         assert (done.code, "Missing argument 'TITLE'." in done.screen) == (2, True)
     assert talk("vote --as ana --reason Because").code == 2
@@ -206,7 +229,7 @@ def test_from_the_founding_to_an_approval(home, talk, real_time_moot, tmp_path):
         assert "Question: A bridge? (Valley)" in talk("vote --as ben", "no", "y").screen
         # Enter skips, although it follows the members' advice under a title.
         skipped = talk("vote --as ana -c Valley", "")
-        assert "Advice" in skipped.screen
+        assert "To vote as advised, type: no" in skipped.screen
         assert "You signed for 0 of 1 item." in skipped.screen
 
         home.sign("--as", "ana", "propose", "A ferry", "--text", "One boat.", "-c", "Valley", "--move")

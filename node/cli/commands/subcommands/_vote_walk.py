@@ -10,6 +10,7 @@ from typing import Any, Final
 import click
 
 from node.cli.actions.ballots.ballots import format_options, show_ballot_texts
+from node.cli.actions.bundle_files import get_offline_operations
 from node.cli.actions.federation.passed_answers import show_passed_words
 from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.actions.members.request_output import show_requests
@@ -25,7 +26,7 @@ from node.cli.actions.waiting_items import (
 )
 from node.cli.terminal.advice import name_council
 from node.cli.terminal.consent import ask_answer, get_consent
-from node.cli.terminal.context import CommandContext
+from node.cli.terminal.context import OFFLINE, CommandContext
 from node.cli.terminal.formatting import (
     clean_lines,
     clean_text,
@@ -63,13 +64,15 @@ def walk_waiting(caller: CommandContext, answer_question: AnswerQuestion, params
     """
     client = connect_to_node(caller)
     check_can_sign(caller)
+    get_offline_operations()
     walk = _Walk(replace(caller, name=caller.person()), client, answer_question, params)
     try:
         waiting = walk.offer_items()
     except (click.Abort, KeyboardInterrupt, Refused):
-        print_notes(
-            ["", f"Stopped. {walk.describe_signed()} To go on with what still waits: moot vote{walk.person_option}"]
-        )
+        # The same name would replace the answers that are saved already.
+        offline = " --offline ANOTHER_FILE" if OFFLINE in click.get_current_context().meta else ""
+        command = f"moot vote{walk.person_option}{offline}"
+        print_notes(["", f"Stopped. {walk.describe_signed()} To go on with what still waits: {command}"])
         raise
     walk.show_end(waiting)
     if walk.refused:
@@ -168,6 +171,10 @@ class _Walk:
             from node.cli.commands.seat import grant
 
             ctx.invoke(grant, applicant=(item.turns[0].id,), **options)
+        elif item.step == "take up":
+            from node.cli.commands.propose import command as propose
+
+            ctx.invoke(propose, title=item.turns[0].id, up=True)
         elif item.step == "again":
             from node.cli.commands.assent import command as assent
 

@@ -18,7 +18,7 @@ from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_counted_votes, read_choice
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.voting_time import has_stopped
-from node.views.queries.federation.instructions import find_latest_answer, list_proposed_instructions
+from node.views.queries.federation.instructions import find_latest_answer, list_proposed_instructions, own_instruction
 from node.views.queries.federation.leads import find_lead_standing
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.views.queries.federation.member_answers import find_epoch_at
@@ -225,6 +225,10 @@ class SeatVotes:
             people=self._count_members(child),
             wishes=[] if is_over or ballot.body.hidden else _list_wishes(service, child, ballot, question),
         )
+        if answer.voted_first and received is not None:
+            answer = msgspec.structs.replace(
+                answer, decided_later=self._was_decided_later(child, own_votes[0], received)
+            )
         is_missed = later is not None and _is_left_out(parent, ballot, _list_reports(ballot, seat, later))
         words = _describe_vote(
             answer, over=self._is_certified, endorsing=ballot.endorsing, missed=is_missed, hidden=ballot.body.hidden
@@ -242,8 +246,19 @@ class SeatVotes:
         return None if home is None else find_lead_standing(self._service, home, self._ballot)
 
     def _is_first(self, seat: Membership, cast: CastVote, received: Instruction) -> bool:
-        reports = (id for id in _list_reports(self._ballot, seat, received) if id in self._parent.dag.rows)
+        dag = self._parent.dag
+        reports = [id for id in _list_reports(self._ballot, seat, received) if id in dag.rows]
+        # She can set her clock back, but a vote that builds on the instruction came after it.
+        if any(dag.past_holds([dag.rows[cast.id]], [dag.rows[id]]) for id in reports):
+            return False
         return all(cast.time < self._parent.time_of(id) for id in reports)
+
+    def _was_decided_later(self, child: bytes, cast: CastVote, received: Instruction) -> bool:
+        """Return whether the member council's own log is here, and dates an instruction after its delegate's vote."""
+        log = self._service.councils.get(child)
+        if log is None or own_instruction(log, self._parent.id, self._ballot.id) != received:
+            return False
+        return cast.time < log.time_of(log.branch.links[received.number].operation)
 
     def _find_counted_vote(self, seat: Membership, casts: list[CastVote], device: bytes | None) -> CastVote | None:
         """Return the vote that counts for a member council, or would if the ballot ended now.
@@ -467,6 +482,9 @@ def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool,
         clauses = [f"{delegate} voted {choice}, but this was not counted"]
     else:
         clauses = [f"{delegate} was free to choose, and voted {choice}" if own_vote else f"{delegate} {no_vote}"]
+    if vote.verdict == "differs" and vote.voted_first and not vote.is_lead:
+        event = "was decided" if vote.decided_later else "arrived"
+        clauses.append(f"the instruction {event} after {delegate} had signed, by the signers' clocks")
     if vote.later is not None:
         if not vote.late:
             fate = "which has not arrived there yet"

@@ -70,6 +70,7 @@ async def test_as_many_equal_answers_as_promised_bind_and_one_fewer_does_not(tmp
         first = north.council.box.ballots[next(iter(votes))]
         vote = build_seat_vote(region.hall.node.service, north.council, first, barn.seat)
         assert (vote.verdict, vote.voted_first, vote.person) == ("differs", True, format_did_key(barn.people[0].key))
+        assert vote.words[-1] == f"the instruction was decided after {vote.delegate} had signed, by the signers' clocks"
 
 
 async def test_a_recalled_delegates_vote_is_given_as_data(tmp_path):
