@@ -33,7 +33,7 @@ def ask_delegate(member: MemberSigner, plan: UpwardPlanAnswer) -> None:
     if plan.status.by is None:
         member.sign(
             "talk.about",
-            council=parse_operation_id(plan.status.destination or plan.status.parent),
+            council=parse_operation_id(plan.status.amends or plan.status.destination or plan.status.parent),
             on=plan.status.version,
         )
 
@@ -52,13 +52,17 @@ def take_up(
 ) -> str:
     """Copy a text into the parent council, as far as that is not done. Return the copy's id.
 
-    In its destination, move its adoption under `matter`. On the way there, make it a draft and ask the next delegate.
+    In its destination, move its adoption under `matter`, or sign it as a suggestion if it is one. On the way there,
+    make it a draft and ask the next delegate.
     Raise `Refused` if the node names an earlier copy that differs from `original`.
 
     check_new_copy: called with the id of a copy that was just made, before its adoption is moved.
     """
     title, text, *files = original
     copy = plan.status.copy
+    if plan.status.amends is not None and not goes_further(plan):
+        new_title = title if plan.changes_title else None
+        return copy or delegate.sign("proposal.suggest", on=plan.status.amends, text=text, title=new_title)
     if copy is None:
         copy = delegate.sign("proposal.open", title=title, text=text, files=files or None)
     elif _read_parts(delegate, plan.status.parent, plan.copied_parts) != original:
@@ -68,7 +72,9 @@ def take_up(
             delegate.sign("talk.names", on=copy, names="\n".join(file.name or "" for file in plan.files))
         if goes_further(plan):
             delegate.sign("talk.draft", on=copy, draft=True)
-            delegate.sign("talk.about", council=parse_operation_id(plan.status.destination), on=copy)
+            delegate.sign(
+                "talk.about", council=parse_operation_id(plan.status.amends or plan.status.destination), on=copy
+            )
         else:
             if check_new_copy is not None and plan.status.copy is None:
                 check_new_copy(copy)

@@ -10,12 +10,15 @@ export async function proposeUp(signer, version, parent, matter) {
   readId(version, "version");
   const plan = await signer.get(`/upward-proposals/${version}`, { member: signer.me.membership, parent, matter }), { status } = plan;
   if (status.parent === signer.council) return takeUp(signer, plan, plan.matter || matter);
-  if (!status.by) await signer.sign("talk.about", { council: status.destination || status.parent, on: version }, { needs: [version] });
+  if (!status.by) await signer.sign("talk.about", { council: status.amends || status.destination || status.parent, on: version }, { needs: [version] });
   return version;
 }
 
 async function takeUp(signer, plan, matter) {
   const { status } = plan, original = await readParts(signer, status.council, plan.parts), [title, text, ...files] = original;
+  if (status.amends && status.destination === status.parent) {
+    return status.copy ?? signer.sign("proposal.suggest", { on: status.amends, text, ...(plan.changes_title && { title }) });
+  }
   if (status.copy && !isSame(original, await readParts(signer, status.parent, plan.copied_parts))) {
     throw new Refused("upward-changed", `The copy in ${status.parent_name} differs. Withdraw it, and try again.`);
   }
@@ -25,7 +28,7 @@ async function takeUp(signer, plan, matter) {
   if (names.some(Boolean)) await signer.sign("talk.names", { on: copy, names: names.join("\n") });
   if (status.destination && status.destination !== status.parent) {
     await signer.sign("talk.draft", { on: copy, draft: true });
-    await signer.sign("talk.about", { council: status.destination, on: copy }, { needs: [copy] });
+    await signer.sign("talk.about", { council: status.amends || status.destination, on: copy }, { needs: [copy] });
     return copy;
   }
   await signer.sign("motion.move", { effect: { kind: "adopt", proposal: copy, version: copy, ...(matter && { matter }) } }, { needs: [copy] });

@@ -60,3 +60,30 @@ def test_the_delegates_phone_copies_only_the_signed_bytes(phones, hall):
     gus.get_by_role("button", name="Take it up").click()
     for phone in (gus, fay):
         expect(phone.locator("#upward")).to_contain_text("Taken up to The Valley, word for word")
+
+
+def test_a_members_suggestion_for_the_federations_text_reaches_it(phones, hall):
+    valley = hall.others["The Valley"].council.id
+    text = hall.node.say(VALLEY[1], valley, "proposal.open", {"title": 0, "text": 1}, ("Dues", "Ten a month."))
+    fay = phones.of(FAY, council="Mill Row")
+    fay.goto(f"{hall.place(hall.others['Mill Row'])}/question/{format_operation_id(text)}")
+    fay.get_by_role("link", name="Suggest a change").click()
+    expect(fay.locator("#text")).to_have_value("Ten a month.")
+    fay.get_by_role("button", name="Preview").last.click()
+    fay.get_by_role("button", name="Suggest it").click()
+    expect(fay.locator("#buttons [role=status]")).to_contain_text("would not change anything")
+    fay.get_by_role("button", name="Write").click()
+    fay.locator("#text").fill("Eight a month.")
+    fay.get_by_role("button", name="Preview").last.click()
+    fay.get_by_role("button", name="Suggest it").click()
+    expect(fay.locator("#upward")).to_contain_text("Not yet taken up")
+
+    gus = phones.of(GUS, council="Mill Row")
+    gus.evaluate(KEEP, [f"above {format_operation_id(valley)}", list(GUS.device_seed(5))])
+    open_pending_item(gus, "suggests a change")
+    expect(gus.locator("#upward")).to_contain_text("Old wording: “Ten a month.”")
+    assert find_barriers(gus) == []
+    gus.get_by_role("button", name="Take it up").click()
+    expect(fay.locator("#upward")).to_contain_text("It is a suggestion there.")
+    fay.get_by_role("link", name="Read the text of The Valley").click()
+    expect(fay.locator("#debate")).to_contain_text("New wording: “Eight a month.”")

@@ -23,6 +23,13 @@ from node.cli.actions.discussion.version_output import (
     format_text_changes,
     format_title_change,
 )
+from node.cli.actions.federation.upward_suggestions import (
+    describe_way_to_suggest,
+    find_copy_above,
+    find_text_above,
+    suggest_above,
+)
+from node.cli.actions.item_search import ItemAbove
 from node.cli.actions.members.consequences import confirm_consequences
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
@@ -110,6 +117,9 @@ def command(caller: CommandContext, /, proposal: str, text: str | None, file: st
     text are asked again. Otherwise your version is an alternative: it is shown under your name, and is adopted if
     enough members agree to it. To leave the choice to the proposer instead, add --suggest.
 
+    You can use --suggest for a text of your federation too. The suggestion is then a draft in your own council, until
+    your delegate takes it up with `moot propose --up ID`. With --json, `proposal` and `suggestion` are that draft's id.
+
     With --take, you read the merged text before you sign it. In a script, the command only prints that draft, unless
     you add --yes, or supply the result with --file. If two changes conflict, it prints both, and the exit code is 1.
 
@@ -149,9 +159,19 @@ def command(caller: CommandContext, /, proposal: str, text: str | None, file: st
     is_read = not params["withdraw"] and (text is not None or file is not None or not has_source)
     new_text = read_text_option(text, file) if is_read else None
     files = [(path, read_attachment(path)) for path in params["files"]]
-    signer = unlock_signer(caller, about=proposal)
-    picked = pick_operation(signer.client, proposal, signer.council.council, PROPOSAL_KINDS, prefer_open=True)
+    try:
+        signer = unlock_signer(caller, about=proposal)
+        picked = pick_operation(signer.client, proposal, signer.council.council, PROPOSAL_KINDS, prefer_open=True)
+    except Refused as refused:
+        if refused.rule not in ("not-member", "id-unknown") or (above := find_text_above(caller, proposal)) is None:
+            raise
+        if not suggest:
+            hint = describe_way_to_suggest(unlock_signer(caller, above.line.council), above.asked)
+            raise Refused(refused.rule, hint) from None
+        return suggest_above(caller, above, new_text, params["title"], params["note"])
     answer = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer, newest=0)
+    if suggest and params["version"] is None and (copy := find_copy_above(signer, proposal, answer)):
+        return suggest_above(caller, ItemAbove(copy, signer.council), new_text, params["title"], params["note"])
     check_not_withdrawn(answer)
     if params["withdraw"]:
         return _withdraw(signer, answer, yes)

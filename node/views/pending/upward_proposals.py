@@ -14,6 +14,7 @@ from protocol.time_units import DAY_MS
 
 _ASKING_PERIOD: Final = 30 * DAY_MS
 """After this time (ms), a delegate who has read a text is left alone. Members still see that it is not taken up."""
+_SUGGESTED: Final = gettext_noop("%(name)s suggests a change to this text of %(words)s, and asks you to take it up.")
 
 
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
@@ -40,7 +41,8 @@ def _list_delegates(snapshot: CouncilSnapshot, text: UpwardProposalAnswer) -> li
 def _ask_delegate(snapshot: CouncilSnapshot, text: UpwardProposalAnswer) -> ActionRequest:
     is_old = snapshot.has_passed(text.time + _ASKING_PERIOD)
     delegates = _list_delegates(snapshot, text)
-    return ActionRequest("take-up", delegates, text.time, text.by, text.destination_name, fresh=is_old)
+    says = _SUGGESTED if text.amends else None
+    return ActionRequest("take-up", delegates, text.time, text.by, text.destination_name, fresh=is_old, says=says)
 
 
 def _tell_of_withdrawal(

@@ -17,6 +17,7 @@ from node.views.queries.ballots.ballot_states import is_undecided
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.discussion.suggestions import is_base_erased
 from node.views.queries.federation.councils_above import find_item_above
+from node.views.queries.federation.upward_suggestions import map_amended_versions
 from node.views.queries.ineffective_operations import reason_without_effect
 from node.views.queries.latest_first import sort_latest_first
 from node.views.schemas import ContentAnswer, OperationAnswer, Resolved
@@ -306,8 +307,10 @@ _TITLE_CACHE: "WeakKeyDictionary[Council, CachedValue[list[tuple[bytes, str]]]]"
 
 def _list_titles(service: CouncilSource, council: Council) -> Iterator[tuple[bytes, str]]:
     """Yield the id of each proposal, ballot and talk with its title, once for each title that it has had."""
+    # A suggestion for a text above must not take that text's name from the commune's members.
+    suggestions = map_amended_versions(service, council)
     for proposal in council.talk.proposals.values():
-        for version in proposal.versions.values():
+        for version in () if proposal.id in suggestions else proposal.versions.values():
             yield proposal.id, load_title(service, council, version.id, version.body.title) or ""
     for ballot in council.box.ballots.values():
         yield ballot.id, find_ballot_title(service, council, ballot) or ""

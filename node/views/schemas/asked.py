@@ -100,6 +100,19 @@ class PassedVote(Answer, frozen=True):
     """The answers at home and in these tiers, as lines for people to read."""
 
 
+class SuggestionBase(Answer, frozen=True):
+    """The version of a text above for which members can suggest a change."""
+
+    version: _Id
+    """Its id."""
+    title: str
+    """Its title."""
+    council_name: str
+    """The name of the council that has it."""
+    length: _Count
+    """The number of characters at the start of the item's `text` that are its wording."""
+
+
 class AskedItem(_Heading, frozen=True):
     """A ballot or proposal of a council above, with what is said about it there and at home."""
 
@@ -139,6 +152,8 @@ class AskedItem(_Heading, frozen=True):
     """As in `EndorsementAnswer`."""
     version: str | None = None
     """For a proposal, the version whose words are in `text`; otherwise null."""
+    base: SuggestionBase | None = None
+    """The text for which members can suggest a change; null if there is none, or several."""
     result: DecidedAnswer | None = None
     """What came of it, as in the list of decisions; null while that is not known here."""
     binds: str | None = None

@@ -76,6 +76,11 @@ class UpwardProposalAnswer(Answer, frozen=True):
     """When its author withdrew the text in `council`, which does not withdraw a copy; otherwise null."""
     has_left: bool = False
     """True if a council on the way has left the next. The other fields say how far the text had come by then."""
+    amends: str | None = None
+    """If it is a suggestion for a text of `destination`, the id of the version that it would change; otherwise null.
+
+    Its copy there is then a suggestion, to which no one agrees.
+    """
 
     @property
     def awaits_delegate(self) -> bool:
@@ -109,3 +114,5 @@ class UpwardPlanAnswer(Answer, frozen=True):
     """The subjects that were handed over to the parent, if it is the destination and the member is the delegate."""
     matter: str = ""
     """The subject that was asked for, as `matters` spells it; empty for none."""
+    changes_title: bool = False
+    """True if it is a suggestion whose title differs from that of the version that it would change."""

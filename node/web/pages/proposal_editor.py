@@ -15,6 +15,7 @@ from node.views.queries.councils import count_voters
 from node.views.queries.discussion.alternatives import carries_data, compute_wording_digest
 from node.views.queries.discussion.drafts import is_draft
 from node.views.queries.discussion.proposal_status import ProposalStatuses, map_proposed_matters
+from node.views.queries.federation.asked import fetch_asked
 from node.web.components.discussion.own_answer import format_ids
 from node.web.components.discussion.previews import (
     PreviewRequest,
@@ -30,7 +31,7 @@ from node.web.hooks import FormDefaults
 from node.web.rendering import render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.discussion.proposals import Proposal, Version
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 
 _ANSWER_PREFIX: Final = "q"
 """What precedes a question's key in the name of the address's parameter that answers it."""
@@ -112,6 +113,25 @@ def preview_new_text(visit: VisitDependency, data: JSONBody[PreviewRequest]) -> 
 def show_talk_editor(visit: VisitDependency) -> Response[str]:
     """Show the editor for a new talk."""
     return render_page(visit, "editor.html", "proposals", act="openTalk", filled=FormDefaults(""))
+
+
+@get("/c/{council:str}/question/{subject:str}/change")
+async def show_suggestion_editor(visit: VisitDependency, subject: FromPath[str]) -> Response[str]:
+    """Show the editor for a change to a text of a council above, which our delegate is then asked to take up."""
+    item = await fetch_asked(visit.service, None, visit.council, parse_operation_id(subject))
+    if item is None or (base := item.base) is None:
+        raise AccessDenied
+    return render_page(
+        visit,
+        "editor.html",
+        "proposals",
+        act="propose",
+        filled=FormDefaults(base.title, normalize_line_breaks((item.text or "")[: base.length])),
+        text=None,
+        destinations={base.version: base.council_name},
+        destination=base.version,
+        amended=item.id,
+    )
 
 
 def render_new_proposal(visit: Visit, **values: object) -> Response[str]:
@@ -226,4 +246,11 @@ def check_draft(visit: VisitDependency, proposal: FromPath[str], data: JSONBody[
     )
 
 
-ROUTES = [check_draft, preview_new_text, preview_version, show_proposal_editor, show_talk_editor]
+ROUTES = [
+    check_draft,
+    preview_new_text,
+    preview_version,
+    show_proposal_editor,
+    show_suggestion_editor,
+    show_talk_editor,
+]

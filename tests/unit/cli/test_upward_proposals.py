@@ -1,7 +1,10 @@
 """`moot propose --up` asks the delegate, who takes the text up with the same command."""
 
+import shlex
+
 import pytest
 
+from tests.support.harness.dialogues import converse
 from tests.support.nodes.two_computers import start_two_computers
 
 pytestmark = pytest.mark.long
@@ -23,3 +26,30 @@ def test_a_text_and_its_file_go_up_once(tmp_path):
         assert "already been taken up" in valley.sign("ben", *up).out
         shown = valley.look("show", "Seeds", "-c", "valley")
         assert ("We share." in shown, "list.txt" in shown) == (True, True)
+
+
+def test_a_members_change_to_the_federations_text_waits_for_the_delegate(tmp_path, real_time_moot):
+    with start_two_computers(tmp_path) as valley:
+        valley.mandate("ben")
+        valley.sign("ben", "propose", "--up", "Seeds", "--text", "We share beans.", "-c", "mill")
+        change = ("amend", "Seeds", "--text", "We share peas.")
+        assert "--suggest" in valley.no("ana", *change, "-c", "valley")
+        assert "changes nothing" in valley.no("ana", "amend", "Seeds", "--suggest", "--text", "We share beans.")
+        draft = valley.sign("ana", *change, "--suggest", "--note", "Sweeter.", "--json").json["suggestion"]
+        second = ("amend", "Seeds", "--suggest", "--text", "We share all.", "--title", "Grain", "-c", "valley")
+        other = valley.sign("cleo", *second, "--json").json["suggestion"]
+
+        def list_suggested():
+            shown = valley.mill.moot("show", "Seeds", "-c", "valley", "--json").json
+            return [(one["title"], one["text"]) for one in shown["suggestions"]]
+
+        assert list_suggested() == []
+        assert valley.sign("cleo", "propose", "--up", draft, "-c", "mill", "--json").json["copy"] is None
+        walk = converse(real_time_moot, valley.mill, "vote --as ben -c mill", "y", "")
+        assert "ana suggests a change to this text of The valley" in walk.screen
+        assert list_suggested() == [(None, "We share peas.")]
+        assert "already been taken up" in valley.sign("ben", "propose", "--up", draft, "-c", "mill").out
+        taken = valley.sign("ben", "propose", "--up", other, "-c", "mill").out
+        assert list_suggested() == [(None, "We share peas."), ("Grain", "We share all.")]
+        valley.sign("ben", *shlex.split(taken.partition(": moot ")[2]), "--yes")
+        assert "We share all." in valley.look("show", "Grain", "-c", "valley")

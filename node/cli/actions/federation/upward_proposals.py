@@ -3,7 +3,8 @@
 import re
 from functools import partial
 
-from node.cli.actions.discussion.version_output import fetch_changes
+from node.cli.actions.discussion.proposals import get_title
+from node.cli.actions.discussion.version_output import fetch_changes, format_text_changes, format_title_change
 from node.cli.actions.federation.matters import get_matters, pick_matter
 from node.cli.actions.federation.seats import pick_parent
 from node.cli.actions.motions.seen_terms import check_new_text, confirm_riders
@@ -12,8 +13,8 @@ from node.cli.terminal.advice import name_council
 from node.cli.terminal.consent import get_consent
 from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.effect_rows import format_title
-from node.cli.terminal.formatting import indent, one_line, print_notes
-from node.cli.terminal.selection import PROPOSAL_KINDS, list_represented, pick_operation
+from node.cli.terminal.formatting import indent, one_line, print_notes, short_id
+from node.cli.terminal.selection import PROPOSAL_KINDS, council_argument, list_represented, pick_operation
 from node.client.motions import plan_assent
 from node.client.upward_proposals import ask_delegate, fetch_upward_plan, goes_further, read_original, take_up
 from node.errors import Refused
@@ -138,6 +139,17 @@ def _show_taking_up(delegate: Signer, title: str, text: str, matter: str, onward
     print_notes([indent(text)])
 
 
+def _show_suggestion(delegate: Signer, plan: UpwardPlanAnswer, text: str) -> None:
+    """Show what a member's suggestion changes in the text of the delegate's council."""
+    status = plan.status
+    assert status.amends is not None
+    proposal = delegate.client.get(f"{delegate.path}/proposals/{status.amends}", ProposalAnswer, newest=0)
+    base = proposal.get_version(status.amends)
+    title = get_title(proposal, base)
+    delegate.show_summary({"Suggest": f"a change to '{one_line(title or '')}'"})
+    print_notes([*format_title_change(title, status.title), *format_text_changes(base.text, text)])
+
+
 def _confirm_earlier_copy(delegate: Signer, copy: str) -> None:
     """Show the riders that a copy has got since it was made, and ask. Raise `Refused` if they change meanwhile."""
     plan = plan_assent(delegate, copy, is_text=True)
@@ -154,6 +166,12 @@ def _carry(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> tuple[str, st
     delegate = unlock_signer(signer.caller, status.parent)
     original = read_original(signer, plan)
     text = original[1].decode(errors="replace")
+    if status.amends is not None and not goes_further(plan):
+        _show_suggestion(delegate, plan, text)
+        words = f"You took the change to '{title}' up to {one_line(status.parent_name)}, as a suggestion. The text stays as it is."
+        suggestion = take_up(delegate, plan, original)
+        label = f"{short_id(status.amends)} -c {council_argument(delegate.client, status.parent)}"
+        return suggestion, f"{words} To propose it there: moot amend {label} --take {short_id(suggestion)}"
     _show_taking_up(delegate, title, text, matter, status.destination_name if goes_further(plan) else None)
     if delegate.asks and status.copy is not None and status.state != "taken up" and not goes_further(plan):
         _confirm_earlier_copy(delegate, status.copy)

@@ -29,6 +29,7 @@ from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import takes_votes
 from node.views.queries.ballots.ballot_texts import build_pinned_text
 from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
+from node.views.queries.discussion.alternatives import carries_data
 from node.views.queries.discussion.change_summary import summarize_change
 from node.views.queries.discussion.comments import list_comments
 from node.views.queries.discussion.proposal_status import ProposalStatuses
@@ -65,8 +66,10 @@ from node.views.queries.federation.passed_questions import (
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.texts_above import list_texts_above
 from node.views.queries.federation.tier_ballots import find_tier_question
+from node.views.queries.federation.upward_proposals import can_propose_up
+from node.views.queries.federation.upward_suggestions import read_wording
 from node.views.queries.operations import find_title
-from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments, TierStanding
+from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments, SuggestionBase, TierStanding
 from node.views.schemas.endorsements import AnswerTime
 from node.views.schemas.news import DecidedAnswer
 from protocol.council.council import Council
@@ -94,7 +97,7 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
     is_here = answer is not None and _has_log(service, parse_operation_id(answer.council))
     if not is_here and (report := await _fetch_report(ask, home, id, AskedItem)):
         # A teller must not replace the question that a member is about to answer.
-        kept = ("id", "title", "text", "version", *RelayNotes._fields) if answer and answer.asks else ()
+        kept = ("id", "title", "text", "version", "base", *RelayNotes._fields) if answer and answer.asks else ()
         own = {name: getattr(answer, name) for name in kept}
         answer = replace(report[1], reported_by=names.computer(report[0]), **own)
     outcomes = OutcomesAbove(service, home)
@@ -186,6 +189,7 @@ async def _build_passed(question: PassedQuestion) -> AskedItem:
         title=line.title or item.title,
         open=line.open,
         text=None if words is None else words.text or None,
+        base=None,
         changes=list_effect_lines(question),
         asks=question.has_vote,
         instruction=read_whole_answer(question.instruction),
@@ -374,7 +378,7 @@ async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> Ask
     is_open = takes_votes(service, council, ballot) if ballot else item.id in _list_open_proposals(service, council)
     line = _build_line(service, council, item.id, is_open)
     line = replace(line, council=format_operation_id(about.council), council_name=names.council(about.council))
-    text, changes = await _read_text(service, item)
+    text, changes, base = await _read_text(service, item)
     tiers = [SubjectReader(service, one, about) for one in (home, *path)]
     readers = list(dict.fromkeys([*(one.id for one in path), about.council]))
     question = None if ballot is None else build_shown_question(names, ballot)
@@ -396,13 +400,14 @@ async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> Ask
         arguments=_list_arguments(tiers),
         arrived=_trace_passes(tiers),
         instruction=describe_instruction(question, instruction) if question and instruction else None,
+        base=base,
         aliases=sorted(map(format_operation_id, aliases)),
         version=None if ballot else format_operation_id(find_debated_version(service, council, item.id)),
     )
 
 
-async def _read_text(service: CouncilSource, item: ItemAbove) -> tuple[str | None, list[str]]:
-    """Return the words that an item decides, and the lines on what they change."""
+async def _read_text(service: CouncilSource, item: ItemAbove) -> tuple[str | None, list[str], SuggestionBase | None]:
+    """Return the words that an item decides, the lines on what they change, and the version to suggest changes for."""
     council, id = item.find_origin()
     if (ballot := council.box.ballots.get(id)) is None:
         version = find_debated_version(service, council, id)
@@ -418,7 +423,17 @@ async def _read_text(service: CouncilSource, item: ItemAbove) -> tuple[str | Non
     # These lines name drafts and objectors, which belong to the debate.
     for text in texts if council in item.path and shares_debate(council) else ():
         changes += await summarize_change(service, council, parse_operation_id(text.version), None)
-    return "\n\n".join(filter(None, (*(one.text for one in texts), *words))) or None, changes
+    base = _build_base(service, council, texts[0].version, texts[0].text) if len(texts) == 1 else None
+    return "\n\n".join(filter(None, (*(one.text for one in texts), *words))) or None, changes, base
+
+
+def _build_base(service: CouncilSource, council: Council, version: str, text: str | None) -> SuggestionBase | None:
+    id = parse_operation_id(version)
+    if not text or not can_propose_up(council, id) or carries_data(service, council, id):
+        return None
+    title, _ = read_wording(service, council, id)
+    name = PeopleNames(service, council).council(council.id)
+    return None if title is None else SuggestionBase(version, title, name, len(text))
 
 
 def _list_arguments(tiers: Sequence[SubjectReader]) -> list[CommuneArguments]:

@@ -33,6 +33,12 @@ def map_destinations(service: CouncilSource, home: Council) -> dict[bytes, str]:
     return {id: PeopleNames(service, way.below).council(id) for id, way in _map_ways(service, home).items()}
 
 
+def find_amended_council(service: CouncilSource, home: Council, destination: bytes) -> Council | None:
+    """Return the council above that has `destination` as a version of a text. None for any other destination."""
+    above = (service.councils[id] for id in _map_ways(service, home) if id in service.councils)
+    return next((one for one in above if destination in one.talk.proposal_of), None)
+
+
 def may_reach_higher(service: CouncilSource, home: Council) -> bool:
     """Return whether one line of councils leads up from `home`, and leaves this node's logs above its parent."""
     ways = _map_ways(service, home)
@@ -52,6 +58,8 @@ def find_next_council(service: CouncilSource, home: Council, destination: bytes)
     """
     if destination == HIGHEST:
         return None if is_highest(home) else min(home.head.parents)
+    if (amended := find_amended_council(service, home, destination)) is not None:
+        destination = amended.id
     ways = _map_ways(service, home)
     if destination in ways:
         return ways[destination].first

@@ -7,6 +7,7 @@ from msgspec.structs import replace
 
 from node.engine.councils.foreign_subjects import find_subject
 from node.engine.councils.visitor_view import CouncilSource
+from node.formats.i18n.languages import Language
 from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.discussion.comment_texts import comment_text, list_edits
@@ -96,14 +97,8 @@ class SubjectReader:
         if (text := read_suggested_text(service, council, id)) is None:
             return
         base = council.talk.proposals[council.talk.proposal_of[suggestion.on]].versions[suggestion.on]
-        old = dict.fromkeys((attachment_text(service, council, base.id, base.body.text) or "").splitlines())
-        new = dict.fromkeys(text.splitlines())
-        if title := attachment_text(service, council, id, suggestion.title):
-            yield language.gettext("New title: “%(title)s”", title=title)
-        if removed := "\n".join(line for line in old if line and line not in new):
-            yield language.gettext("Old wording: “%(text)s”", text=removed)
-        if added := "\n".join(line for line in new if line and line not in old):
-            yield language.gettext("New wording: “%(text)s”", text=added)
+        old = attachment_text(service, council, base.id, base.body.text) or ""
+        yield from describe_changed_lines(old, text, attachment_text(service, council, id, suggestion.title), language)
 
     def _build(self, id: bytes, author: str, text: str | None, length: int) -> ForeignComment:
         folding = build_hiding_answer(self._service, self.council, self.names, id)
@@ -151,6 +146,18 @@ class SubjectReader:
                         for one in group[:MAX_ARGUMENTS]
                     ],
                 )
+
+
+def describe_changed_lines(before: str, after: str, title: str | None, language: Language) -> Iterator[str]:
+    """Yield a sentence each for a new title, the lines that a change removes, and those that it adds."""
+    old = dict.fromkeys(before.splitlines())
+    new = dict.fromkeys(after.splitlines())
+    if title:
+        yield language.gettext("New title: “%(title)s”", title=title)
+    if removed := "\n".join(line for line in old if line and line not in new):
+        yield language.gettext("Old wording: “%(text)s”", text=removed)
+    if added := "\n".join(line for line in new if line and line not in old):
+        yield language.gettext("New wording: “%(text)s”", text=added)
 
 
 def list_received_arguments(service: CouncilSource, council: Council, id: bytes) -> list[CommuneArguments]:

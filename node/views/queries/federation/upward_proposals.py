@@ -20,9 +20,16 @@ from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.discussion.alternatives import compute_wording_digest
 from node.views.queries.federation.councils_above import list_questions
 from node.views.queries.federation.departures import find_departure, get_earliest, is_before_departure, list_all_parents
-from node.views.queries.federation.destinations import HIGHEST, find_next_council, is_highest, map_destinations
+from node.views.queries.federation.destinations import (
+    HIGHEST,
+    find_amended_council,
+    find_next_council,
+    is_highest,
+    map_destinations,
+)
 from node.views.queries.federation.mandates import list_delegate_seats
 from node.views.queries.federation.matters import group_seats_by_matter
+from node.views.queries.federation.upward_suggestions import list_suggested_copies, map_amended_versions, read_wording
 from node.views.schemas.upward_proposals import LatestCopy, UpwardPlanAnswer, UpwardProposalAnswer
 from protocol.council.council import Council
 from protocol.council.discussion.anchors import Anchor
@@ -154,7 +161,12 @@ def build_upward_plan(
         raise Refused("upward-text", "Your council has no such text, or it was withdrawn or deleted.")
     requests = {about: one for about, one in _map_requests(service, home).items() if one.left_at is None}
     asked = {about.council: one.parent for about, one in requests.items() if about.on == version}
-    if home is council:
+    bases = (end for end in asked if find_amended_council(service, home, end))
+    base = next(bases, map_amended_versions(service, home).get(home.talk.proposal_of[version]))
+    is_plain = destination in asked or (home is not council and council.id in asked)
+    if base is not None and not is_plain:
+        ends = {base}
+    elif home is council:
         ends = {destination} if destination else set(asked or home.head.parents)
     elif destination and find_next_council(service, home, destination) == council.id:
         ends = {destination}
@@ -165,14 +177,22 @@ def build_upward_plan(
     if len(ends) != 1 or (parent := find_next_council(service, home, min(ends))) is None:
         problem = "several federations. Name one" if len(ends) > 1 else "no such federation"
         raise Refused("upward-parent", f"{home.charter.name} belongs to {problem}.")
+    amended = find_amended_council(service, home, min(ends))
+    if amended is not None and not can_propose_up(amended, min(ends)):
+        raise Refused("upward-text", "The text that this would change was withdrawn or deleted.")
+    if amended is not None and matter:
+        raise Refused("upward-matter", "A suggestion cannot change the subject of a text.")
     about = About(min(ends), version)
     status = _build_answer(service, home, about, requests.get(about, _Request(parent)))
     if status.title is None or find_missing_part(service, home, version):
         raise Refused("upward-missing", "A part of this text has not arrived, or was deleted.")
     above = {one.id for one, _ in list_delegate_seats(service, home, me)}
-    copied = _list_parts(service.councils[parent], parse_operation_id(status.copy)) if status.copy else []
+    is_suggested = amended is not None and amended.id == parent
+    copied = list[tuple[str, int]]()
+    if status.copy and not is_suggested:
+        copied = _list_parts(service.councils[parent], parse_operation_id(status.copy))
     is_delegate = home is not council or parent in above
-    is_moving = is_delegate and status.destination == status.parent
+    is_moving = is_delegate and status.destination == status.parent and not is_suggested
     matters = list(group_seats_by_matter(service.councils[parent])) if is_moving else []
     if matter and (home is council or not is_moving):
         raise Refused(
@@ -187,6 +207,7 @@ def build_upward_plan(
         files=list_operation_files(service, home, version),
         matters=matters,
         matter=matter and select_matter(matter, matters, status.parent_name),
+        changes_title=amended is not None and read_wording(service, amended, about.council)[0] != status.title,
     )
 
 
@@ -215,6 +236,9 @@ def _map_requests(service: CouncilSource, home: Council) -> dict[About, _Request
 
 def _find_way(service: CouncilSource, home: Council, destination: bytes) -> _Request | None:
     """Return the parent through which texts reach a destination, or did until a council on the way left."""
+    amended = find_amended_council(service, home, destination)
+    if amended is not None and not can_propose_up(amended, destination):
+        return None
     if (parent := find_next_council(service, home, destination)) is not None:
         return _Request(parent, left_at=find_departure(service, home, parent))
     for id in list_all_parents(home):
@@ -251,7 +275,15 @@ def _build_answer(
     copies = [] if parent is None or wording is None else _list_copies(service, home, parent, wording)
     if parent is not None and about.council == HIGHEST and _ends_in(service, parent, copies):
         about = About(parent.id, about.on)
-    found = [] if parent is None else _read_copies(service, parent, copies, about.council, request)
+    target = find_amended_council(service, home, about.council)
+    destination = about.council if target is None else target.id
+    if parent is None or wording is None:
+        found = []
+    elif parent is target:
+        suggested = list_suggested_copies(service, home, about.on, parent, about.council)
+        found = [_Copy(id, id, None, is_intact=True, is_done=True, withdrawn_at=None) for id in suggested]
+    else:
+        found = _read_copies(service, parent, copies, about.council, request)
     intact = [one for one in found if one.is_intact]
     moved = [one for one in intact if one.is_done]
     amended = [one for one in found if not one.is_intact and one.withdrawn_at is None]
@@ -263,7 +295,7 @@ def _build_answer(
     if parent is not None and followed is not None:
         reached = names.council(parent.id)
         latest = _describe_copy(names.council(parent.id), followed)
-        if parent.id == about.council:
+        if parent.id == destination:
             arrived = format_operation_id(followed.id) if moved else None
         elif parent.id not in below and (
             onward := _follow_onward(service, about, request, followed, (*below, home.id))
@@ -275,7 +307,7 @@ def _build_answer(
                 amended_in = onward.last_copy.amended_in or latest.amended_in
                 reached = onward.reached
                 latest = replace(onward.last_copy, amended_in=amended_in)
-    known = {} if about.council in service.councils else map_destinations(service, home)
+    known = {} if destination in service.councils else map_destinations(service, home)
     known[HIGHEST] = reached if arrived else names.language.gettext("the highest council")
     state: Literal["waiting", "taken up", "unknown"] = "taken up" if moved else "waiting"
     if parent is None or wording is None:
@@ -294,8 +326,9 @@ def _build_answer(
         state=state,
         copy=copy,
         changed=changed,
-        destination=format_operation_id(about.council),
-        destination_name=known.get(about.council) or names.council(about.council),
+        destination=format_operation_id(destination),
+        destination_name=known.get(destination) or names.council(destination),
+        amends=None if target is None else format_operation_id(about.council),
         reached=reached,
         arrived=arrived,
         last_copy=latest,

@@ -48,9 +48,11 @@ export async function publishTalk(context, { written }) {
 // talk: the id of the talk from which it is made, which then gets `link` as a comment
 // (node/views/queries/discussion/talks.py).
 // view: missing in the forms of features, which have no preview.
-export async function propose(context, { sources = "", talk, link, view }, formData, form, button) {
+// amends: present if it is a suggestion for a text above, whose wording the fields began with.
+export async function propose(context, { sources = "", talk, link, view, amends }, formData, form, button) {
   const written = await (view ? readPreview(form) : readForm(form)), isDraft = button.value === "draft";
   if (!written) return previewFirst(form);
+  if (amends && [form.elements.title, form.elements.text].every((field) => field.value.trim() === field.defaultValue.trim())) throw new Error("idle");
   if (isDraft && formData.get("matter")) throw new Error("subject");  // only a motion can name one
   if (!isDraft) checkSubjectChosen(form, formData);
   return sendText(context, "publishProposal", written, { sources, talk, link, isDraft, parent: button.dataset.parent, rule: formData.get("rule"), matter: formData.get("matter") });

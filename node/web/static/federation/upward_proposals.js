@@ -34,12 +34,16 @@ async function insistRidersSeen(parent, copy) {
   insistSeen(copy, await call(`/c/${parent}/agree/${copy}`, { seen: listSeen(copy, "") }));
 }
 
-// Copy the version to `parent`, and return the copy. In its destination, move its adoption; on the way there, ask the
-// next delegate. After a broken connection, the next press finds the copy and goes on.
+// Copy the version to `parent`, and return the copy. In its destination, move its adoption or suggest it; on the way
+// there, ask the next delegate. After a broken connection, the next press finds the copy and goes on.
 // matter: the subject in the destination; empty for none, and null if the page did not ask.
 async function copyUp(device, council, version, parent, destination, matter) {
-  const { plan: { status, files, matters }, salts } = await call(`/c/${council}/up/${destination}/${version}`, {});
+  const { plan: { status, files, matters, changes_title: changesTitle }, salts } = await call(`/c/${council}/up/${destination}/${version}`, {});
   const original = await readWording(council, version, salts), above = voice(device, parent);
+  if (status.amends && parent === destination) {
+    const body = { on: parseOperation(status.amends), text: 0, ...(changesTitle && { title: 1 }) };
+    return status.copy ?? above.say("proposal.suggest", body, { needs: [status.amends], files: changesTitle ? [original[1], original[0]] : [original[1]] });
+  }
   if (status.copy) insistMatches(!compare(encode(original), encode(await readWording(parent, status.copy, salts))));
   if (status.state === "taken up") return status.copy;
   if (parent === destination && (matter === null ? matters.length : matter && !matters.includes(matter))) throw new Error("subjects");
@@ -52,7 +56,7 @@ async function copyUp(device, council, version, parent, destination, matter) {
     await above.say("motion.move", { effect: { kind: "adopt", proposal: on, version: on, ...(matter && { matter }) } }, after);
   } else {
     await above.say("talk.draft", { on, draft: true }, after);
-    await proposeUp(above, { parent: destination, version: copy });
+    await proposeUp(above, { parent: status.amends ?? destination, version: copy });
   }
   return copy;
 }
