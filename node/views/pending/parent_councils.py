@@ -354,7 +354,7 @@ def _build_instruction_item(
         propose another vote.
     delegates: members who are not asked, since they have already voted in that ballot as delegates.
     """
-    proposed = list_proposed_instructions(snapshot.council, window.ballot.id)
+    proposed = list_proposed_instructions(snapshot.council, window.ballot.id, window.ballot.council)
     # Where a lead counts, the number that a decision needs is not what the answer waits for.
     best = proposed[0] if proposed and not does_lead_count(snapshot.service, snapshot.council, window.ballot) else None
     yes = frozenset[bytes]().union(*(option.yes - option.unaware for option in proposed if not option.idle))

@@ -35,7 +35,7 @@ def _ask_delegates(question: PassedQuestion) -> ActionRequest:
 
 def _ask_members(question: PassedQuestion) -> ActionRequest:
     home = question.home
-    proposed = list_proposed_instructions(home, question.id)
+    proposed = list_proposed_instructions(home, question.id, question.parent)
     is_met = any(len(one.yes) >= one.needed and not one.idle for one in proposed)
     is_decided = question.instruction is not None and not proposed
     asked = question.voters - list_supporters(home, question.id)

@@ -160,6 +160,8 @@ class AskedItem(_Heading, frozen=True):
     """A sentence on whether a member's answer binds anyone, and whom; null if no one can answer on this node now."""
     answer_time: AnswerTime | None = None
     """The deadline of this council's members; null whenever `binds` is."""
+    through: _Id | None = None
+    """The middle tier whose delegates get this commune's answer, unless the vote is `passed`; otherwise null."""
     obstacle: str | None = None
     """What keeps this commune's answer from counting two tiers up, and what helps; null if nothing is known to."""
     other_votes: list[_Id] = field(default_factory=list)

@@ -190,6 +190,8 @@ class TellingAnswer(Answer, frozen=True):
     """As in `AgreeingAnswer`."""
     implied: "TellingAnswer | None" = None
     """With a yes to the delegates' proposed answer: the steps by which the member gives that answer too."""
+    own_seat: "TellingAnswer | None" = None
+    """With an answer through a middle tier: the steps for the same answer, for a seat of the council's own."""
 
 
 class MotionAsked(Answer, frozen=True):

@@ -25,6 +25,7 @@ class Tier(BusyCouncil):
     reviewer: a commune that reviews its texts. It has a seat without a vote, and is not among those `below`.
     term: its delegate in `above`, as people decided. It is never read from a log.
     terms: all that it ever had.
+    second_seats: the seats here of councils that are also further down.
     """
 
     def __init__(self, name: str, *below: "Tier", size: int = 0, days: int = 7, reviewer: "Tier | None" = None) -> None:
@@ -38,6 +39,7 @@ class Tier(BusyCouncil):
         self.below = below
         self.reviewer = reviewer
         self.seat = b""
+        self.second_seats = dict[bytes, Tier]()
         self.above: Tier | None = None
         self.term: Term | None = None
         self.terms = list[Term]()
@@ -93,6 +95,8 @@ class Tier(BusyCouncil):
         for child in self.list_seated():
             if child.seat in self.council.head.seats:
                 carry_all(world, child.world, child.seat)
+        for seat in self.second_seats.keys() & self.council.head.seats.keys():
+            carry_all(world, self.second_seats[seat].world, seat)
         self.run_teller()
         for ballot, seat in list(list_unreported_standpoints(self.council, world.clock)):
             world.insert(world.draft(world.teller.seed, "seat.tell", {"ballot": ballot, "seat": seat}, (ballot,)))

@@ -24,7 +24,7 @@ from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.formatting import clean_text, indent, one_line, print_lines, print_notes, short_id
 from node.cli.terminal.selection import pick_operation
 from node.client import Client
-from node.client.motions import lacks_implied_answer, plan_motion
+from node.client.motions import MotionPlan, lacks_implied_answer, plan_motion
 from node.errors import Refused
 from node.formats.parsing.pledges import restore_question
 from node.views.messages.federation.head_counts import HEAD_NOTICE
@@ -38,6 +38,7 @@ if TYPE_CHECKING:
 
 _MAX_DENOMINATOR = 1_000_000
 IMPLIED_ANSWER = "Your yes also makes the proposed answer your own answer to that vote, in place of any earlier one."
+_SECOND_SEAT = "Your council also has a seat of its own in that vote. You give the same answer for both."
 
 
 def pick_parent_ballot(client: Client, mandate: MandateAnswer, query: str) -> BallotAnswer:
@@ -100,8 +101,12 @@ def summarize_binding(signer: Signer, binds: str | None) -> dict[str, str]:
 
 def summarize_implied(signer: Signer, effect: "Instruct") -> dict[str, str]:
     """Return the row of a summary that says which answer `instruct_seat` signs too. Empty if no one reads it."""
-    is_signed = is_at_terminal(signer.caller) and plan_motion(signer, effect).implied is not None
-    return {"Also": IMPLIED_ANSWER} if is_signed else {}
+    plan = plan_motion(signer, effect) if is_at_terminal(signer.caller) else None
+    return {} if plan is None or plan.implied is None else {"Also": _describe_implied(plan)}
+
+
+def _describe_implied(plan: MotionPlan) -> str:
+    return _SECOND_SEAT if plan.has_second_seat else IMPLIED_ANSWER
 
 
 def warn_of_missing_answer(signer: Signer, motion: MotionAnswer) -> None:
@@ -139,7 +144,7 @@ def instruct_seat(
     if plan.implied is not None:
         show_reasons(signer, plan.implied)
         if not is_at_terminal(signer.caller) and not signer.caller.as_json:
-            print_notes([IMPLIED_ANSWER])
+            print_notes([_describe_implied(plan)])
     _note_second_reason(signer, effect, plan.motions)
     try:
         (motion,) = confirm_and_sign(signer, [plan], params["reason"])

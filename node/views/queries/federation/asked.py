@@ -122,6 +122,7 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
         _add_discussion(service, home, answer),
         deciding_votes=[format_operation_id(one.id) for one in deciding],
         obstacle=obstacle or None,
+        through=None if tier is None or tier.middle is home else format_operation_id(tier.middle.id),
         other_votes=[one.id for one in other_votes],
         binds=None if force is None else describe_answer_force(force, names.language),
         answer_time=None if window is None else window.time,

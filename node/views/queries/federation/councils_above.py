@@ -93,6 +93,21 @@ def list_questions(service: CouncilSource, home: Council) -> Iterator[tuple[Coun
                 yield parent, ballot
 
 
+def find_direct_ballot(service: CouncilSource, home: Council, id: bytes) -> Ballot | None:
+    """Return a parent's ordinary ballot if the commune `home` can instruct a seat of its own in it now.
+
+    A commune with seats in a district and in its region is asked about the same ballot through the district too.
+    """
+    for parent in () if home.head.refers else _list_parents(service, home):
+        ballot = parent.box.running.get(id)
+        if ballot is None or ballot.endorsing or ballot.drawn or ballot.body.hidden:
+            continue
+        seats = parent.branch.seats_of(home.id)
+        if any(seat in ballot.roll and seat in parent.head.members for seat in seats):
+            return ballot if takes_votes(service, parent, ballot) else None
+    return None
+
+
 def _has_vote(home: Council, ballot: Ballot) -> bool:
     return any(member.seat is not None and member.person == home.id for member in ballot.roll.values())
 

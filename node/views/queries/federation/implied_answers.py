@@ -12,8 +12,10 @@ from node.engine.federation.lead_conditions import does_lead_count
 from node.views.messages.federation.waiting_effects import find_asked_effect
 from node.views.queries.ballots.ballot_states import takes_votes
 from node.views.queries.federation.answer_delivery import list_receiving_ballots
+from node.views.queries.federation.councils_above import find_direct_ballot
 from node.views.schemas import AgreeingAnswer
 from protocol.codec import encode
+from protocol.council.council import Council
 from protocol.council.epoch.leading_answers import is_answer
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
@@ -45,6 +47,16 @@ def find_answer_with(service: CouncilSource, signed: object) -> Instruct | None:
     return None if ballot is None else find_implied_answer(service, ballot)
 
 
+def find_own_seat_answer(service: CouncilSource, home: Council, signed: object) -> Instruct | None:
+    """Return the same answer for the commune's own seat, if `signed` answers that vote through a middle tier."""
+    if not isinstance(signed, Instruct):
+        return None
+    ballot = find_direct_ballot(service, home, signed.ballot)
+    if ballot is None or ballot.council == signed.parent:
+        return None
+    return Instruct(ballot.council, ballot.id, signed.split, signed.allowed)
+
+
 def find_answer_in_vote(service: CouncilSource, ballot: Ballot, choice: object) -> Instruct | None:
     """Return the answer that a member signs with her vote in a commune's ballot on it, or None.
 
@@ -61,7 +73,7 @@ def find_answer_in_vote(service: CouncilSource, ballot: Ballot, choice: object) 
     return effect if any(does_lead_count(service, home, one) for one in running) else None
 
 
-def add_implied_answer(service: CouncilSource, signed: object, plan: AgreeingAnswer) -> AgreeingAnswer:
+def add_implied_answer(service: CouncilSource, home: Council, signed: object, plan: AgreeingAnswer) -> AgreeingAnswer:
     """Return the plan for the effect `signed`, with the answer that goes with it."""
-    implied = find_answer_with(service, signed)
+    implied = find_answer_with(service, signed) or find_own_seat_answer(service, home, signed)
     return plan if implied is None else replace(plan, implied=encode(implied.data()))

@@ -103,28 +103,33 @@ class ProposedInstruction(NamedTuple):
     reasons: tuple[str, ...] = ()
 
 
-def list_instruction_motions(council: Council, ballot: bytes) -> list[Motion]:
+def list_instruction_motions(council: Council, ballot: bytes, parent: bytes | None = None) -> list[Motion]:
     """List the open motions on how the council votes in a parent council's ballot.
 
     The one with the most support comes first.
+
+    parent: list only those for the seat in this council. A commune can answer one ballot through two.
     """
     motions = [
         motion
         for motion in group_twins(council).pending
         if isinstance(motion.effect, Instruct)
         and motion.effect.ballot == ballot
+        and parent in (None, motion.effect.parent)
         and find_superseded_reason(council, motion) is None
     ]
     return sorted(motions, key=lambda motion: (-len(council.count(motion).yes), motion.id))
 
 
-def list_proposed_instructions(council: Council, ballot: bytes) -> list[ProposedInstruction]:
+def list_proposed_instructions(
+    council: Council, ballot: bytes, parent: bytes | None = None
+) -> list[ProposedInstruction]:
     """List the votes that members want their council to cast in a parent council's ballot, each once.
 
-    The one with the most support comes first.
+    The one with the most support comes first. parent: as for `list_instruction_motions`.
     """
     choices: list[ProposedInstruction] = []
-    for motion in list_instruction_motions(council, ballot):
+    for motion in list_instruction_motions(council, ballot, parent):
         count = council.count(motion)
         effect = motion.effect
         assert isinstance(effect, Instruct)
@@ -151,7 +156,7 @@ def _is_same_instruction(effect: object, other: Instruct) -> bool:
 
 def count_needed_answers(home: Council, parent: bytes, ballot: bytes) -> int:
     """Return how many members have to give the same answer to a ballot above, for it to become an instruction."""
-    if proposed := list_proposed_instructions(home, ballot):
+    if proposed := list_proposed_instructions(home, ballot, parent):
         return proposed[0].needed
     motion = Motion(b"", home.head.number, Instruct(parent, ballot, [(1, 1, "yes")]), {})
     return add_door_to_count(home.head, motion, count_assents(home.head, motion)).needed

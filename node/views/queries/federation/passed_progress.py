@@ -123,7 +123,7 @@ def _describe_home(question: PassedQuestion) -> Iterator[str]:
     if question.standing is not None:
         yield from filter(None, (question.standing.summary, describe_counts(question.standing, language)))
         return
-    proposed = list_proposed_instructions(question.home, question.id) if question.is_open else []
+    proposed = list_proposed_instructions(question.home, question.id, question.parent) if question.is_open else []
     counts = [(one.effect.split[0][2], len(one.yes), one.needed) for one in proposed if len(one.effect.split) == 1]
     decided = read_whole_answer(question.instruction)
     yield from describe_own_answers(decided, counts, language, is_open=question.is_open)

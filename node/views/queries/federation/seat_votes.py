@@ -395,7 +395,7 @@ def _list_wishes(service: CouncilSource, child: bytes, ballot: Ballot, question:
     if child_council is None:
         return []
     wishes = []
-    for wish in list_proposed_instructions(child_council, ballot.id):
+    for wish in list_proposed_instructions(child_council, ballot.id, ballot.council):
         split = tuple((Fraction(part, whole), choice) for part, whole, choice in wish.effect.split)
         text = describe_instruction(question, Instruction(0, split, tuple(wish.effect.allowed)))
         wishes.append(SeatWish(text, len(wish.yes), wish.needed))

@@ -25,6 +25,7 @@ from node.views.queries.federation.answer_tallies import (
     map_tier_answers,
     map_tier_votes,
 )
+from node.views.queries.federation.councils_above import find_direct_ballot
 from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
 from node.views.queries.federation.passed_questions import is_left_to_tellers
@@ -269,8 +270,11 @@ def list_tier_questions(service: CouncilSource, home: Council, only: bytes | Non
                     get_ballot_question(above.body, above.charter), PledgeRound
                 )
                 has_vote = any(one.seat is not None and one.person == middle.id for one in above.roll.values())
+                question = TierQuestion(service, origin, above, middle)
+                if find_direct_ballot(service, home, above.id) and not question.is_open:
+                    continue  # The commune can still instruct its own seat.
                 if has_vote and (middle is home or is_for_communes):
-                    yield TierQuestion(service, origin, above, middle)
+                    yield question
 
 
 def find_tier_question(service: CouncilSource, home: Council, id: bytes) -> TierQuestion | None:

@@ -2,7 +2,7 @@
 
 from msgspec.structs import replace
 
-from node.views.queries.federation.implied_answers import find_answer_in_vote, find_answer_with
+from node.views.queries.federation.implied_answers import find_answer_in_vote, find_answer_with, find_own_seat_answer
 from node.views.queries.motions.motion_drafts import build_motion_plan
 from node.views.schemas.mandates import TellingAnswer
 from node.web.seen_terms import list_unread_motions
@@ -14,6 +14,11 @@ from protocol.ids import parse_operation_id
 def plan_implied_answer(visit: Visit, signed: Instruct, seen: str) -> TellingAnswer | None:
     """Return the steps for the answer that goes with `signed`, or None. seen: the keys of what the form showed."""
     return _plan_answer(visit, find_answer_with(visit.service, signed), seen)
+
+
+def plan_own_seat_answer(visit: Visit, signed: Instruct, seen: str) -> TellingAnswer | None:
+    """Do as `plan_implied_answer` for the commune's own seat in a vote that `signed` answers through a middle tier."""
+    return _plan_answer(visit, find_own_seat_answer(visit.service, visit.council, signed), seen)
 
 
 def plan_voted_answer(visit: Visit, ballot: str) -> TellingAnswer | None:

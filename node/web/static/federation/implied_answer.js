@@ -17,6 +17,13 @@ export async function planImplied(council, endorsement, plan) {
   return planAnswer(council, { ...proposed, parent: unhex(asking.council) }, plan);
 }
 
+// Return the checked steps that give `choice` for the commune's own seat too, in a vote that a middle tier passes down.
+export async function planOwnSeat(council, ballot, choice, plan) {
+  const above = await findForeign(council, parseOperation(ballot));
+  insistMatches(above?.kind === "ballot.open" && !above.body.endorses);
+  return planAnswer(council, { parent: unhex(above.council), ballot: parseOperation(ballot), split: [[1, 1, choice]] }, plan);
+}
+
 // Sign the answer that goes with a vote in one of this council's ballots, if any does. A sealed vote must not show.
 export async function signVotedAnswer({ path, council, say }, ballot, choice) {
   if (!["yes", "agree"].includes(choice)) return;
