@@ -30,25 +30,31 @@ async def answer(region, who, vote, choice):
     return told
 
 
+async def seat_in_region(region, barn):
+    """Give a commune of North its own seat in Riverland, and return that."""
+    top = region.top
+    await region.enact(barn, {"kind": "join", "parent": top.council.id})
+    form, mover = build_application(barn.world), top.list_acting()[0]
+    key = mover.device_seed(top.get_device(mover))
+    application = top.world.draft(key, "seat.apply", form["body"], contents=form["contents"])
+    top.world.insert(application)
+    seat = application.operation.id
+    top.second_seats[seat] = barn
+    sign_motion(top, top.list_acting(), {"kind": "seat", "application": seat}, seat)
+    await region.wait()
+    for district in top.below:
+        (relay,) = district.council.box.running
+        for commune in district.below:
+            sign_motion(commune, commune.people, build_instruction(district, relay, "yes"))
+    await region.wait(15 * DAY)
+    assert seat in top.council.head.seats
+    return seat
+
+
 async def test_one_answer_instructs_both_seats_and_a_late_one_the_communes_own(tmp_path):
     async with open_region(tmp_path) as region:
         top, north, barn = region.top, region.top.below[0], region.communes[1]
-        await region.enact(barn, {"kind": "join", "parent": top.council.id})
-        form, mover = build_application(barn.world), top.list_acting()[0]
-        key = mover.device_seed(top.get_device(mover))
-        application = top.world.draft(key, "seat.apply", form["body"], contents=form["contents"])
-        top.world.insert(application)
-        seat = application.operation.id
-        top.second_seats[seat] = barn
-        sign_motion(top, top.list_acting(), {"kind": "seat", "application": seat}, seat)
-        await region.wait()
-        for district in top.below:
-            (relay,) = district.council.box.running
-            for commune in district.below:
-                sign_motion(commune, commune.people, build_instruction(district, relay, "yes"))
-        await region.wait(15 * DAY)
-        assert seat in top.council.head.seats
-
+        seat = await seat_in_region(region, barn)
         plain = open_vote(top, 14)
         options = open_vote(top, 14, {"rule": "approval/1", "options": ["Battery", "Van"]})
         late = open_vote(top, 14)
