@@ -7,6 +7,7 @@ import trio
 from playwright.sync_api import expect
 
 from tests.life.tiers.district_answers import FERRY, open_vote
+from tests.life.tiers.passed_votes import open_answer_ballots
 from tests.life.tiers.region import open_region
 from tests.life.tiers.test_two_seats import seat_in_region
 from tests.pages.halls import open_pending_item
@@ -20,7 +21,7 @@ async def found_region(folder):
         await seat_in_region(region, region.communes[1])
         region.top.world.clock = time.time_ns() // 1_000_000 - 60_000
         open_vote(region.top, 14)
-        await region.wait()
+        await open_answer_ballots(region)
         return region
 
 

@@ -2,11 +2,13 @@
 
 import pytest
 
+from node.views.pending.inbox import list_inbox_items
 from node.views.queries.ballots.ballot_results import find_counted_votes
 from node.views.queries.federation.instructions import own_instruction
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.busy.phones import sign, sign_motion
 from tests.life.tiers.district_answers import open_vote
+from tests.life.tiers.passed_votes import open_answer_ballots
 from tests.life.tiers.region import build_instruction, open_region
 from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.federations.federations import build_application
@@ -58,7 +60,13 @@ async def test_one_answer_instructs_both_seats_and_a_late_one_the_communes_own(t
         plain = open_vote(top, 14)
         options = open_vote(top, 14, {"rule": "approval/1", "options": ["Battery", "Van"]})
         late = open_vote(top, 14)
+        await open_answer_ballots(region)
         await region.wait(HOUR)
+        service = region.hall.node.service
+        me = barn.council.head.persons()[barn.people[1].key]
+        items = list_inbox_items(service, service.councils[barn.council.id], me)
+        asked = [parse_operation_id(one.id) for one in items if one.kind == "instruct"]
+        assert sorted(asked) == sorted([plain, options, late])
         for vote, first, choice in ((plain, "yes", "no"), (options, [0], [1])):
             page = await region.read(barn.people[1], f"/question/{format_operation_id(vote)}")
             assert "You give the same answer for both." in " ".join(page.read())
