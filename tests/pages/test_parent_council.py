@@ -65,7 +65,7 @@ def test_members_instruct_their_delegate(phones: Phones, hall: RunningHall) -> N
     hal.get_by_role("radio", name="Yes", exact=True).check()
     hal.locator("#our-answer").get_by_role("button", name="Send").click()
     expect(hal.locator("#wishes")).to_contain_text("Yes")
-    expect(hal.locator("#wishes")).not_to_contain_text("No ")
+    expect(hal.locator("#wishes")).not_to_contain_text(re.compile(r"No\s*\d"))
     put_phone_away(hal)
     fay = phones.of(FAY, council="Mill Row")
     fay.goto(question)
