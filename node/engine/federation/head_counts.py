@@ -19,6 +19,7 @@ from protocol.council.federation.seat_votes import Standpoint
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
 from protocol.ids import Membership, digest
+from protocol.light_client.instruction import compute_standpoint_id
 from protocol.tellers.ballot_close import CastVote
 
 
@@ -34,10 +35,10 @@ class HeadCount(msgspec.Struct, frozen=True):
 
 
 class HeadReport(NamedTuple):
-    """A head count, with the key of the node that signed it. `count` is None if it cannot be read."""
+    """A head count, with the key of the node that signed it. `heads` is None if it cannot be read."""
 
     node: bytes
-    count: HeadCount | None
+    heads: HeadCount | None
 
 
 _READ_REPORTS: Final = WeakKeyDictionary[Council, dict[bytes, HeadReport]]()
@@ -71,13 +72,16 @@ def find_standpoint(ballot: Ballot, cast: CastVote) -> Standpoint | None:
 def find_answer_entry(child: Council, above: Ballot, point: Standpoint) -> InstructEntry | LeadEntry | None:
     """Return the entry by which a member council gave its answer `point`. None if its log here lacks that epoch."""
     links = child.branch.links
-    if point.number >= len(links) or not point.is_read_from(links[point.number]):
+    if point.number >= len(links):
+        return None
+    if point.id != compute_standpoint_id(point.seat, links[point.number].digest, point.question, is_lead=point.is_lead):
         return None
     subject = above.council, point.question or above.id
     for number, entry in reversed(list_entries(child, "lead" if point.is_lead else "instruct")):
         is_earlier = number <= point.number
         if is_earlier and entry["kind"] in ("lead", "instruct") and (entry["parent"], entry["ballot"]) == subject:
-            return entry
+            found: InstructEntry | LeadEntry = entry
+            return found
     return None
 
 

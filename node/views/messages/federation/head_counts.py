@@ -1,9 +1,11 @@
 """Say how many communes and members stand behind a federation's result."""
 
 from collections.abc import Iterator, Sequence
+from copy import copy
 from typing import Final
 
 from node.formats.i18n.languages import Language, gettext_noop
+from node.views.schemas.ballots import ResultLine
 from node.views.schemas.head_counts import HeadLine, HeadRow
 
 OWN_FIGURES: Final = gettext_noop("Each commune supplies its own figures. They are minimums.")
@@ -38,6 +40,21 @@ _SOURCE_TEXTS: Final = {
     ("delegate", True): gettext_noop("%(answer)s, by delegates alone."),
 }
 """(whose answer it was, whether the council is a federation) -> the answer."""
+_WEIGHT_TEXTS: Final = {
+    "%(yes)s of %(whole)s did.": gettext_noop("By weight, that was %(yes)s of %(whole)s."),
+    "%(voted)s of %(people)s did.": gettext_noop("By weight, that was %(voted)s of %(people)s."),
+    "%(blocks)s of %(voted)s cannot live with it.": gettext_noop("By weight, %(blocks)s of %(voted)s cannot live with it."),
+}  # fmt: skip
+"""A sentence about a count of people -> its counterpart for weights."""
+
+
+def adapt_to_weights(language: Language, result: ResultLine | None) -> Language:
+    """Return a language in which the sentences about this result's count say if its figures are weights."""
+    if result is None or not result.by_weight:
+        return language
+    adapted = copy(language)
+    adapted.replacements = {**language.replacements, **_WEIGHT_TEXTS}
+    return adapted
 
 
 def describe_councils(total: HeadLine, language: Language) -> str:

@@ -20,7 +20,7 @@ from node.views.messages.ballots.budget_results import (
 from node.views.messages.ballots.count_rounds import describe_threshold
 from node.views.messages.ballots.vote_counts import describe_count_chart
 from node.views.messages.effects import describe_effect
-from node.views.messages.federation.head_counts import WEIGHTS_NOTE
+from node.views.messages.federation.head_counts import WEIGHTS_NOTE, adapt_to_weights
 from node.views.messages.reader_context import capitalize
 from node.views.queries.ballots import ballots
 from node.views.queries.motions.committee_elections import describe_seats_at_stake, match_members, read_subject
@@ -62,7 +62,7 @@ def explain_result(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> dict[s
     voters wanted it, and how much money was missing. `steps` lists what members can do next (`NextStep`).
     """
     assert answer.result is not None
-    language = get_reader(visit).language
+    language = adapt_to_weights(get_reader(visit).language, answer.brief)
     result = answer.result.result
     if not _is_budget_result(answer):
         reasons = [*list_weight_notes(answer, language), *describe_threshold(answer.question, result, language)]

@@ -16,6 +16,7 @@ from node.views.messages.federation.head_counts import HEAD_NOTICE
 from node.views.messages.reader_context import Reader
 from node.views.queries.ballots.ballots import build_ballot_answer
 from node.views.queries.federation import head_counts as head_queries
+from node.views.queries.federation.answer_totals import get_answer_totals
 from node.views.queries.federation.head_counts import build_head_counts, build_tier_counts
 from node.views.queries.federation.report_exchange import write_report
 from node.views.queries.federation.result_reports import decode_report
@@ -31,6 +32,7 @@ from protocol.counting.sortition import Pool
 from protocol.ids import format_operation_id
 from tests.support.councils.real_charters import HOUR, PLAIN
 from tests.support.councils.small_councils import wire
+from tests.support.federations.answering_towers import AnsweringTower
 from tests.support.federations.counted_federations import (
     count_votes,
     give_answers,
@@ -145,7 +147,7 @@ def check_words(text, notes):
     words = {"lead": "its leading answer", "decision": "its decision", "delegate": "by its delegate alone"}
     assert labels == [words.get(one.source, "No vote") for one in notes], text
     assert set(re.findall(r"(\d+) of (\d+) communes (?:said|voted)", text)) <= {(str(count_voting(notes)), "3")}, text
-    assert not re.search(r"Approved, \d|\d\d for, \d|\d\d votes cast|\d members can vote", text), text
+    assert not re.search(r"Approved, \d|\d\d for, \d|\d\d of \d\d did|\d\d votes cast|\d members can vote", text), text
 
 
 def check_answer(answer, notes):
@@ -319,3 +321,25 @@ async def test_members_are_told_before_they_answer(tmp_path, is_approval):
         await hall.node.service.submit(list_logs(question.top))
         page = await hall.page(commune.people[1], f"/question/{format_operation_id(question.id)}")
         assert HEAD_NOTICE in page
+
+
+@pytest.mark.parametrize("rules", [WITHOUT_LEADS, LEAD_RULES])
+async def test_middle_tiers_answers_are_not_called_advice_and_the_result_has_its_rows(tmp_path, rules):
+    tower = AnsweringTower(tmp_path, 3, rules)
+    home, middle, _ = tower.tiers
+    tower.open_vote()
+    await tower.pass_down()
+    tower.answer("no")
+    async with open_pages(tmp_path / "hall", home.world) as hall:
+        service = hall.node.service
+        await service.submit(list_logs(*tower.tiers))
+        summary = get_answer_totals(service, service.councils[middle.id], tower.vote).summary
+        assert summary.startswith("One of our communes answered. Added up, our answers give: No.")
+        assert "that is our vote" in summary
+        tower.count(1)
+        tower.count(2)
+        home.world.clock = tower.top.world.clock
+        await service.submit(list_logs(*tower.tiers))
+        page = plain_page_text(await hall.page(home.people[0], f"/question/{format_operation_id(tower.vote)}"))
+        assert "1 of 1 communes said no." in page
+        assert "No, its decision." in page
