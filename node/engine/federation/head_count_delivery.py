@@ -67,7 +67,8 @@ class _Report(NamedTuple):
 class HeadCountCarrier(TellerTask[_Report]):
     """Writes head counts one tier up, once a ballot there has its result.
 
-    Questions from before `START_FACT` are never reported, since their members were not told.
+    Questions from before `START_FACT` are never reported, since their members were not told. Nor are those from before
+    this teller's term, when the council may have had an older release.
 
     host_seed: the node's secret key, with which it signs in the parent's log.
     """
@@ -113,11 +114,8 @@ class HeadCountCarrier(TellerTask[_Report]):
     def _list_recent_ballots(self, parent: Council) -> Iterator[Ballot]:
         oldest = self._service.clock() - _REPORTING_MS
         for ballot in parent.box.ballots.values():
-            if ballot.final is not None and ballot.final.time > oldest and self._may_report(parent, ballot):
+            if ballot.final is not None and ballot.final.time > oldest and _may_report(parent, ballot, self._start):
                 yield ballot
-
-    def _may_report(self, council: Council, ballot: Ballot) -> bool:
-        return not (ballot.secret or ballot.body.hidden) and council.time_of(ballot.id) >= self._start
 
     def _find_missing(self, council: Council, parent: Council, ballot: Ballot, point: Standpoint) -> _Report | None:
         # A question from further up has a ballot on each answer. Only that on the council's own gets a figure.
@@ -128,7 +126,8 @@ class HeadCountCarrier(TellerTask[_Report]):
         if len(own) >= (_MAX_REPORTS if council.head.seats else 1):
             return None
         count = self._count_heads(council, ballot, point)
-        if count is None or count in (*own[-1:], read_head_count(service, parent, ballot, point.seat)):
+        # It also repeats another teller's figure, which that one could otherwise raise once the reporting has ended.
+        if count is None or count in own[-1:]:
             return None
         return _Report(council.id, ballot.id, parent.id, point.seat, count, len(own))
 
@@ -136,13 +135,17 @@ class HeadCountCarrier(TellerTask[_Report]):
         """Count from a council's own log who gave its answer. None if that may not be told, or is not known."""
         entry = find_answer_entry(council, above, point)
         question = point.question or above.id
-        if entry is None or self._map_answers(council, question, self._start - 1):
+        start = max(self._start, _find_term_start(council, self._key))
+        is_new = _may_report(self._service.councils[above.council], above, start)
+        if entry is None or not is_new or self._map_answers(council, question, start - 1):
             return None
         own = find_deciding_ballot(council, entry)
-        if "record" in entry and (own is None or not self._may_report(council, own)):
+        if "record" in entry and (own is None or not _may_report(council, own, start)):
             return None
         assert above.final is not None
-        answers = self._map_answers(council, question, min(above.current.deadline, above.final.time))
+        # The parent's clock may be behind, which must not leave out those whose answers it has counted.
+        end = max(min(above.current.deadline, above.final.time), get_epoch_time(council, point.number))
+        answers = self._map_answers(council, question, end)
         whole = _list_whole_choices(entry)
         people = {who for who, choice in answers.items() if choice in whole}
         if not point.is_lead:  # A lead's entry still lists those who have since changed their answers.
@@ -195,6 +198,18 @@ def _load_start(service: CouncilService) -> int:
     start = max([service.clock(), *(get_epoch_time(one, one.head.number) for one in service.councils.values())])
     service.save_fact(START_FACT, str(start).encode())
     return start
+
+
+def _find_term_start(council: Council, key: bytes) -> int:
+    """Return when the present term of the teller with this key began, in ms. 0 if it has served since the founding."""
+    for link in reversed(council.branch.links[:-1]):
+        if all(teller.key != key for teller in link.tellers):
+            return get_epoch_time(council, link.number + 1)
+    return 0
+
+
+def _may_report(council: Council, ballot: Ballot, start: int) -> bool:
+    return not (ballot.secret or ballot.body.hidden) and council.time_of(ballot.id) >= start
 
 
 def _list_whole_choices(entry: InstructEntry | LeadEntry) -> list[Any]:

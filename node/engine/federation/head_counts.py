@@ -125,11 +125,11 @@ def _decode_count(data: bytes) -> HeadCount | None:
 def read_head_count(service: CouncilSource, council: Council, ballot: Ballot, seat: bytes) -> HeadCount | None:
     """Return the lowest of the latest head counts of a seat's tellers, so that an honest one prevents inflation.
 
-    None if there is none, or if one of them is unreadable or has more people than the seat.
+    None if there is none, or if one of them is unreadable, has more people than the seat, or has all of them behind.
     """
     people = count_seat_people(ballot, seat)
     latest = dict(list_reports(service, council, ballot, seat))
-    valid = [one for one in latest.values() if one is not None and one.behind + one.unknown <= people]
+    valid = [one for one in latest.values() if one is not None and one.behind + max(one.unknown, 1) <= people]
     if len(valid) < len(latest):
         return None
     return min(valid, key=lambda one: (one.behind, one.unknown), default=None)

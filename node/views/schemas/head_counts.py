@@ -57,7 +57,7 @@ class HeadRow(Answer, frozen=True):
     is_federation: bool = False
     """True if the council has shown that it has member councils itself."""
     councils: "list[HeadRow]" = field(default_factory=list)
-    """A federation's own member councils, if its log is on this node and it shares its debate with them."""
+    """A federation's own member councils, if its log is on this node and it shares its debate with the reader."""
 
 
 class HeadCounts(Answer, frozen=True):

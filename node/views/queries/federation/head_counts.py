@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from node.engine.councils.history_index import list_instructing_ballots
 from node.engine.councils.passed_questions import read_instruction, shares_debate
-from node.engine.councils.visitor_view import CouncilSource
+from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.engine.federation.head_counts import (
     HeadCount,
     count_seat_people,
@@ -147,6 +147,14 @@ def _find_source(point: Standpoint | None, count: HeadCount | None) -> Literal["
     return "lead" if point.is_lead else "decision"
 
 
+def _is_shared_with_reader(service: CouncilSource, middle: Council) -> bool:
+    """Return whether a middle tier shares its debate with a view's readers. A server also has other people's logs."""
+    if not isinstance(service, VisitorView) or middle.charter.visibility == "public":
+        return shares_debate(middle)
+    is_below = any(link.council == service.home for link in middle.head.seats.values())
+    return service.home == middle.id or (is_below and shares_debate(middle))
+
+
 class _RowBuilder:
     """Builds the rows for one ballot, and for the ballots by which middle tiers found their answers to it.
 
@@ -202,9 +210,11 @@ class _RowBuilder:
         return replace(row, behind=count.behind if _has_figure(count) else None, unknown=count.unknown)
 
     def _list_rows_below(self, ballot: Ballot, point: Standpoint) -> list[HeadRow]:
-        """List the rows of the vote by which a middle tier answered. Empty if it keeps its debate to itself."""
+        """List the rows of the vote by which a middle tier answered. Empty unless the reader may see them."""
         middle = self._service.councils.get(ballot.roll[point.seat].person)
-        if middle is None or not middle.head.seats or middle.id in self._visited or not shares_debate(middle):
+        if middle is None or not middle.head.seats or middle.id in self._visited:
+            return []
+        if not _is_shared_with_reader(self._service, middle):
             return []
         self._visited.add(middle.id)
         entry = find_answer_entry(middle, ballot, point)

@@ -30,8 +30,10 @@ from protocol.counting.elections import (
 from protocol.counting.rules import COUNTING_RULES
 from protocol.counting.sortition import Pool
 from protocol.ids import format_operation_id
+from tests.attacks.councils import new_tellers
 from tests.support.councils.real_charters import HOUR, PLAIN
-from tests.support.councils.small_councils import wire
+from tests.support.councils.restored_councils import carry_all
+from tests.support.councils.small_councils import Teller, World, wire
 from tests.support.federations.answering_towers import AnsweringTower
 from tests.support.federations.counted_federations import (
     count_votes,
@@ -44,6 +46,7 @@ from tests.support.federations.counted_federations import (
 from tests.support.federations.lead_questions import Commune, Question
 from tests.support.federations.leads import LEAD_RULES, WITHOUT_LEADS, build_answer, federate, found_commune
 from tests.support.federations.passed_arguments import repeat
+from tests.support.federations.towers import set_clocks
 from tests.support.harness.planted_code import plant
 from tests.support.pages.page_client import open_pages, plain_page_text
 
@@ -223,6 +226,64 @@ async def test_report_is_written_once_and_never_for_a_question_from_before_the_u
     assert await write_reports(tmp_path, barn, valley, start=None) == []
 
 
+async def test_answers_that_counted_are_reported_if_the_parents_clock_is_behind(tmp_path):
+    commune = Commune(8)
+    question = Question(commune)
+    commune.world.clock = question.top.world.clock + HOUR // 2
+    for person in commune.people[:3]:
+        commune.world.move(person, question.build_answer("yes"))
+    World.epoch(commune.world, commune.world.clock)
+    assert question.count() == "yes"
+    (report,) = await write_reports(tmp_path, commune.tier, question.top)
+    assert json.loads(report.contents[0].data) == {"behind": 3, "unknown": 0}
+
+
+async def test_teller_reports_although_another_has_given_the_same_figure(tmp_path):
+    commune = Commune(8, tellers=4)
+    question = Question(commune)
+    question.answer(range(3), "yes")
+    set_clocks(question.tiers)
+    question.count()
+    top = question.top
+    subject = compute_report_subject(question.id)
+    body = {"council": top.id, "on": subject, "source": subject, "seat": top.seats[0]}
+    repeat(top.world, commune.world.tellers[-1].name, body, '{"behind":3,"unknown":0}')
+    reports = await write_reports(tmp_path, commune.tier, top)
+    repeat(top.world, commune.world.tellers[-1].name, body, '{"behind":7,"unknown":0}')
+    async with open_pages(tmp_path / "hall", top.world) as hall:
+        service = hall.node.service
+        await service.submit(list(map(wire, reports)))
+        council = service.councils[top.id]
+        assert read_head_count(service, council, council.box.ballots[question.id], top.seats[0]) == HeadCount(3, 0)
+
+
+@pytest.mark.parametrize("is_earlier", [True, False])
+async def test_new_teller_reports_only_on_questions_from_its_own_term(tmp_path, is_earlier):
+    barn = found_commune("Barn", 8)
+    valley = federate(barn, name="Valley")
+    hand_over(valley)
+
+    def move_to_host():
+        set_clocks([barn, valley])
+        host = Teller("Host")
+        motion = barn.world.move(barn.people[0], {"kind": "tellers", **new_tellers(barn.world.council, host).data()})
+        for person in barn.people[1:]:
+            barn.world.assent(person, motion)
+        World.epoch(barn.world, barn.world.clock)
+        barn.world.tellers = (host,)
+        carry_all(valley.world, barn.world, valley.seats[0])
+        valley.world.epoch()
+
+    if is_earlier:
+        move_to_host()
+    ballot = open_vote(valley, PLAIN)
+    give_answers(valley, 0, ballot, range(3), "yes")
+    count_votes(valley, [ballot])
+    if not is_earlier:
+        move_to_host()
+    assert len(await write_reports(tmp_path, barn, valley)) == is_earlier
+
+
 @pytest.mark.parametrize("rules", [WITHOUT_LEADS, LEAD_RULES])
 @pytest.mark.parametrize(("is_secret", "figures"), [(False, [{"behind": 5, "unknown": 0}]), (True, [])])
 async def test_communes_own_vote_is_reported_without_its_noes_unless_it_is_secret(tmp_path, rules, is_secret, figures):
@@ -241,7 +302,8 @@ async def test_communes_own_vote_is_reported_without_its_noes_unless_it_is_secre
     ("texts", "figure"),
     [
         (['{"behind":7,"unknown":0}', '{"behind":2,"unknown":0}'], HeadCount(2, 0)),
-        (['{"behind":9,"unknown":0}'], None),
+        (['{"behind":8,"unknown":0}'], None),
+        (['{"behind":5,"unknown":4}'], None),
         (['{"behind":-1,"unknown":0}'], None),
         (["seven"], None),
         (['{"behind":2,"unknown":0}', None], None),
@@ -310,6 +372,13 @@ async def test_figures_add_up_through_a_middle_tier_also_if_one_comes_late(tmp_p
             tier = build_tier_counts(service, service.councils[valley.id], top, is_consent=False)
             assert list_tree(tier.councils) == below
             assert (tier.total.answer, tier.total.councils, tier.total.behind) == ("yes", 2, 13)
+        # One server has all logs, but Valley shares its debate only with its own communes.
+        await service.submit(list_logs(communes[0], region.below[1]))
+        for commune, is_shown in ((communes[0], True), (region.below[1], False)):
+            address = f"//c/{format_operation_id(commune.id)}/question/{format_operation_id(top)}"
+            shares = list_shares(plain_page_text(await hall.page(commune.people[0], address)))
+            assert (13, PEOPLE) in shares
+            assert ((3, SIZES["Hill"]) in shares) == is_shown
 
 
 @pytest.mark.parametrize("is_approval", [True, False])
