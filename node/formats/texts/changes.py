@@ -214,8 +214,9 @@ class _Placer:
         parts = change.parts
         first, *rest = [text[start:end] for start, end in list_sentence_spans(text)]
         is_unclear = not place.heading or any(self._sentences[one] > 1 for one in rest)
-        if rest and is_unclear and change.new and self._new[change.new.start].startswith(first):
+        if text and is_unclear and change.new and self._new[change.new.start].startswith(first):
             gap = " " if "".join(words for kind, words in parts if kind != "new") == " ".join(rest) else " … "
+            gap = gap if rest else ""  # What follows an only sentence has its own space.
             parts = parts if parts[0][1].lstrip()[:20] in first else [("same", shorten(first) + gap), *parts]
         is_clear = place.section and self._copies[text, place.key] < 2
         return change._replace(parts=parts, place=place._replace(after="") if is_clear else place)

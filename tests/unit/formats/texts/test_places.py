@@ -77,6 +77,13 @@ def test_an_ellipsis_appears_only_where_a_sentence_is_left_out(between, shown):
     )
 
 
+def test_a_sentence_after_the_only_one_is_not_shown_at_the_beginning():
+    found = compare_texts("We pay 10.", "We pay 10. Pupils pay nothing.")
+    assert format_differences(found, load_language()) == [
+        "At the beginning", "  Before: We pay 10.", "  After: We pay 10. Pupils pay nothing.",
+    ]  # fmt: skip
+
+
 def test_renumbering_sections_moves_nothing_unless_only_numbers_tell_them_apart():
     assert not list_moves("# 1. Yard\n- dogs", "# 1. Hall\n- prams\n# 2. Yard\n- dogs")
     assert list_moves("# 1. Floor\n- dogs\n# 2. Floor\n- cats", "# 2. Floor\n- dogs\n# 1. Floor\n- cats")
