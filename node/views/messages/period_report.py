@@ -99,7 +99,7 @@ def word_entry(entry: ReportEntry, language: Language) -> SheetEntry:
         lines += _list_own_part(part, language, is_one_of_two=len(entry.ours) > 1)
     for step in entry.delegates:
         lines += _list_delegate_step(step, language)
-    notes = [language.gettext("Id: %(id)s", id=decision.id)]
+    notes = [language.gettext("Id: %(id)s", id=entry.ballot or decision.id)]
     if entry.asked is not None:
         notes.insert(0, language.gettext("Asked on %(date)s", date=_format_date(entry.asked, language)))
     if entry.seal is not None:

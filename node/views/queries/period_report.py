@@ -169,6 +169,7 @@ def _add_ballot(service: CouncilSource, council: Council, ballot: Ballot, entry:
         options=[] if read_pledge_question(question) else list(question.options),
         heads=build_head_counts(service, council, ballot),
         counted_in=collapse_spaces(council.charter.name) if is_relay(ballot) else None,
+        ballot=format_operation_id(ballot.id),
         asked=council.time_of(ballot.id),
         seal=compute_ballot_seal(council, ballot),
     )

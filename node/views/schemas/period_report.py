@@ -59,6 +59,8 @@ class ReportEntry(Answer, frozen=True):
     """The money that the vote shared out, or null."""
     left: int | None = None
     """What the vote left of that money, or null."""
+    ballot: str | None = None
+    """The id of the ballot; null without one. It is the same in a commune's report and in its federation's."""
     asked: int | None = None
     """The time at which the ballot was opened; null without one."""
     heads: HeadCounts | None = None

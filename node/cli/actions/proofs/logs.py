@@ -185,7 +185,10 @@ def _quote_options(decision: DecidedAnswer) -> DecidedAnswer:
 
 def _find_entries(entries: Sequence[ReportEntry], title: str) -> list[ReportEntry]:
     return find_by_title(
-        entries, title, lambda one: [one.decision.title, _format_title(one.decision)], lambda one: [one.decision.id]
+        entries,
+        title,
+        lambda one: [one.decision.title, _format_title(one.decision)],
+        lambda one: [one.decision.id, one.ballot or one.decision.id],
     )
 
 

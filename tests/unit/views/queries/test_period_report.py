@@ -6,6 +6,7 @@ from datetime import UTC, timedelta, timezone
 
 import pytest
 
+from node.cli.actions.proofs.logs import _find_entries
 from node.formats.documents.report_sheet import format_report_html, list_entry_lines
 from node.formats.i18n.languages import Language
 from node.formats.parsing.dates import today
@@ -94,7 +95,18 @@ def test_a_refused_text_has_its_title_and_wording_on_both_sides(tmp_path):
             text = "\n".join(list_entry_lines(word_entry(entry, Language())))
             assert "did not come into force" in text
             assert "Mill: No, its decision." in text
+            assert format_operation_id(ballot) in text
             assert "today" not in format_report_html(word_report(report, Period(), Language()))
             wordings += entry.wording
     assert wordings[0]
     assert wordings == [wordings[0]] * 2
+
+
+def test_an_auditor_finds_a_text_by_the_id_in_a_communes_report(tmp_path):
+    rule = {"threshold": ["at_least", 2, 3], "notice": 0}
+    top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3), endorsement=rule)
+    ballot = top.ask(top.adopt()[1])
+    top.hear(ballot)
+    with open_service(tmp_path, top.world) as service:
+        entries = build_period_report(service, service.councils[top.id]).entries
+    assert [one.decision.title for one in _find_entries(entries, format_operation_id(ballot))] == ["Heat the hall"]
