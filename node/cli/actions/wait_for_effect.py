@@ -14,7 +14,7 @@ from node.cli.terminal.page_terms import use_page_terms
 from node.client import Client
 from node.errors import Refused
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
-from node.views.messages.failure_reasons import describe_failure
+from node.views.messages.failure_reasons import NOT_IN_FORCE_YET, describe_failure
 from node.views.messages.status import describe_lacking_classes, is_short_of_shares
 from node.views.messages.tellers.tellers import describe_unreachable_tellers
 from node.views.schemas import CouncilAnswer, EffectAnswer, EpochAnswer, MotionAnswer
@@ -218,6 +218,8 @@ def describe_motion_status(answer: MotionAnswer, no_say: str | None = None) -> s
         return f"This did not take effect: {proposed}. The reason: {describe_failure(answer.why)}."
     if answer.kind == "charter":  # its motion lists the changes
         decided = proposed.replace("change our rules", "our rules were changed", 1)
+    if answer.endorses is not None and answer.ended not in (None, NOT_IN_FORCE_YET):
+        return use_page_terms(f"Already decided: {proposed}. {answer.ended}.")
     if answer.endorses is not None:
         return f"Decided: {decided}. {suggest_endorsement_step(answer.endorses)}"
     if answer.state == "effective":

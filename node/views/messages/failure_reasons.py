@@ -10,6 +10,7 @@ _COMMITTEE_GONE: Final = gettext_noop("that committee no longer exists")
 _NOT_A_MEMBER: Final = gettext_noop("we are not a member of that council")
 _INVALID_KEYS: Final = gettext_noop("the new recovery words could not be verified, or have been used before")
 _INVALID_TELLERS: Final = gettext_noop("these computers cannot do the counting")
+NOT_IN_FORCE_YET: Final = "Not in force yet: the member councils have to agree first"
 BALLOT_WITHDRAWN: Final = "it was withdrawn"
 """The reason for which a withdrawn secret ballot has no result, while its votes stay sealed."""
 BALLOT_KEYS_LOST: Final = "too few of its tellers still have its keys"

@@ -48,6 +48,8 @@ def test_a_members_change_to_the_federations_text_waits_for_the_delegate(tmp_pat
         walk = converse(real_time_moot, valley.mill, "vote --as ben -c mill", "y", "")
         assert "ana suggests a change to this text of The valley" in walk.screen
         assert list_suggested() == [(None, "We share peas.")]
+        hint = valley.mill.moot("show", "Seeds", "-c", "valley").out.partition("To use it: moot ")[2].splitlines()[0]
+        assert "We share peas." in valley.sign("ben", *shlex.split(hint)).out  # Mill has a text of that title too.
         assert "already been taken up" in valley.sign("ben", "propose", "--up", draft, "-c", "mill").out
         taken = valley.sign("ben", "propose", "--up", other, "-c", "mill").out
         assert list_suggested() == [(None, "We share peas."), ("Grain", "We share all.")]

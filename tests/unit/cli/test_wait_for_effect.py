@@ -9,10 +9,13 @@ from typing import IO
 
 import pytest
 
-from node.cli.actions.wait_for_effect import announce_wait, wait_for_effect, wait_until
+from node.cli.actions.wait_for_effect import announce_wait, describe_motion_status, wait_for_effect, wait_until
 from node.errors import Refused
+from node.views.messages.people import PeopleNames
+from node.views.queries.motions.motions import build_motion_answer
 from protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, World
+from tests.support.federations.endorsing_federations import MORE_THAN_HALF, found_federation, found_named_commune
 from tests.support.nodes.homes import PATIENCE, Home, open_service, run_in_thread
 
 ADA, BEN = Person("Ada"), Person("Ben")
@@ -79,3 +82,19 @@ def test_waiting_ends_if_another_operation_had_the_same_effect(tmp_path: Path) -
 def test_a_program_that_reads_the_output_gets_no_waiting_message(capsys: pytest.CaptureFixture[str]) -> None:
     announce_wait(lambda: pytest.fail("the node is asked for what nobody reads"))
     assert capsys.readouterr() == ("", "")
+
+
+def test_a_text_that_the_communes_refused_is_not_said_to_wait_for_them(tmp_path: Path) -> None:
+    top = found_federation(found_named_commune("Mill", 3), found_named_commune("Barn", 3), endorsement=MORE_THAN_HALF)
+    _, version = top.adopt()
+
+    def describe(folder: str) -> str:
+        (tmp_path / folder).mkdir()
+        with open_service(tmp_path / folder, top.world) as service:
+            council = service.councils[top.id]
+            motion = next(one for one in council.motions.values() if one.body.effect.data().get("version") == version)
+            return describe_motion_status(build_motion_answer(service, council, PeopleNames(service, council), motion))
+
+    assert "holds once" in describe("before")
+    top.endorse(version, {0: "no", 1: "no"})
+    assert describe("after").startswith("Already decided: adopt 'Heat the hall'. Not in force: too few")

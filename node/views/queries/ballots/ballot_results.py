@@ -33,7 +33,7 @@ from node.views.messages.ballots.ballot_outcomes import describe_chosen, describ
 from node.views.messages.ballots.elections import describe_departed_winners, describe_dropped_winners
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.effects import describe_effect, find_unendorsed_subject
-from node.views.messages.failure_reasons import BALLOT_OUT_OF_TERM
+from node.views.messages.failure_reasons import BALLOT_OUT_OF_TERM, NOT_IN_FORCE_YET
 from node.views.messages.federation.head_counts import WEIGHTS_NOTE
 from node.views.messages.federation.referrals import find_entry_referral, find_referral, get_latest_entry, is_referred
 from node.views.messages.json_data import to_json_value
@@ -49,7 +49,6 @@ from node.views.queries.ballots.turnout import (
 from node.views.queries.ballots.unwanted_options import count_unwanted
 from node.views.queries.federation.head_counts import build_head_counts, build_head_line, is_weighted_by_council
 from node.views.queries.motions.decision_status import (
-    NOT_IN_FORCE_YET,
     describe_not_in_force,
     find_end_reason,
     format_result_headline,

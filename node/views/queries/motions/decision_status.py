@@ -1,11 +1,10 @@
 """Find out whether a decision is in force: its changes may have been replaced, or never took effect."""
 
 from collections.abc import Sequence
-from typing import Final
 
 from node.formats.i18n.languages import Language
 from node.views.messages.effects import find_unendorsed_subject
-from node.views.messages.failure_reasons import describe_failure
+from node.views.messages.failure_reasons import NOT_IN_FORCE_YET, describe_failure
 from node.views.messages.federation.referrals import find_entry_referral
 from node.views.messages.motions.charter_history import find_revision
 from node.views.messages.people import PeopleNames
@@ -17,8 +16,6 @@ from protocol.council.council import Council
 from protocol.council.epoch.record import EpochState
 from protocol.council.epoch_entry import EpochEntry, MandateEntry, OfficeEntry
 from protocol.ids import Membership, digest
-
-NOT_IN_FORCE_YET: Final = "Not in force yet: the member councils have to agree first"
 
 
 def find_end_reason(council: Council, names: PeopleNames, epoch: int, effect: EpochEntry) -> str | None:
