@@ -204,6 +204,8 @@ def _list_delegate_step(step: DelegateStep, language: Language) -> Iterator[Repo
         yield ReportLine(language.gettext("%(delegate)s agreed on %(date)s.", delegate=who, date=date))
         return
     text = language.gettext("%(delegate)s voted on %(date)s: %(choice)s.", delegate=who, date=date, choice=step.choice)
-    yield ReportLine(f"{text} {language.gettext('That vote did not count.')}" if step.differs else text)
+    if step.differs:
+        text = " ".join([text, language.gettext("That vote did not count.")])
+    yield ReportLine(text)
     if step.reason:
         yield ReportLine(step.reason, "quote")

@@ -84,7 +84,7 @@ def build_decision_row(visit: Visit, decision: DecidedAnswer) -> DecisionRow:
     if decision.brief and decision.brief.candidates:
         words = f"{words} {describe_candidates(decision.brief.candidates, reader.language)}."
         if decision.brief.by_weight:
-            words = f"{words} {reader.language.gettext(WEIGHTS_NOTE)}"
+            words = " ".join([words, reader.language.gettext(WEIGHTS_NOTE)])
     if decision.brief and decision.brief.heads:
         words = add_reported_heads(words, decision.brief.heads, reader.language)
     is_told = decision.kind in ("instruct", "referred") or (
