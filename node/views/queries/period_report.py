@@ -173,7 +173,8 @@ def _add_ballot(service: CouncilSource, council: Council, ballot: Ballot, entry:
         asked=council.time_of(ballot.id),
         seal=compute_ballot_seal(council, ballot),
     )
-    if "budget" not in question.settings or "costs" not in question.settings:
+    # A pledge round has a list of budgets, and shares out no money.
+    if not isinstance(question.settings.get("budget"), int) or "costs" not in question.settings:
         return entry
     budget = question.settings["budget"]
     costs = dict(zip(question.options, question.settings["costs"], strict=True))
