@@ -10,11 +10,12 @@ from node.formats.documents.minutes import draw_rule, render_sheet, wrap_text
 class ReportLine(NamedTuple):
     """A paragraph of an entry.
 
-    sort: `quote` is a member's text, `item` belongs to the line before it, and `note` is small print.
+    sort: `quote` is a member's text, `item` belongs to the line before it, `note` is small print, and `reference` is
+        small print with ids.
     """
 
     text: str
-    sort: Literal["outcome", "plain", "quote", "item", "note"] = "plain"
+    sort: Literal["outcome", "plain", "quote", "item", "note", "reference"] = "plain"
 
 
 class SheetEntry(NamedTuple):

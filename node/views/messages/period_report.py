@@ -104,7 +104,7 @@ def word_entry(entry: ReportEntry, language: Language) -> SheetEntry:
         notes.insert(0, language.gettext("Asked on %(date)s", date=_format_date(entry.asked, language)))
     if entry.seal is not None:
         notes.append(language.gettext("Seal: %(seal)s", seal=entry.seal))
-    lines.append(ReportLine(" · ".join(notes), "note"))
+    lines.append(ReportLine(" · ".join(notes), "reference"))
     return SheetEntry(language.gettext("%(date)s: %(title)s", date=date, title=title), lines)
 
 
