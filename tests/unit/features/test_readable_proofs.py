@@ -110,7 +110,7 @@ def test_the_page_words_random_counts_of_every_rule_as_the_command_does(tmp_path
                 "terms": describe_terms(question),
                 "words": describe_outcome(question, result),
                 "figures": format_result(question, result),
-                "explanation": explain_rounds(question, result),
+                "explanation": explain_rounds(question, result, in_shares=True),
                 "ties": [describe_ties(question, result, liars) for liars in (0, 1, 3)],
                 "votes": [[choice, format_choice(question, choice)] for choice in choices],
             }
