@@ -17,11 +17,12 @@ pytestmark = [pytest.mark.xdist_group("delegate-terminal"), pytest.mark.long]
 
 
 @pytest.fixture
-def valley(tmp_path: Path) -> Iterator[TwoComputers]:
-    with start_two_computers(tmp_path) as valley:
+def valley(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[TwoComputers]:
+    with start_two_computers(tmp_path, *getattr(request, "param", ())) as valley:
         yield valley
 
 
+@pytest.mark.parametrize("valley", [("--rules", "folkmoot/8")], indirect=True, ids=["answers are advice"])
 def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_reported_to_scripts(
     valley: TwoComputers, real_time_moot
 ) -> None:

@@ -11,7 +11,8 @@ pytestmark = [pytest.mark.xdist_group("last-day"), pytest.mark.long]
 
 @pytest.fixture(scope="module")
 def valley(tmp_path_factory):
-    with start_two_computers(tmp_path_factory.mktemp("valley")) as valley:
+    # Under later rules, a few answers are a lead, and not only advice.
+    with start_two_computers(tmp_path_factory.mktemp("valley"), "--rules", "folkmoot/8") as valley:
         valley.mandate("ben", "cleo")
         yield valley
 
