@@ -35,9 +35,8 @@ _REPEATABLE_GROUPS: Final = frozenset({"comment", "motion", "proposal", "talk"})
 
 Votes cannot, since their ballot and its keys may be gone.
 """
-_MONEY_KINDS: Final = ("book.entry", "book.bill")
 _ID_SIZE: Final = 32
-_StoredEntries = Mapping[Hashable, list[bytes]]
+_StoredOperations = Mapping[Hashable, list[bytes]]
 
 
 class RepeatedOperation(msgspec.Struct, frozen=True):
@@ -63,12 +62,12 @@ async def repeat_operations(visit: VisitDependency, body: RawBody) -> list[Repea
     if not isinstance(envelopes, list) or not all(isinstance(envelope, bytes) for envelope in envelopes):
         raise Malformed("operations", "The body must be a list of envelopes.")
     offered = [_decode_own(visit, envelope).operation for envelope in envelopes]
-    _note_surviving_entries(visit, offered)
-    stored = _index_stored_entries(visit, offered)
+    _note_survivors(visit, offered)
+    stored = _index_stored_operations(visit, offered)
     return [await _repeat_operation(visit, envelope, stored) for envelope in envelopes]
 
 
-async def _repeat_operation(visit: Visit, data: bytes, stored: _StoredEntries) -> RepeatedOperation:
+async def _repeat_operation(visit: Visit, data: bytes, stored: _StoredOperations) -> RepeatedOperation:
     envelope = _decode_own(visit, data)
     operation = envelope.operation
     replaced = load_signed_again(visit.service, visit.council.id)
@@ -140,15 +139,14 @@ def _save_replacements(visit: Visit, more: dict[str, str]) -> None:
     visit.hall.local.service.save_fact(SIGNED_AGAIN_FACT + visit.council.id.hex(), msgspec.json.encode(updated))
 
 
-def _note_surviving_entries(visit: Visit, offered: Sequence[Operation]) -> None:
-    """Note that the stored entries which equal a lost one stand for themselves, and so are no copies of it.
+def _note_survivors(visit: Visit, offered: Sequence[Operation]) -> None:
+    """Note that the stored operations which equal a lost one stand for themselves, and so are no copies of it.
 
     A phone that has to wait only offers the lost ones the next time.
     """
     dag = visit.council.dag
-    entries = [operation for operation in offered if operation.kind in _MONEY_KINDS]
-    lost = {_describe_signing(entry, {}) for entry in entries if entry.id not in dag}
-    ids = [entry.id.hex() for entry in entries if entry.id in dag and _describe_signing(entry, {}) in lost]
+    lost = {_describe_signing(one, {}) for one in offered if one.id not in dag}
+    ids = [one.id.hex() for one in offered if one.id in dag and _describe_signing(one, {}) in lost]
     if ids and _has_lost_data(visit):
         _save_replacements(visit, {id: id for id in ids})
 
@@ -157,13 +155,13 @@ def _has_lost_data(visit: Visit) -> bool:
     return bool(find_backup_time(visit.hall) or find_past_rescue(visit.hall.local.service, visit.council.id))
 
 
-def _index_stored_entries(visit: Visit, offered: Sequence[Operation]) -> _StoredEntries:
-    """Return the ids of the stored entries and bills that could be copies of those offered, by what they say.
+def _index_stored_operations(visit: Visit, offered: Sequence[Operation]) -> _StoredOperations:
+    """Return the ids of the stored operations that could be copies of those offered, by what they say.
 
     offered: all that the phone resubmits. They are signings of their own, so they are left out.
     """
     dag = visit.council.dag
-    times = {operation.time for operation in offered if operation.kind in _MONEY_KINDS and operation.id not in dag}
+    times = {operation.time for operation in offered if operation.id not in dag}
     if not times or not _has_lost_data(visit):
         return {}
     own = {operation.id for operation in offered}
@@ -171,13 +169,13 @@ def _index_stored_entries(visit: Visit, offered: Sequence[Operation]) -> _Stored
     stored = defaultdict[Hashable, list[bytes]](list)
     for data in visit.service.load_envelopes(visit.council.id, ids, with_texts=False):
         operation = decode_envelope(data).operation
-        if operation.kind in _MONEY_KINDS and operation.id not in own:
+        if operation.id not in own:
             stored[_describe_signing(operation, {})].append(operation.id)
     return stored
 
 
-def _find_stored_twin(lost: Operation, replaced: Mapping[str, str], stored: _StoredEntries) -> bytes | None:
-    """Return the id of a stored entry or bill that is the same signing as `lost`, or None.
+def _find_stored_twin(lost: Operation, replaced: Mapping[str, str], stored: _StoredOperations) -> bytes | None:
+    """Return the id of a stored operation that is the same signing as `lost`, or None.
 
     The web server's note of a replacement is missing after a crash, a repair or a further restore. Each stored
     operation stands for one lost operation at most, since a press can sign equal ones in one millisecond.

@@ -38,9 +38,7 @@ def find_holder(service: CouncilSource, council: Council, operation: bytes, inde
 
     Phones keep their copies of the log without attachments, so an original often returns that way.
     """
-    if not council.fold.intake.among([operation]):
-        return operation
-    twins = council.book.list_twins(operation, _MAX_TWINS_TRIED)
+    twins = council.list_twins(operation, _MAX_TWINS_TRIED)
     if len(twins) == 1:
         return operation
     return next((id for id in twins if content_state(service, council, id, index) != "fetching"), operation)
