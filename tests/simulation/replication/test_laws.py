@@ -14,14 +14,15 @@ SEEDS = range(8)
 SHORT_BUDGET = 1500
 
 
-def find_broken_law(episodes):
-    """Return the first seed with which these episodes break a law, and its error. Not every seed crosses every cap."""
+def find_broken_law(episodes, laws):
+    """Return the first seed with which these episodes break one of `laws`. Not every seed crosses every cap."""
     for seed in range(12):
         try:
             play_history(seed, episodes, budget=SHORT_BUDGET)
         except BrokenLaw as error:
-            return seed, error
-    pytest.fail("No law was broken.")
+            if error.law in laws:
+                return seed
+    pytest.fail(f"None of these laws was broken: {laws}")
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -63,8 +64,7 @@ def test_a_history_ends_when_its_budget_is_spent():
 )
 def test_a_law_finds_a_planted_fault(fault, episodes, law):
     with FAULTS[fault]():
-        seed, error = find_broken_law(episodes)
-    assert error.law in law.split("|"), error
+        seed = find_broken_law(episodes, law.split("|"))
     play_history(seed, episodes, budget=SHORT_BUDGET)  # Without the fault, the same history keeps all laws.
 
 

@@ -66,12 +66,12 @@ def test_each_way_of_answering_signs_one_instruction_that_names_the_vote(tmp_pat
         listed = run(f"moot ballot list -c {council}")
         assert (listed.count(FERRY), "Do we give" in listed) == (1, False), listed
         shown = run("moot show ferry")
-        assert all(one in shown for one in (FERRY, TEXT, "2 of us must give", "In District: no answers")), shown
+        assert all(one in shown for one in (FERRY, TEXT, "at least 2 of us give", "In District: no answers")), shown
         assert ("cannot compare it" in shown) == (logs == 2)
         walk = run("moot vote", "Your vote: abstain")
         assert (TEXT in walk, list_answers()) == (True, ["abstain"]), walk
         asked = run("moot vote ferry yes").partition("Sign this?")[0]
-        assert all(one in asked for one in ("Province asks for an answer by", TEXT, "2 of us must give")), asked
+        assert all(one in asked for one in ("Province asks for an answer by", TEXT, "at least 2 of us give")), asked
         assert list_answers() == ["yes"]
         assert f"'{FERRY}' in District with: no" in home.sign("mandate", "instruct", "ferry", "no", "-c", council).out
         assert list_answers() == ["no"]
@@ -89,6 +89,6 @@ def test_a_delegate_is_shown_her_communes_advice_and_answers_by_her_votes(tmp_pa
     district = format_operation_id(tower.tiers[1].id)
     with run_in_thread(folder):
         result = home.sign("mandate", "instruct", "--vote", "ferry", "no", "-c", district)
-        assert "One of us answered. Our advice: No." in result.err
+        assert "One of us answered. Added up, our answers give: No." in result.err
         item = home.client().get(f"/v1/councils/{district}/asked/{format_operation_id(tower.vote)}", dict)
         assert item["passed"]["tiers"][0]["choice"] == "no"
