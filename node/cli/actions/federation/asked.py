@@ -117,7 +117,7 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         return
     print_lines(["", f"To comment: moot comment {label} --text TEXT"])
     print_lines([f"Add --pass to tell {name} too."] if answer.can_pass else [])
-    print_lines([f"To suggest a change: moot amend {label} --suggest"] if answer.base else [])
+    print_lines([f"To suggest a change: moot amend {label} --suggest --text TEXT"] if answer.base else [])
     if not (answer.binds and is_answer_offered(answer.id)) or (endorsement and endorsement.all_answered):
         return
     if answer.passed is not None:

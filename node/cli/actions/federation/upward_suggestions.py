@@ -47,7 +47,7 @@ def describe_way_to_suggest(signer: Signer, item: AskedItem) -> str:
     label = f"{short_id(item.id)} -c {council_argument(signer.client, signer.council.council)}"
     name = one_line(item.origin or item.council_name)
     if item.base is not None:
-        return f"This is a text of {name}. To have your delegate suggest a change there: moot amend {label} --suggest"
+        return f"This is a text of {name}. To have your delegate suggest a change there: moot amend {label} --suggest --text TEXT"
     option = " --pass" if item.can_pass else ""
     return f"This item of {name} has no text that you can change from here. To comment: moot comment {label}{option} --text TEXT"
 
