@@ -19,9 +19,11 @@ def test_no_is_never_taken_for_the_opposite(tmp_path, real_time_moot):
             done = valley.mill.moot("--as", "ben", *command, "A ferry", "no", "-c", "mill", passphrase=PASSPHRASE)
             assert done.code == 1
             assert "where yes and no mean something else" in done.err
-        valley.sign("ben", "vote", "Should we vote no on", "yes", "-c", "mill")
-        valley.sign("ben", "vote", "A roof", "yes", "-c", "mill")
 
         asked = converse(real_time_moot, valley.mill, "vote 'A ferry' no --as ben", "2", "n")
         assert "2. 'A ferry', Mill's answer to The valley" in asked.screen
         assert "Question: A ferry (The valley)" in asked.screen
+
+        # These come last, since a yes in the vote at home is also his answer above, which he could not sign again.
+        valley.sign("ben", "vote", "Should we vote no on", "yes", "-c", "mill")
+        valley.sign("ben", "vote", "A roof", "yes", "-c", "mill")

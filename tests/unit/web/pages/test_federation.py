@@ -127,7 +127,7 @@ async def test_record_has_assents_and_votes_under_the_name_of_whoever_signed(tmp
         world.assent(delegate, motion, device=5)
         record = await read_record()
         assert "Heat the hall not yet agreed" in record
-        assert record.endswith("A ferry? Our instruction prevails. No Yes")
+        assert "A ferry? Our instruction prevails. No Yes Our answer arrived there after Barn 1 had voted" in record
         for who in VALLEY[1:]:
             world.assent(who, motion)
         world.epoch()
