@@ -89,12 +89,7 @@ class HeadCountCarrier(TellerTask[_Report]):
         super().__init__(service, teller_seed, patience, faults, waits=waits)
         self._host_seed = host_seed
         self._map_answers = map_answers
-        self._start = 0
-
-    async def run(self) -> None:
-        """Note the first start, and then write head counts until the node stops."""
-        self._start = _load_start(self._service)
-        await super().run()
+        self._start = _load_start(service)
 
     def _list_errands(self, council: Council) -> Iterator[_Report]:
         service = self._service
