@@ -51,6 +51,7 @@ from node.views.schemas.nodes import ListedNode as ListedNode
 from node.views.schemas.pending import TurnAnswer as TurnAnswer
 from node.views.schemas.people import ConsequenceAnswer as ConsequenceAnswer
 from node.views.schemas.people import MemberAnswer as MemberAnswer
+from node.views.schemas.period_report import PeriodReport as PeriodReport
 from node.views.schemas.reviews import ReviewAnswer as ReviewAnswer
 from node.views.schemas.seats import RepairAnswer as RepairAnswer
 from node.views.schemas.seats import SeatsAnswer as SeatsAnswer
