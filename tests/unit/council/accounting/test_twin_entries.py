@@ -221,6 +221,21 @@ def test_where_both_count_the_treasurer_is_told_until_one_is_undone(upgrades):
     assert (check_balances(world), list_duplicates(world.council)) == ({"ours": -50, "place till": 50}, [])
 
 
+def test_twins_of_a_reversal_are_listed_together_and_name_their_entry():
+    world = found_council()
+    expense = record(world, ADA, (FUND, 50), (TILL, -50))
+    lost = lose_a_day(world)
+    original = record(lost, ADA, (FUND, -50), (TILL, 50), on=expense)
+    copy = sign_again(world, lost, original, ADA)
+    bring_back(world, lost)
+    council = world.council
+    assert council.list_twins(copy, 8) == [copy, original]
+    assert council.list_twins(expense, 8) == [expense]
+    assert council.list_twins(council.id, 8) == [council.id]
+    for _ in range(2):  # The second reading comes from the cache.
+        assert [council.book.entry(id).body.on for id in (original, copy)] == [expense, expense]
+
+
 def test_only_the_author_of_a_text_attaches_a_closing():
     world = found_council()
     text = world.proposal(ADA, "A bench", "Let's build one.")
