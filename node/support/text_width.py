@@ -4,13 +4,11 @@ import os
 import re
 import sys
 import unicodedata
-from itertools import accumulate, pairwise
+from itertools import pairwise
 from typing import Final, TextIO
 
 from node.support.command_spans import find_command_end
 
-_ZERO_WIDTH_CATEGORIES: Final = ("Mn", "Me", "Cf")
-_SOFT_HYPHEN: Final = "\u00ad"
 _WORD: Final = re.compile(r" *([^ ]+)")
 _PATH_OR_LINK: Final = re.compile(r"^[!-~]*[/\\]|://")
 _MIN_MARGIN: Final = 2
@@ -31,14 +29,12 @@ def terminal_width(stream: TextIO | None = None) -> int:
 
 
 def measure_width(text: str) -> int:
-    """Return how many columns a line takes: East Asian wide letters take two, combining marks and joiners none."""
-    return len(text) if text.isascii() else sum(map(_measure_letter, text))
+    """Return how many columns a line takes: East Asian wide letters and emoji take two, combining marks none."""
+    if text.isascii():
+        return len(text)
+    import wcwidth  # It is slow to load, and most output is ASCII.
 
-
-def _measure_letter(letter: str) -> int:
-    if unicodedata.category(letter) in _ZERO_WIDTH_CATEGORIES and letter != _SOFT_HYPHEN:
-        return 0
-    return 2 if unicodedata.east_asian_width(letter) in "WF" else 1
+    return wcwidth.width(text, control_codes="ignore")
 
 
 def pad_text(text: str, width: int) -> str:
@@ -50,7 +46,9 @@ def cut_text(text: str, width: int) -> str:
     """Return `text`, cut with an ellipsis if it takes more than `width` columns."""
     if measure_width(text) <= width:
         return text
-    return text[: sum(end < width for end in accumulate(map(_measure_letter, text)))] + "…"
+    import wcwidth
+
+    return wcwidth.clip(text, 0, max(0, width - 1), fillchar="", control_codes="ignore") + "…"
 
 
 def split_words(text: str) -> list[str]:
@@ -78,7 +76,7 @@ def split_words(text: str) -> list[str]:
 
 def _can_break_between(previous: str, letter: str) -> bool:
     is_korean = "\uac00" <= letter <= "\ud7a3"  # wide, but written with spaces
-    is_wide = _measure_letter(previous) == _measure_letter(letter) == 2
+    is_wide = measure_width(previous) == measure_width(letter) == 2
     return is_wide and not is_korean and unicodedata.category(letter) in ("Lo", "So")
 
 

@@ -4,6 +4,8 @@ import io
 import os
 import re
 import shlex
+import subprocess
+import sys
 import termios
 from collections.abc import Iterator
 from contextlib import contextmanager, redirect_stderr, redirect_stdout
@@ -54,13 +56,21 @@ def open_screen(columns: int) -> Iterator[Screen]:
         yield screen
 
 
-@pytest.mark.parametrize(("text", "width"), [("桥a", 3), ("e\u0301", 1), ("กิน", 2), ("a\u200cb", 2), ("🌲", 2)])
+@pytest.mark.parametrize(
+    ("text", "width"), [("桥a", 3), ("e\u0301", 1), ("กิน", 2), ("a\u200cb", 2), ("🌲", 2), ("👩\u200d🌾", 2)]
+)
 def test_width_counts_columns(text: str, width: int) -> None:
     assert measure_width(text) == width
 
 
 def test_a_cut_leaves_room_for_the_ellipsis() -> None:
     assert [cut_text("新的桥", width) for width in (4, 5, 6)] == ["新…", "新的…", "新的桥"]
+    assert [cut_text("👩\u200d🌾 Ana", width) for width in (0, 2, 3)] == ["…", "…", "👩\u200d🌾…"]
+
+
+def test_ascii_is_measured_without_the_library() -> None:
+    program = "import sys; from node.support.text_width import wrap_text; wrap_text('a b', 1); sys.exit('wcwidth' in sys.modules)"
+    assert subprocess.run([sys.executable, "-c", program], check=False).returncode == 0
 
 
 @pytest.mark.parametrize("columns", [30, 60, 80, 120])

@@ -22,6 +22,7 @@ from node.runtime.maintenance import lego_certificate_renewal as tls_certificate
 from node.runtime.maintenance.hall_doctor import examine_hall_address
 from node.runtime.maintenance.lego_certificate_renewal import LegoCertificate, set_hall_name
 from node.runtime.maintenance.lego_providers import SUGGESTED_PROVIDERS, check_provider
+from node.runtime.maintenance.save_settings import save_settings
 from node.runtime.run import serve
 from node.support.peer_addresses import is_own_ip
 from node.web import web_server as server
@@ -206,6 +207,14 @@ def test_a_hall_with_an_empty_name_gets_one(tmp_path: Path) -> None:
     set_hall_name(load_config(tmp_path), "hall.example.org")
     settings = load_config(tmp_path).settings
     assert (settings.hall, settings.hall_help) == ("hall.example.org", "Ana, flat 2")
+    assert (tmp_path / "settings.toml").read_text().startswith('hall = "hall.example.org"  # none yet\n')
+
+
+def test_a_setting_of_several_lines_is_replaced_whole(tmp_path: Path) -> None:
+    (tmp_path / "settings.toml").write_text('host_address = """\nMill Street 1\nMilltown"""\nmdns = false')
+    save_settings(load_config(tmp_path), host_address="Quay 2", host_name='The "Quay"')
+    settings = load_config(tmp_path).settings
+    assert (settings.host_address, settings.host_name, settings.mdns) == ("Quay 2", 'The "Quay"', False)
 
 
 @pytest.fixture
