@@ -9,6 +9,7 @@ from protocol.ids import parse_operation_id
 
 if TYPE_CHECKING:
     from protocol.council.operations.seats import Instruct
+    from protocol.tellers.question_fields import BallotQuestion
 
 
 def fetch_passed_lines(client: Client, council: str, query: str | None = None) -> list[AskedLine]:
@@ -33,14 +34,21 @@ def fetch_passed_item(client: Client, council: str, ballot: str) -> AskedItem | 
     return item if item is not None and item.passed is not None else None
 
 
+def build_passed_question(item: AskedItem) -> "BallotQuestion":
+    """Return a question that takes the same answers as such a vote."""
+    from protocol.tellers.question_fields import BallotQuestion
+
+    assert item.passed is not None
+    is_consent = not {"agree", "disagree", "block"}.isdisjoint(item.passed.choices)
+    return BallotQuestion("consent/1" if is_consent else "majority-simple/1")
+
+
 def build_passed_answer(item: AskedItem, choice: object) -> "Instruct":
     """Return the one instruction that answers such a vote. Raise `Refused` if `choice` is none of its answers."""
     from node.formats.parsing.choice import read_choice
     from protocol.council.operations.seats import Instruct
-    from protocol.tellers.ballot_question import BallotQuestion
 
     passed = item.passed
     assert passed is not None
-    is_consent = not {"agree", "disagree", "block"}.isdisjoint(passed.choices)
-    word = read_choice(BallotQuestion("consent/1" if is_consent else "majority-simple/1"), choice)
+    word = read_choice(build_passed_question(item), choice)
     return Instruct(parse_operation_id(passed.parent), parse_operation_id(item.id), [(1, 1, word)])

@@ -62,6 +62,11 @@ def remember_council(council: str) -> None:
         ctx.meta.setdefault(_CHOSEN, council)
 
 
+def forget_council() -> None:
+    """Keep `name_council` from changing a refusal whose commands are complete."""
+    click.get_current_context().meta.pop(_CHOSEN, None)
+
+
 def name_council(text: str, *, is_refusal: bool = False) -> str:
     """Add `-c` to the commands in a message, if a council was chosen among several.
 

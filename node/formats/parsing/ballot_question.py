@@ -9,6 +9,7 @@ from node.errors import Refused
 from node.formats.parsing.costs import has_several_currencies
 from node.formats.parsing.counting_rules import find_rule
 from node.formats.parsing.elections import is_election
+from node.formats.parsing.option_lookup import find_option, format_position
 from node.formats.parsing.pledges import read_pledge_question
 from node.formats.parsing.typed_amounts import parse_money, suggest_money_format
 from node.support.name_matching import normalized_name
@@ -150,10 +151,11 @@ def _parse_setting(name: str, text: str, options: Sequence[str]) -> Any:
             raise Refused("ballot-setting", f"Write a threshold like {name}=at_least:2/3 or {name}=more_than:1/2.")
         return [match[1], int(match[2]), int(match[3])]
     if name == "status_quo":
-        for number, option in enumerate(options):
-            if normalized_name(text) == normalized_name(option) or text == str(number + 1):
-                return number
-        raise Refused("ballot-setting", f"The status quo has to be one of the options, and {text!r} is not.")
+        try:
+            return find_option(options, text, has_short_forms=False)
+        except Refused as refused:
+            problem = f"The status quo has to be one of the options, and {text!r} is not."
+            raise Refused("ballot-setting", f"{problem} Write its whole name, or a position such as #1.") from refused
     if name == "classes":
         return [part.strip() for part in text.split(",")]
     if name == "shares":
@@ -230,18 +232,11 @@ def ends_at_equals(rule: CountingRule) -> bool:
     return rule.name.startswith("stv-")
 
 
-def find_rival_option(position: int, options: Sequence[str]) -> int | None:
-    """Return the index of the first option with this number in its name, unless the one at that position has it too."""
-    named = [index for index, name in enumerate(options) if re.search(rf"(?<!\d)0*{position}(?!\d)", name)]
-    return named[0] if named and position - 1 not in named else None
-
-
 def _format_option(option: str, number: int, options: Sequence[str]) -> str:
     # People copy the whole line, so the opener of a ballot could hide a shell command in an option.
     if option.isprintable() and _UNSAFE_CHARACTERS.isdisjoint(option) and not option.startswith("-"):
         return option
-    is_ambiguous = str(number) in options or find_rival_option(number, options) is not None
-    return f"#{number}" if is_ambiguous else str(number)
+    return format_position(options, number - 1)
 
 
 def describe_answer_format(question: BallotQuestion, people: int = _DEFAULT_PEOPLE) -> str:

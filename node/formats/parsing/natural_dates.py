@@ -66,12 +66,13 @@ _MONTHS: Final = 12
 _CENTURY: Final = 100
 
 
-def parse_time(text: str, now: datetime, *, hour: tuple[int, int] = (23, 59)) -> datetime:
+def parse_time(text: str, now: datetime, *, hour: tuple[int, int] = (23, 59), is_later: bool = False) -> datetime:
     """Parse a typed date or time, such as `next Friday 8pm`, relative to `now`.
 
     `now` and the result are naive local times. Raises `Refused` if the text is not a time, or is ambiguous.
 
     hour: the hour and minute to use if only a day is given.
+    is_later: whether to take the second of `list_hour_readings`, which is half a day after the first.
     """
     words = _replace_phrases(text)
     if re.search(r"(?<![\d.:/-])12(?:[:.]\d\d)? @am \d{1,2}\.", words) and re.search(r"am \d", _fold_text(text)):
@@ -79,6 +80,8 @@ def parse_time(text: str, now: datetime, *, hour: tuple[int, int] = (23, 59)) ->
     unread = _UnreadText(words)
     duration = _take_duration(unread)
     time_of_day = _take_hour(unread)
+    if is_later and time_of_day is not None:
+        time_of_day = (time_of_day[0] + _NOON, time_of_day[1])
     day = _take_day(unread, now, text)
     if (
         unread.means_more()
@@ -316,8 +319,8 @@ def _is_leap_year(year: int) -> bool:
 
 
 def _combine(day: date, hour: tuple[int, int]) -> datetime:
-    midnight = hour[0] == _MIDNIGHT
-    return datetime.combine(day, time(0 if midnight else hour[0], hour[1])) + timedelta(days=midnight)
+    days, hours = divmod(hour[0], _MIDNIGHT)
+    return datetime.combine(day, time(hours, hour[1])) + timedelta(days=days)
 
 
 def _build_time_error(text: str, now: datetime) -> Refused:

@@ -65,8 +65,9 @@ class CastAsked(Answer, frozen=True):
 
     membership: the id of the member's membership.
     choice: the choice to validate, if any. Leave it out if votes are hidden or secret.
-    answer: instead of `choice`, a choice for the node to convert: text as people type it, a list of options' names
-        (best first in a ranking), or an object of names and scores. Sign the `choice` of the response.
+    answer: instead of `choice`, a choice for the node to convert: text such as `Oak > Ash`, a list of options' names
+        (best first in a ranking), or an object of names and scores. Names have to be whole. Sign the `choice` of the
+        response.
     """
 
     membership: str

@@ -8,7 +8,7 @@ from node.cli.actions.signing import Signer
 from node.cli.terminal.consent import is_typed_by_person
 from node.cli.terminal.formatting import clean_text, indent, one_line, print_lines, print_notes, short_id
 from node.client import Client
-from node.client.passed_questions import build_passed_answer, fetch_passed_lines
+from node.client.passed_questions import build_passed_answer, build_passed_question, fetch_passed_lines
 from node.errors import Refused
 from node.support.name_matching import is_whole_title
 from node.views.schemas import Resolved
@@ -52,9 +52,11 @@ def _list_parent_ballots(client: Client, mandate: MandateAnswer, query: str) -> 
 
 def parse_passed_answer(item: AskedItem, choice: str | None) -> "Instruct":
     """Return the instruction for a typed answer. Raise `Refused` if it is none, or a person's yes to missing words."""
+    from node.cli.actions.ballots.typed_choices import parse_typed_choice
+
     if choice is None:
         raise Refused("instruction", "Give one answer to this vote, without --share or --allow.")
-    effect = build_passed_answer(item, choice)
+    effect = build_passed_answer(item, parse_typed_choice(build_passed_question(item), choice))
     if item.missing and effect.split[0][2] in ("yes", "agree"):
         if is_typed_by_person():
             raise Refused("endorsement-wording", clean_text(item.missing))

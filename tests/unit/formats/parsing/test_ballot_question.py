@@ -37,27 +37,30 @@ def test_the_status_quo_is_named_by_name_or_number() -> None:
     for named in ("nothing", "2"):
         question = parse_question("schulze-margins", ["Stove", "Nothing"], 1, [f"status_quo={named}"], 10)
         assert question.settings == {"status_quo": 1}
+    assert parse_question("schulze-margins", ["5", "7", "2"], 1, ["status_quo=2"], 10).settings == {"status_quo": 2}
     assert "'Nothing' stays in place if nothing wins against it" in describe_terms(question)
     assert "options that you leave out come last" in describe_answer_format(question)
 
 
 @for_each_row("name", ["$(date)", "`date`", 'a"; date; "', "a\\", "wow!", "a, b", "\x1b[2J", "a\u202eb"])
 def test_a_copied_example_cannot_run_commands_of_the_opener(name: str) -> None:
-    assert describe_answer_format(parse_question("irv", ["Oil stove", name], 1, [], 10)).startswith('"Oil stove > 2" (')
+    assert describe_answer_format(parse_question("irv", ["Oil stove", name], 1, [], 10)).startswith(
+        '"Oil stove > #2" ('
+    )
     assert describe_answer_format(parse_question("score", [name, name + "?"], 1, ["best=9"], 10)).startswith(
-        '"1=9, 2=0" '
+        '"#1=9, #2=0" '
     )
 
 
 def test_option_named_like_a_number_does_not_capture_votes_by_number() -> None:
     question = parse_question("approval", ["$(date)", "1", "#1", "Red"], 1, [], 10)
-    assert describe_answer_format(question).startswith('"#1, 1" ')
+    assert describe_answer_format(question).startswith('"#01, 1" ')
     assert [parse_choice(question, text) for text in ("#1", "1", "#3", "red")] == [[0], [1], [2], [3]]
 
 
 def test_an_answer_that_looks_like_an_option_is_given_by_its_number() -> None:
     assert describe_answer_format(parse_question("approval", ["-5 degrees", "Warm"], 1, [], 10)).startswith(
-        '"1, Warm" '
+        '"#1, Warm" '
     )
 
 

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from node.errors import Refused
-from node.formats.parsing.choice import format_choice, parse_choice
+from node.formats.parsing.choice import format_choice, format_exact_choice, list_readings, parse_choice, read_choice
 from protocol.tellers.ballot_question import BallotQuestion
 from tests.support.harness.table_tests import for_each_row
 
@@ -59,8 +59,12 @@ def test_a_choice_is_parsed_and_formatted(asked: str, text: str, choice: Any, wo
         ("yes or no", "maybe", "Answer one of yes, no, abstain"),
         ("yes or no", "", "Answer one of"),
         ("consent", "a", "Answer one of agree, abstain"),
-        ("irv", "Gas", "is not an option. Choose from: 1. Oil stove, 2. Wood stove, 3. Nothing"),
-        ("irv", "wood, oil", 'For example: "Oil stove > Wood stove" (best first'),
+        (
+            "irv",
+            "Gas",
+            "is not an option. Write a name, or a position with its #: #1 Oil stove, #2 Wood stove, #3 Nothing",
+        ),
+        ("irv", "wood, oil", "is not an option"),
         ("stv", "wood > oil = nothing", "two options cannot share a place. Put one after the other. Write: "),
         ("irv", "4", "is not an option"),
         ("irv", "wood > wood", "twice"),
@@ -117,7 +121,7 @@ def test_option_named_like_a_list_of_others_is_refused_as_ambiguous() -> None:
 
 
 def test_option_name_cannot_inject_a_line_into_a_refusal() -> None:
-    with pytest.raises(Refused, match=r"is not an option. Choose from: 1\. Red Adopted, 2\. Blue\."):
+    with pytest.raises(Refused, match=r"is not an option. .*: #1 Red Adopted, #2 Blue\."):
         parse_choice(BallotQuestion("approval/1", ["Red\nAdopted", "Blue"]), "green")
 
 
@@ -188,3 +192,67 @@ def test_an_option_may_begin_with_a_minus() -> None:
     assert parse_choice(question, "-ana, ben") == [0, 1]
     with pytest.raises(Refused, match="may mean a vote against 'Ben'"):
         parse_choice(question, "-ana, -ben")
+
+
+BENCHES = ["2 benches", "3 benches", "4 benches"]
+
+
+@for_each_row(
+    ("rule", "options", "value", "choice"),
+    [
+        ("approval/1", BENCHES, "#3, 3 BENCHES", [1, 2]),
+        ("approval/1", OPTIONS, "1, 3", [0, 2]),
+        ("approval/1", ["Plan 1", "Plan 2", "12 plans"], "1, 2", [0, 1]),
+        ("approval/1", ["2", "3", "4"], "3", [1]),
+        ("approval/1", BENCHES, [2], [2]),
+        ("equal-shares-points/1", ["Roof", "Rent = 2", "Tea"], "Rent = 2", [[1, 1]]),
+    ],
+)
+def test_a_program_names_options_in_full_or_by_position(rule: str, options: list[str], value: Any, choice: Any) -> None:
+    settings = ASKED["points"].settings if "points" in rule else {}
+    assert read_choice(BallotQuestion(rule, options, settings=settings), value) == choice
+
+
+@for_each_row(
+    ("asked", "options", "text", "offered"),
+    [
+        ("approval", BENCHES, "#1, 3", ["2 benches, 4 benches", "2 benches, 3 benches"]),
+        ("approval", ["1 day", "2 days", "5 days"], "3", ["5 days"]),
+        ("approval", ["3 days", "1 week", "3 weeks"], "3", ["3 weeks", "3 days"]),
+        ("approval", ["#2", "#3", "#5"], "#3", ["#5", "#02"]),
+        ("approval", OPTIONS, "wood", ["Wood stove"]),
+        ("approval", ["André", "Andrea"], "Andre", ["André", "Andrea"]),
+        ("approval", ["Rent -3 %", "Later"], "Rent 3", []),
+        ("approval", ["Rent +3 %", "Later"], "Rent 3", ["Rent +3 %"]),
+        ("approval", ["-5 degrees", "Warm"], "-5 d", ["#1"]),
+        ("approval", ["Oak", "None of these"], "none", ["None of these", "nobody"]),
+        ("irv", ["Room 2", "Hall", "Yard"], "hall > 1", ["Hall > Room 2"]),
+        ("score", BENCHES, "3=5", ["4 benches=5", "3 benches=5"]),
+        ("yes or no", [], "y", ["yes"]),
+        ("consent", [], "a", ["agree", "abstain"]),
+    ],
+)
+def test_a_program_is_refused_a_guess_and_offered_its_readings(
+    asked: str, options: list[str], text: str, offered: list[str]
+) -> None:
+    question = BallotQuestion(ASKED[asked].rule, options, settings=ASKED[asked].settings)
+    with pytest.raises(Refused):
+        read_choice(question, text)
+    readings = list_readings(question, text)
+    assert [format_exact_choice(question, one) for one in readings] == offered
+    assert [read_choice(question, one) for one in offered] == readings
+
+
+@for_each_row(
+    ("asked", "options", "value"),
+    [
+        ("score", BENCHES, {"3": 5}),
+        ("irv", BENCHES, ["#1", ["3"]]),
+        ("approval", OPTIONS, ["Wood"]),
+        ("approval", ["Oak", "Ash", "#1, #2"], "#1, #2"),
+        ("points", ["Rent", "Rent = 2", "Tea"], "Rent = 2"),
+    ],
+)
+def test_no_other_form_of_a_choice_is_guessed(asked: str, options: list[str], value: Any) -> None:
+    with pytest.raises(Refused):
+        read_choice(BallotQuestion(ASKED[asked].rule, options, settings=ASKED[asked].settings), value)
