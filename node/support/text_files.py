@@ -6,13 +6,13 @@ place.
 
 from __future__ import annotations
 
-import codecs
 import re
 import unicodedata
 from fractions import Fraction
 from pathlib import Path
 from typing import NoReturn
 
+from node.support.text_decoding import UTF8, decode_text
 from node.support.unicode_forms import normalize
 from protocol.errors import Malformed
 
@@ -23,11 +23,9 @@ _WHOLE_NUMBER = re.compile(r"\d{1,15}", re.ASCII)
 _AMOUNT = re.compile(r"(?:(\d{1,15})(?:[.,](\d{0,30}))?|[.,](\d{1,30}))(?:[eE]([+-]?\d{1,2}))?", re.ASCII)
 _AMBIGUOUS_NUMBER = re.compile(r"[1-9]\d{0,2}[.,]\d{3}", re.ASCII)
 _RATIO = re.compile(r"(\d{1,15})/(\d{1,15})", re.ASCII)
-_CONTROL = re.compile(r"[\x00-\x08\x0e-\x1f\x7f]")
 _ARABIC_SEPARATORS = str.maketrans({"\u066b": ".", "\u066c": ",", "\uff0e": ".", "\uff0c": ","})
 """The Arabic decimal point and thousands separator, and the full-width ones of East Asian keyboards."""
 _LINE_END = re.compile(r"\r\n|\n|\r")
-_RAW_LINE = re.compile(rb"[^\r\n]*(?:\r\n|\n|\r|$)")
 
 
 def load_bytes(path: Path) -> bytes:
@@ -43,26 +41,19 @@ def load_bytes(path: Path) -> bytes:
     return data
 
 
-def split_lines(data: bytes) -> tuple[list[str], tuple[str, ...]]:
-    """Return the lines of a text, without line ends, and notes for the user on how they were read.
+def split_lines(data: bytes, encoding: str = UTF8) -> list[str]:
+    """Return the lines of a text, without line ends. `encoding` and the errors are those of `decode_text`.
 
-    UTF-8 with or without a byte order mark and UTF-16 are supported. A line that is neither is read as Windows-1252,
-    with a note. Lines end at LF, CRLF or CR only, since a name may contain any other character. Text that looks the
-    same becomes the same: accents are composed, and non-breaking spaces become normal ones.
-
-    Raises `Malformed` if the data is not a text.
+    Lines end at LF, CRLF or CR only, since a name may contain any other character. Text that looks the same becomes the
+    same: accents are composed, and non-breaking spaces become normal ones.
     """
-    text, notes = _decode(data)
-    text = normalize("NFC", text).replace("\u00a0", " ").replace("\u202f", " ")
-    return _strip_code_fence(_LINE_END.split(text)), notes
+    text = normalize("NFC", decode_text(data, encoding))
+    return split_exact_lines(text.replace("\u00a0", " ").replace("\u202f", " "))
 
 
-def decode_exact_text(data: bytes) -> str:
-    """Return a text in any encoding without normalizing its characters, for content that programs read.
-
-    Raises `Malformed` if the data is not a text.
-    """
-    return "\n".join(_strip_code_fence(_LINE_END.split(_decode(data)[0])))
+def split_exact_lines(text: str) -> list[str]:
+    """Return the lines of a text without normalizing its characters, for content that programs read."""
+    return _strip_code_fence(_LINE_END.split(text))
 
 
 def _strip_code_fence(lines: list[str]) -> list[str]:
@@ -71,73 +62,6 @@ def _strip_code_fence(lines: list[str]) -> list[str]:
     if len(filled) > 1 and lines[filled[0]].startswith("```") and lines[filled[-1]].strip() == "```":
         lines[filled[0]] = lines[filled[-1]] = ""
     return lines
-
-
-def _decode(data: bytes) -> tuple[str, tuple[str, ...]]:
-    if data.startswith((b"\xff\xfe", b"\xfe\xff")):
-        return _decode_utf16(data, "utf-16"), ()
-    if b"\x00" in data:
-        # In UTF-16, every second byte of a European text is 0. Some programs omit the byte order mark.
-        zeros = [data[start:2000:2].count(0) * 4 > len(data[start:2000:2]) * 3 for start in (0, 1)]
-        if zeros[0] == zeros[1]:
-            raise Malformed(
-                "file.binary",
-                "This is not a text file. Use the table or the text itself, not an archive or a picture of it.",
-            )
-        return _decode_utf16(data, "utf-16-be" if zeros[0] else "utf-16-le"), ()
-    try:
-        return data.decode("utf-8-sig"), ()
-    except UnicodeDecodeError:
-        return _decode_by_line(data.removeprefix(b"\xef\xbb\xbf"))
-
-
-def _decode_utf16(data: bytes, encoding: str) -> str:
-    try:
-        return data.decode(encoding)
-    except UnicodeDecodeError:
-        raise Malformed(
-            "file.encoding", "The file looks like UTF-16, but is not valid UTF-16. Save it as UTF-8."
-        ) from None
-
-
-def _decode_windows_1252(error: UnicodeError) -> tuple[str, int]:
-    """Return the bytes that are not valid UTF-8 as Windows-1252 text, and the position after them.
-
-    This is an error handler for `bytes.decode`, so the rest of the line is read as UTF-8.
-    """
-    assert isinstance(error, UnicodeDecodeError)
-    return error.object[error.start : error.end].decode("windows-1252"), error.end
-
-
-codecs.register_error("folkmoot-windows-1252", _decode_windows_1252)
-
-
-def _decode_by_line(data: bytes) -> tuple[str, tuple[str, ...]]:
-    """Decode each line separately, so that a line in another encoding does not affect the others.
-
-    Also returns a note for the user if there are such lines.
-    """
-    lines: list[str] = []
-    non_utf8: list[int] = []
-    for number, match in enumerate(_RAW_LINE.finditer(data), 1):
-        try:
-            lines.append(match[0].decode("utf-8"))
-            continue
-        except UnicodeDecodeError:
-            non_utf8.append(number)
-        try:
-            line = match[0].decode("utf-8", "folkmoot-windows-1252")
-        except UnicodeDecodeError:
-            line = "\x00"
-        if _CONTROL.search(line):
-            raise Malformed("file.encoding", f"Line {number}: the text is not UTF-8. Save the file as UTF-8.")
-        lines.append(line)
-    others = f" (and {len(non_utf8) - 1} more lines)" if len(non_utf8) > 1 else ""
-    note = (
-        f"Line {non_utf8[0]}{others}: the text is not UTF-8, so it was read as Windows-1252 (Latin-1). "
-        "If names look wrong: iconv -f ITS-ENCODING -t UTF-8 OLD > NEW"
-    )
-    return "".join(lines), (note,)
 
 
 class LineError(Malformed):

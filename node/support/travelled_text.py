@@ -3,7 +3,6 @@
 On its way, such a text gets a greeting and a signature, quotation marks, new line breaks and another encoding.
 """
 
-import codecs
 import re
 from collections.abc import Iterator
 from itertools import islice
@@ -22,16 +21,6 @@ class EnclosedJson(NamedTuple):
 
     text: str
     has_other_text: bool
-
-
-def decode_message(data: bytes) -> str:
-    """Decode UTF-8, UTF-16 with a byte order mark, or else Windows-1252. This never fails."""
-    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        return data.decode("utf-16", "replace")
-    try:
-        return data.decode("utf-8-sig")
-    except UnicodeDecodeError:
-        return data.removeprefix(codecs.BOM_UTF8).decode("windows-1252", "replace")
 
 
 def find_codes(message: str, prefix: re.Pattern[str]) -> Iterator[list[str]]:

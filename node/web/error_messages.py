@@ -143,6 +143,7 @@ REFUSAL_MESSAGES: Final = {
     "invitation-author": gettext_noop(
         "Only the member who made this invitation can withdraw it. Ask them, or say no when someone asks to join with it."
     ),
+    "app-encoding": gettext_noop("The attached HTML file is not UTF-8 text. Save it again as UTF-8."),
     "invisible": gettext_noop("A title or a name needs at least one visible character."),
     "gate": gettext_noop(
         "The server that lends addresses is not responding. Check whether this computer is connected to the internet, or ask whoever sent you the line."

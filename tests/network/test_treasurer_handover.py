@@ -39,7 +39,7 @@ def test_treasurer_imports_payments_closes_the_year_and_hands_over(tmp_path: Pat
         ana.sign("year", "due", str(homes), "--unit", "EUR", "--for", "house", "--write")
         for month in range(1, 5):
             file.write_text(build_bank_file(month), encoding="cp1252")
-            assignment = ("--is", "Sure Insurance=ours:house") if month == 1 else ()
+            assignment = ("--is", "Sure Insurance=ours:house", "--encoding", "cp1252") if month == 1 else ()
             assert "Whose is this?" not in ana.sign("year", "bank", str(file), *assignment, "--write").out
             if month > 1:
                 ana.sign("year", "due", "--write")

@@ -205,7 +205,7 @@ def test_any_bytes_are_read_or_refused(tmp_path_factory: pytest.TempPathFactory,
     path: Path = tmp_path_factory.getbasetemp() / "any.blt"
     path.write_bytes(data)
     try:
-        lines, _ = split_lines(load_bytes(path))
+        lines = split_lines(load_bytes(path))
     except Malformed:
         return
     read_and_count(read_blt, lines)

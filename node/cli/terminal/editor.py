@@ -12,9 +12,11 @@ from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.formatting import print_notes
-from node.cli.terminal.text_options import decode_text
+from node.cli.terminal.text_options import unify_line_ends
 from node.errors import Refused
 from node.formats.texts.paragraphs import normalize_line_breaks
+from node.support.text_decoding import decode_text
+from protocol.errors import Malformed
 
 
 def can_open_editor(caller: CommandContext, *, yes: bool = False) -> bool:
@@ -41,10 +43,10 @@ def edit_text(text: str) -> Iterator[str]:
     try:
         try:
             click.edit(filename=name)
-            edited = decode_text(path.read_bytes())
+            edited = unify_line_ends(decode_text(path.read_bytes()))
         except click.ClickException as fault:
             raise Refused("text", f"Your editor failed ({fault.message}). Check VISUAL and EDITOR.") from fault
-        except (OSError, UnicodeDecodeError) as fault:
+        except (OSError, Malformed) as fault:
             raise Refused("text", "The editor did not leave a file with UTF-8 text, so nothing was done.") from fault
         if not edited.strip():
             raise Refused("text", "The text is empty, so nothing was done.")

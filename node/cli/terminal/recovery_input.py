@@ -8,6 +8,7 @@ from node.cli.terminal import passphrase
 from node.cli.terminal.formatting import print_notes, use_private_screen
 from node.cli.terminal.prompts import ask, ask_number
 from node.errors import Refused
+from node.support.text_decoding import decode_unicode
 
 words_option = click.option(
     "--words-fd",
@@ -49,11 +50,10 @@ def _read_words(descriptor: int) -> str:
 
 
 def _read_text_line(descriptor: int) -> str:
-    data = passphrase.read_line(descriptor)
-    try:
-        return data.decode()
-    except UnicodeDecodeError:
-        return data.decode("cp1252", "replace")  # older programs save accents in this encoding
+    text = decode_unicode(passphrase.read_line(descriptor))
+    if text is None:  # Previews would show the secret words.
+        raise Refused("file.encoding", "The words are not UTF-8 text. Save them as UTF-8, or type them.")
+    return text
 
 
 def _ask_until_valid(language: str | None) -> bytes:

@@ -1,12 +1,12 @@
 """Read the file with the secret key with which a script signs for a member. `moot device program` writes it."""
 
-import json
 import os
 from typing import Annotated
 
 import msgspec
 
 from node.errors import Refused
+from node.support.text_decoding import decode_loosely
 from node.support.user_paths import expand_path
 from protocol.ids import format_did_key
 from protocol.keys import derive_public_key
@@ -34,8 +34,7 @@ def read_key_file(file: str | os.PathLike[str]) -> ProgramKeyFile:
     """Return the contents of a program's key file. Raise `Refused` if it cannot be read, or is another file."""
     try:
         data = expand_path(file).read_bytes()
-        # PowerShell saves text as UTF-16, or with a byte order mark.
-        return msgspec.json.decode(data.decode(json.detect_encoding(data)), type=ProgramKeyFile)
+        return msgspec.json.decode(decode_loosely(data), type=ProgramKeyFile)
     except OSError as fault:
         message = f"{file} cannot be read ({fault.strerror}). To make a key for a program: moot device program NAME --may ACTION"
         raise Refused("program-key", message) from fault

@@ -11,7 +11,8 @@ from typing import Any, Final
 import msgspec
 
 from node.engine.serialization.checksummed_text import decode_checksummed, encode_checksummed, has_checksummed
-from node.support.travelled_text import MAX_MESSAGE_BYTES, decode_message
+from node.support.text_decoding import decode_loosely
+from node.support.travelled_text import MAX_MESSAGE_BYTES
 from protocol.codec import decode, encode
 from protocol.council.operations.kinds import TellerKeys
 from protocol.council.operations.seats import ApplicationParts
@@ -114,7 +115,7 @@ def _read_fields(data: bytes) -> dict[str, Any]:
         value = None
     if type(value) is dict:
         return value
-    encoded = _parse_message(decode_message(data[:MAX_MESSAGE_BYTES]))
+    encoded = _parse_message(decode_loosely(data[:MAX_MESSAGE_BYTES]))
     try:
         value = decode(encoded, MAX_APPLICATION_BYTES)
     except Malformed as error:

@@ -2,6 +2,7 @@
 // records everything with one press. form_actions.js passes these functions on to the pages.
 import { encode } from "./codec.js";
 import { account, lines } from "./entries.js";
+import { addEncoding, uploadWithEncodings } from "./file_encodings.js";
 import { bytesOf } from "./files.js";
 import { unhex } from "./ids.js";
 import { afresh, sayMany } from "./batch_submit.js";
@@ -21,7 +22,8 @@ function buildQuestion(name, index) {
 let [preview, matches] = [null, {}];
 async function loadPreview() {
   const fileForm = byId("file"), others = new FormData(fileForm).getAll("others");
-  preview = await callPatiently(location.pathname, encode([await bytesOf(fileForm), fileForm.elements.unit?.value ?? "", others, matches]), "application/cbor");
+  const body = encode([await bytesOf(fileForm), fileForm.elements.unit?.value ?? "", others, matches]);
+  preview = await uploadWithEncodings(fileForm, (encodings) => callPatiently(addEncoding(location.pathname, encodings), body, "application/cbor"));
   afresh();
   const { asked, shown, debts, told } = preview;
   change(() => {

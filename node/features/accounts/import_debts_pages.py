@@ -8,7 +8,7 @@ from typing import Any, Final, Literal
 
 import msgspec
 from litestar import Response, get, post
-from litestar.params import FromPath, RawBody
+from litestar.params import FromPath, FromQuery, RawBody
 
 from node.features.accounts import earlier_debts_messages as words
 from node.features.accounts.amounts import guess_currency, list_currencies
@@ -20,8 +20,10 @@ from node.features.accounts.table_headings_messages import list_all_headings
 from node.formats.file_formats.accounts.expense_app_file import ImportedBalances, read_expense_file
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.parsing.dates import today
+from node.support.text_decoding import UTF8
 from node.support.upload_reading import read_upload
 from node.web import hooks
+from node.web.file_errors import refuse_file
 from node.web.rendering import get_reader, render_page
 from node.web.upload_limits import check_value_count
 from node.web.visits import Visit, VisitDependency
@@ -82,7 +84,9 @@ def show_import(visit: VisitDependency, sort: FromPath[Sort]) -> Response[str]:
 
 
 @post("/c/{council:str}/before/{sort:str}", status_code=200, request_max_body_size=MAX_BANK_FILE_SIZE)
-async def preview_import(visit: VisitDependency, sort: FromPath[Sort], body: RawBody) -> Response[Any]:
+async def preview_import(
+    visit: VisitDependency, sort: FromPath[Sort], body: RawBody, encoding: FromQuery[str] = UTF8
+) -> Response[Any]:
     """Parse an uploaded file of balances, and return an `ImportPreview` of its debts, or why it cannot be read.
 
     The body is canonical CBOR: `[file, currency, [names of people who also share the costs], {name in the file:
@@ -93,12 +97,11 @@ async def preview_import(visit: VisitDependency, sort: FromPath[Sort], body: Raw
         try:
             data, unit, others, chosen = _parse_request(body)
             known = {person.name: person.membership for person in visit.people if person.membership is not None}
-            imported = await read_upload(
-                read_expense_file, data, MINUTES if sort == "hours" else unit, others, known, list_all_headings()
-            )
+            unit = MINUTES if sort == "hours" else unit
+            imported = await read_upload(read_expense_file, data, unit, others, known, list_all_headings(), encoding)
             _check_size(imported)
         except Malformed as error:
-            return Response({"rule": error.rule, "message": describe_file_error(error, language)}, status_code=400)
+            return refuse_file(error, describe_file_error(error, language), language)
     names = sorted({name for balances in imported.balances.values() for name in balances}, key=str.casefold)
     members = {name: chosen.get(name, find_member_by_name(name, known)) for name in names}
     unmatched = [name for name, member in members.items() if member is None]

@@ -7,12 +7,14 @@ from hashlib import sha256
 from html import unescape
 from typing import Final
 
-from node.support.text_files import decode_exact_text
-from protocol.errors import Malformed
+import webencodings
+
+from node.support.text_decoding import decode_unicode
+from node.support.text_files import split_exact_lines
 
 MAX_APP_BYTES: Final = 2 << 20
 """The maximum size of an app, in bytes."""
-_MAX_DECODING_STEPS: Final = 200_000
+_MAX_LINES: Final = 200_000
 _HTML_START: Final = re.compile(
     r"\s*(?:<\?xml[^>]{0,200}>\s*)?(?:<!--(?:(?!-->).){0,2000}-->\s*){0,5}(?:(<!doctype\s+html[^>]*>)|<html\b)",
     re.IGNORECASE | re.DOTALL,
@@ -21,6 +23,7 @@ _CHARSET: Final = re.compile(
     rb"""<meta[^>]{0,200}charset\s*=\s*["']?(windows-\d+|iso-8859-(?!1\b)\d+|koi8-[ru]|gb\d*|gb18030|big5|euc-[jk][pr]|shift_jis)\b""",
     re.IGNORECASE,
 )
+_UTF16_STARTS: Final = {b"<\x00": "utf-16le", b"\x00<": "utf-16be"}
 _TAG_START: Final = re.compile(r"<(?:!--|([a-z][^\s/>]*))", re.IGNORECASE)
 _ATTRIBUTE: Final = re.compile(r"[\s/]*([^\s/>][^\s/>=]*)(?:\s*=\s*(?![\s>]))?", re.DOTALL)
 _UNQUOTED_VALUE: Final = re.compile(r"[^\s>]*")
@@ -39,36 +42,20 @@ def decode_app_html(data: bytes) -> str | None:
     """
     if len(data) > MAX_APP_BYTES:
         return None
-    try:
-        data = _transcode_to_utf8(data)
-    except LookupError:  # The page declares an unknown encoding.
+    if data.count(b"\n") + data.count(b"\r") - data.count(b"\r\n") > _MAX_LINES:
         return None
-    if _count_decoding_steps(data) > _MAX_DECODING_STEPS:
-        return None
-    try:
-        html = decode_exact_text(data)
-    except Malformed:
-        return None
-    return html if _HTML_START.match(html) else None
+    html = "\n".join(split_exact_lines(decode_unicode(data) or _decode_as_browser(data)))
+    return html if _HTML_START.match(html) and "\x00" not in html else None
 
 
-def _count_decoding_steps(data: bytes) -> int:
-    """Count the lines, and the bytes that are not UTF-8. These are decoded one by one, while the node has to wait."""
-    lines = data.count(b"\n") + data.count(b"\r") - data.count(b"\r\n")
-    return lines + len(data) - len(data.decode(errors="ignore").encode())
+def _decode_as_browser(data: bytes) -> str:
+    """Decode a signed page that is not UTF-8, and cannot be saved again: as it declares, or by the web's default.
 
-
-def _transcode_to_utf8(data: bytes) -> bytes:
-    """Convert a page to UTF-8 if it declares an older text encoding at its beginning."""
+    This cannot be left to the browser, since the sandbox needs the hashes of the decoded scripts.
+    """
     charset = _CHARSET.search(data, 0, 1024)
-    if charset is None:
-        return data
-    try:
-        data.decode()
-    except UnicodeDecodeError:
-        encoding = charset[1].decode().lower().replace("windows-874", "cp874")  # Python's name for Thai.
-        return data.decode(encoding, "replace").encode()
-    return data
+    label = charset[1].decode() if charset else _UTF16_STARTS.get(data[:2], "")
+    return str(webencodings.decode(data, webencodings.lookup(label) or "windows-1252")[0])
 
 
 def insert_first_script(html: str, script: str) -> str:

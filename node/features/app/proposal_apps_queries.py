@@ -5,6 +5,7 @@ from typing import Final, NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.app.app_html import MAX_APP_BYTES, decode_app_html
+from node.support.text_decoding import decode_unicode
 from node.views.messages.discussion.attachments import format_version_title
 from node.views.messages.discussion.current_text import find_current_text
 from node.views.messages.people import PeopleNames
@@ -13,7 +14,9 @@ from node.views.queries.cache import cached_by_epochs
 from node.views.schemas import PersonAnswer
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
+from protocol.errors import Refusal
 from protocol.ids import format_operation_id
+from protocol.log.operation import Envelope
 
 _MAX_CACHED_FILES: Final = 10_000
 _APP_FILES: Final = dict[tuple[bytes, int], bool]()
@@ -81,6 +84,20 @@ def find_carried_data(service: CouncilSource, council: Council, version: bytes) 
     """Return True if an app is attached to this version of a proposal, otherwise None."""
     files = council.talk.proposals[council.talk.proposal_of[version]].versions[version].body.files or ()
     return any(_is_app(service, council, version, file) for file in files) or None
+
+
+@hooks.check_proposed_files.implement
+def check_proposed_files(service: CouncilSource, council: Council, envelope: Envelope) -> Refusal | None:
+    """Refuse a new app that is not UTF-8. An amendment can keep such an app from the version that it replaces."""
+    attached = {content.data for content in envelope.contents if content is not None}
+    old_apps = {data for data in attached if decode_unicode(data) is None and decode_app_html(data) is not None}
+    replaces = envelope.operation.body.get("replaces")
+    earlier = service.find_envelope(council.id, replaces) if old_apps and isinstance(replaces, bytes) else None
+    if earlier is not None:
+        old_apps -= {content.data for content in earlier.contents if content is not None}
+    if not old_apps:
+        return None
+    return Refusal("app-encoding", "The attached HTML file is not UTF-8 text. Save it again as UTF-8.")
 
 
 def _is_app(service: CouncilSource, council: Council, version: bytes, file: int) -> bool | None:

@@ -38,6 +38,7 @@ def command(caller: CommandContext, file: Path) -> None:
     from node.features.app.app_html import MAX_APP_BYTES, decode_app_html
     from node.features.app.trial_demo import AppTrial
     from node.runtime.demo.village import DemoNetwork, interrupt_on_termination
+    from node.support.text_decoding import decode_unicode
     from protocol.ids import format_operation_id
 
     if file.stat().st_size > MAX_APP_BYTES:
@@ -46,6 +47,8 @@ def command(caller: CommandContext, file: Path) -> None:
         raise Refused(
             "app-file", f"{file.name} is not an app. An app is one HTML file that starts with <!doctype html>."
         )
+    if decode_unicode(file.read_bytes()) is None:
+        raise Refused("app-file", f"{file.name} is not UTF-8 text. Save it again as UTF-8.")
     interrupt_on_termination()
 
     def echo(line: str) -> None:

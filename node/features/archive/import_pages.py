@@ -13,12 +13,13 @@ from node.features.archive.messages import FILE_ERRORS, describe_files, describe
 from node.features.archive.queries import is_day
 from node.features.archive.removal_queries import DraftPage
 from node.formats.file_formats.archives.entry import parse_page
-from node.formats.file_formats.archives.reader import MAX_SOURCE_BYTES, File, read_source
+from node.formats.file_formats.archives.reader import MAX_SOURCE_BYTES, File, UnknownEncodings, read_source
 from node.formats.file_formats.archives.source import Source, SourceGroup
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.i18n.languages import Language
 from node.support.upload_reading import read_upload
 from node.web import hooks
+from node.web.file_errors import ask_for_encodings
 from node.web.rendering import get_reader, render_page
 from node.web.upload_limits import check_value_count
 from node.web.visits import Visit, VisitDependency
@@ -115,13 +116,15 @@ def _measure_free_space(visit: Visit) -> int:
 async def read_archive_files(visit: VisitDependency, body: RawBody) -> Response[Any]:
     """Parse files that a member uploads to the archive, and return a preview or an error. Nothing is stored.
 
-    body: the files as CBOR, `[[name, bytes], ...]`.
+    body: the files as CBOR, `[[name, bytes], ...]`. Answers about encodings follow as `[position, encoding]`.
     """
     language = get_reader(visit).language
     with visit.hall.upload_slots.reserve(visit.me):
         try:
-            files = _parse_files(body)
-            source = await read_upload(read_source, files)
+            files, encodings = _parse_files(body)
+            source = await read_upload(read_source, files, encodings)
+        except UnknownEncodings as error:
+            return ask_for_encodings(error.files, language)
         except Malformed as error:
             message = describe_file_error(error, language, FILE_ERRORS)
             return Response({"rule": error.rule, "message": message}, status_code=400)
@@ -151,19 +154,22 @@ async def read_archive_files(visit: VisitDependency, body: RawBody) -> Response[
     )
 
 
-def _parse_files(body: bytes) -> list[File]:
+def _parse_files(body: bytes) -> tuple[list[File], dict[int, str]]:
     check_value_count(body)
     items = decode(body, _MAX_BODY_BYTES)
     if not isinstance(items, list) or not items:
         raise Malformed("archive.files", "The body must be a list of files.")
     files = []
+    encodings = {}
     for item in items:
         match item:
             case [str(name), bytes(data)]:
                 files.append((name, data))
+            case [int(position), str(encoding)]:
+                encodings[position] = encoding
             case _:
                 raise Malformed("archive.files", "Each file must be a pair of a name and bytes.")
-    return files
+    return files, encodings
 
 
 def _preview_groups(source: Source, comparison: ImportComparison, language: Language) -> list[GroupPreview]:

@@ -1,4 +1,5 @@
 // Invite everyone on a list, each with an invitation of their own. form_actions.js passes these functions on to the pages.
+import { addEncoding, uploadWithEncodings } from "./file_encodings.js";
 import { bytesOf } from "./files.js";
 import { createInvitation } from "./invitations.js";
 import { showTables } from "./member_table.js";
@@ -10,8 +11,8 @@ const splitLines = (text) => text.split("\n").filter((line) => line.trim());
 // Let the hall read a list, show it, and keep the field of names in step with what is ticked. What the reader typed or
 // deleted in the field stays as it is.
 // replaced: the lines of the field from which the list was made.
-async function showList(path, bytes, replaced = []) {
-  const { tables } = await callPatiently(`${path}/letters/names`, bytes, "application/octet-stream");
+async function showList(path, bytes, replaced = [], encodings = {}) {
+  const { tables } = await callPatiently(addEncoding(`${path}/letters/names`, encodings), bytes, "application/octet-stream");
   const field = document.getElementById("names"), section = document.getElementById("read");
   let before = replaced;
   showTables(section, tables, (names) => {
@@ -25,7 +26,8 @@ async function showList(path, bytes, replaced = []) {
 }
 
 export async function nameFile({ path }, _, __, form) {
-  (await showList(path, await bytesOf(form))).focus();
+  const bytes = await bytesOf(form);
+  (await uploadWithEncodings(form, (encodings) => showList(path, bytes, [], encodings))).focus();
   return { stay: true };
 }
 

@@ -7,7 +7,7 @@ from typing import Final
 
 import msgspec
 from litestar import Response, get, post
-from litestar.params import JSONBody, RawBody
+from litestar.params import FromQuery, JSONBody, RawBody
 
 from node.errors import Refused
 from node.formats.file_formats.archives.people import (
@@ -20,10 +20,12 @@ from node.formats.file_formats.archives.people import (
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.i18n.languages import gettext_noop
 from node.support.name_matching import normalized_name
+from node.support.text_decoding import UTF8
 from node.support.upload_reading import read_upload
 from node.views.queries.members.invitations import list_sent_invitations
 from node.web import hooks
 from node.web.components.members.expected_people import count_places, list_known_people
+from node.web.file_errors import refuse_file
 from node.web.hooks import Link, LinkPlace
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
@@ -75,14 +77,17 @@ def show_list_form(visit: VisitDependency) -> Response[str]:
 
 
 @post("/c/{council:str}/letters/names", status_code=200, request_max_body_size=_MAX_LIST_BYTES)
-async def read_name_file(visit: VisitDependency, body: RawBody) -> Response[MemberList] | Response[dict[str, str]]:
+async def read_name_file(
+    visit: VisitDependency, body: RawBody, encoding: FromQuery[str] = UTF8
+) -> Response[MemberList] | Response[dict[str, str]]:
     """Read an uploaded list of members, so that the reader can choose its columns and rows. It is not stored."""
     today = datetime.fromtimestamp(visit.hall.local.clock() / 1000, UTC).date()
     with visit.hall.upload_slots.reserve(visit.me):
         try:
-            tables = await read_upload(read_member_tables, body, today)
+            tables = await read_upload(read_member_tables, body, today, encoding)
         except Malformed as error:
-            return _build_refusal(error.rule, describe_file_error(error, get_reader(visit).language, _FILE_ERRORS))
+            language = get_reader(visit).language
+            return refuse_file(error, describe_file_error(error, language, _FILE_ERRORS), language)
     return Response(MemberList("\n".join(list_names(tables)), tables))
 
 

@@ -1,4 +1,5 @@
 // The articles of an order: each has a row, which is closed once it is complete. orders.js reads them.
+import { addEncoding, forgetEncodings, uploadWithEncodings } from "./file_encodings.js";
 import { callPatiently } from "./submit_operation.js";
 
 const FIELDS = ["name", "price", "pack", "unit", "least"];
@@ -47,17 +48,17 @@ function showChoices(form) {
   question.hidden = !choices.length;
 }
 
-async function readList(path, formData) {
+async function readList(path, formData, form) {
   const file = formData.get("file"), text = formData.get("list"), choice = choices[formData.get("way")];
   if (choice) return { ...choice, choices: [] };
   const data = file?.size ? new Uint8Array(await file.arrayBuffer()) : new TextEncoder().encode(text);
   if (!data.length) throw new Error("none");
-  return callPatiently(`${path}/orders/list`, data, "application/octet-stream");
+  return uploadWithEncodings(form, (encodings) => callPatiently(addEncoding(`${path}/orders/list`, encodings), data, "application/octet-stream"));
 }
 
 // Import a list of articles. Its rows are added after the filled rows, and empty rows are removed.
 export async function takeList({ path }, { taken }, formData, form) {
-  const { rows, left, ...reply } = await readList(path, formData);
+  const { rows, left, ...reply } = await readList(path, formData, form);
   choices = reply.choices;
   showChoices(form);
   if (choices.length) return { stay: true };
@@ -66,6 +67,7 @@ export async function takeList({ path }, { taken }, formData, form) {
   for (const row of rows) addRow(offer, row);
   for (const row of empty) row.remove();
   form.reset();
+  forgetEncodings(form);
   return { stay: true, told: [taken.replace("{number}", rowsOf(offer).length), left].filter(Boolean).join(" ") };
 }
 // Discard the choices when the list changes, so that they are offered again for the new one.

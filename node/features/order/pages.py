@@ -23,9 +23,11 @@ from node.features.order.units import add_unit, format_unit
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.i18n.languages import Language
 from node.formats.parsing.dates import today
+from node.support.text_decoding import UTF8
 from node.support.text_files import parse_whole_number
 from node.support.upload_reading import read_upload
 from node.web import error_messages, hooks
+from node.web.file_errors import refuse_file
 from node.web.hooks import SharedItem
 from node.web.pages.new_ballot_or_proposal import suggest_deadlines
 from node.web.rendering import get_reader, render_page
@@ -292,7 +294,7 @@ def parse_offer(visit: VisitDependency, data: JSONBody[ArticlesRequest]) -> Resp
 
 
 @post("/c/{council:str}/orders/list", status_code=200, request_max_body_size=_MAX_LIST_BYTES)
-async def read_list(visit: VisitDependency, body: RawBody) -> Response[Any]:
+async def read_list(visit: VisitDependency, body: RawBody, encoding: FromQuery[str] = UTF8) -> Response[Any]:
     """Parse a wholesaler's price list into rows for the form of a new order, or return an error message.
 
     body: a spreadsheet file, or cells that were copied from one.
@@ -300,9 +302,9 @@ async def read_list(visit: VisitDependency, body: RawBody) -> Response[Any]:
     language = get_reader(visit).language
     with visit.hall.upload_slots.reserve(visit.me):
         try:
-            price_list = await read_upload(parse_price_list, body)
+            price_list = await read_upload(parse_price_list, body, encoding)
         except Malformed as error:
-            return _build_refusal(describe_file_error(error, language, told.LIST_ERRORS))
+            return refuse_file(error, describe_file_error(error, language, told.LIST_ERRORS), language)
     if len(price_list.rows) > MAX_ARTICLES:
         return _build_refusal(told.describe_article_problem(ArticleProblem("many"), language))
     unit = find_usual_currency(visit.council) or guess_currency(visit.browser.headers.get("accept-language", ""))

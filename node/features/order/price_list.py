@@ -19,10 +19,10 @@ from node.features.order.price_parsing import (
     interpret_price_list,
 )
 from node.formats.file_formats.accounts.balances import find_currency
-from node.formats.file_formats.spreadsheets.text_encoding import decode_lines
 from node.formats.file_formats.spreadsheets.text_tables import Row, parse_rows
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
-from node.support.text_files import raise_file_error, shorten_text
+from node.support.text_decoding import UTF8
+from node.support.text_files import raise_file_error, shorten_text, split_lines
 from protocol.errors import Malformed
 
 _MAX_UNIT: Final = 20
@@ -70,13 +70,13 @@ class PriceList(NamedTuple):
         return [[rows[line] for line in sorted(sorted(rows, key=rank)[:_SAMPLE_ROWS])] for rows in by_line]
 
 
-def parse_price_list(data: bytes) -> PriceList:
+def parse_price_list(data: bytes, encoding: str = UTF8) -> PriceList:
     """Return the articles of a spreadsheet, or of cells that were copied from one: all rows with a name and a price.
 
     Columns are recognized by their headings. Without headings they are the name, the price of a pack, its content, the
     unit, and the minimum. Raises `Malformed`, which names unknown headings.
     """
-    tables = list(_read_tables(data))
+    tables = list(_read_tables(data, encoding))
     for rows in tables:
         is_certain, readings = interpret_price_list(rows)
         if readings:
@@ -100,9 +100,9 @@ def parse_price_list(data: bytes) -> PriceList:
     )
 
 
-def _read_tables(data: bytes) -> Iterable[Sequence[Row]]:
+def _read_tables(data: bytes, encoding: str) -> Iterable[Sequence[Row]]:
     if not data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
-        return [add_bnn_headings(parse_rows(decode_lines(data)[0], lists=False))]
+        return [add_bnn_headings(parse_rows(split_lines(data, encoding), lists=False))]
     from node.formats.file_formats.spreadsheets.workbook import read_sheets
 
     return [rows for _, rows in read_sheets(data)]

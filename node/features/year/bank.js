@@ -2,6 +2,7 @@
 // records them with one press. form_actions.js passes these functions on to the pages.
 import { compare, encode } from "./codec.js";
 import { SHARES_HEADING, account, lines } from "./entries.js";
+import { forgetEncodings, uploadWithEncodings } from "./file_encodings.js";
 import { bytesOf } from "./files.js";
 import { parseOperation, unhex } from "./ids.js";
 import { afresh, sayMany } from "./batch_submit.js";
@@ -126,7 +127,7 @@ function show(form, isRecorded) {
 }
 
 // The chosen meaning of the columns, if the file is ambiguous. Each choice shows the first payments as sentences.
-let columnChoice = [];
+let columnChoice = null;
 function showChoices(choiceForm) {
   const choices = preview.choices.map((choice, index) => {
     const label = Object.assign(element("label", ` ${choice.words}`), { className: "answer" }), radio = document.createElement("input");
@@ -140,10 +141,16 @@ function showChoices(choiceForm) {
   });
 }
 
-async function loadPreview({ path }, fileForm, isRecorded = false) {
+async function loadPreview({ path }, fileForm, { isRecorded = false, asksAgain = false } = {}) {
   const { unit, place } = fileForm.elements, choiceForm = document.getElementById("means");
   const name = place.value.trim();
-  preview = await callPatiently(`${path}/year/bank`, encode([await bytesOf(fileForm), unit.value, name, ...columnChoice]), "application/cbor");
+  const data = await bytesOf(fileForm);
+  const upload = (encodings) => callPatiently(`${path}/year/bank`, encode([data, unit.value, name, columnChoice, asksAgain ? "" : (encodings[0] ?? null)]), "application/cbor");
+  preview = await uploadWithEncodings(fileForm, upload).catch((error) => {
+    if (error.rule === "file.encoding") document.getElementById("lines").hidden = true;  // its letters are in doubt
+    throw error;
+  });
+  forgetEncodings(fileForm);  // the hall remembers it for this account
   previewedPlace = name;
   afresh();
   if (preview.choices.length) return showChoices(choiceForm);
@@ -152,15 +159,15 @@ async function loadPreview({ path }, fileForm, isRecorded = false) {
 }
 
 export async function bankMeans(context, _, formData) {
-  columnChoice = [formData.get("meant")];
+  columnChoice = formData.get("meant");
   await loadPreview(context, document.getElementById("file"));
   return { stay: true };
 }
 
 export async function bankFile(context, _, __, form) {
-  columnChoice = [];
+  if (columnChoice || !form.querySelector("[data-encoding]")) columnChoice = null;  // `bankAnew` has more to ask
   await loadPreview(context, form);
-  document.getElementById("lines").querySelector("[role=status]").textContent = "";
+  for (const status of document.querySelectorAll(":is(#lines, #again) > [role=status]")) status.textContent = "";
   return { stay: true };
 }
 
@@ -245,13 +252,13 @@ export async function bankWrite(context, { called, wrong }, _, form) {
   const reversals = preview.twice.map((entry) => buildReversal(entry, preview.day));
   const opening = preview.first && form.elements.before.value.trim() ? await buildOpeningBalance(context, place, form.elements.before.value) : [];
   await sayMany(context, [...opening, ...reversals, ...items]);
-  await loadPreview(context, fileForm, true);  // show what is left, and that the rest is in the book
+  await loadPreview(context, fileForm, { isRecorded: true });  // show what is left, and that the rest is in the book
   return { stay: true };
 }
 
 // The settings from the last file of this bank were wrong, so ask again.
 export async function bankAnew(context) {
-  columnChoice = [""];
-  await loadPreview(context, document.getElementById("file"));
+  columnChoice = "";
+  await loadPreview(context, document.getElementById("file"), { asksAgain: true });
   return { stay: true };
 }

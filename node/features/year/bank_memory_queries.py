@@ -12,6 +12,8 @@ from typing import Final
 from node.engine.home.config import Config
 from node.engine.home.payers_file import MAX_PAYERS, PAYERS_FILE
 from node.support import private_files
+from node.support.text_decoding import split_encodings
+from protocol.council.accounting.accounts import PLACE_ACCOUNT, Account
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 
@@ -38,6 +40,32 @@ def save_file_meaning(config: Config, council: Council, signature: str, layout: 
     layout: the chosen layout (`TableInterpretation.layout_text`).
     """
     _save_answers(config, _LAYOUTS_FILE, {_build_key(council, signature): layout}, _MAX_LAYOUTS)
+
+
+def load_encoding(config: Config, council: Council, place: str) -> str | None:
+    """Return the text encoding that a user chose for the files of the bank account `place`, or None."""
+    return _load_answers(config, _LAYOUTS_FILE).get(_build_encoding_key(council, place)) or None
+
+
+def save_encoding(config: Config, council: Council, place: str, encoding: str) -> None:
+    """Remember the text encoding of a bank account's files.
+
+    A choice can name several encodings, in which a file read alike. Those that an earlier choice ruled out stay out.
+    """
+    names = split_encodings(encoding)
+    earlier = (load_encoding(config, council, place) or "").split(",")
+    remaining = [name for name in names if name in earlier] or names
+    _save_answers(config, _LAYOUTS_FILE, {_build_encoding_key(council, place): ",".join(remaining)}, _MAX_LAYOUTS)
+
+
+def forget_encoding(config: Config, council: Council, place: str) -> None:
+    """Forget the text encoding of a bank account's files, so that the next one asks again."""
+    if load_encoding(config, council, place) is not None:
+        _save_answers(config, _LAYOUTS_FILE, {_build_encoding_key(council, place): ""}, _MAX_LAYOUTS)
+
+
+def _build_encoding_key(council: Council, place: str) -> str:
+    return _build_key(council, f"encoding of {Account.of(PLACE_ACCOUNT, place.encode()).name.hex()}")
 
 
 def load_payers(config: Config, council: Council, names: Iterable[str]) -> Mapping[str, str]:
@@ -79,7 +107,7 @@ def _load_answers(config: Config, file: str) -> dict[str, str]:
 
     If that file is missing or damaged, the result is empty, and people are asked again.
 
-    file: `banks.json` for the layout of each bank's statements, or `payers.json` for the account of each payer.
+    file: `banks.json` for the layout and encoding of statements, or `payers.json` for the account of each payer.
     """
     try:
         saved = json.loads(private_files.read(config.home / file))

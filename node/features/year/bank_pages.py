@@ -20,6 +20,7 @@ from node.features.year.routes import compare_bank_file
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.parsing.dates import today
 from node.web import hooks
+from node.web.file_errors import refuse_file
 from node.web.rendering import get_reader, render_page
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT
@@ -150,9 +151,8 @@ async def read_file(visit: VisitDependency, body: RawBody) -> Response[Any]:
                 visit.service, visit.council, visit.names, body, visit.hall.local.config
             )
         except Malformed as error:
-            return Response(
-                {"rule": error.rule, "message": describe_file_error(error, get_reader(visit).language)}, status_code=400
-            )
+            language = get_reader(visit).language
+            return refuse_file(error, describe_file_error(error, language), language)
     return Response(_build_statement(visit, comparison))
 
 
@@ -218,7 +218,7 @@ def _build_statement(visit: Visit, comparison: BankAnswer) -> StatementPreview:
         first=comparison.opening_day or "",
         before="" if before is None else format_amount(before, comparison.unit or ""),
         nameless=comparison.nameless,
-        said=comparison.said,
+        said=comparison.said or comparison.encoding is not None,
         unit=comparison.unit or "",
         choices=[
             InterpretationOption(

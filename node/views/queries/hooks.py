@@ -19,7 +19,9 @@ if TYPE_CHECKING:
     from protocol.council.discussion.proposals import Proposal
     from protocol.council.operations.base import Body
     from protocol.council.voting.ballot import Ballot
+    from protocol.errors import Refusal
     from protocol.ids import Membership
+    from protocol.log.operation import Envelope
 
 QuestionFilter = Callable[[bytes, int, int], bool]
 """Says whether a question is wanted, given its id, the index of its title among the attachments, and its end (ms)."""
@@ -60,6 +62,11 @@ def list_news(service: CouncilSource, council: Council, since: int, times: NewsT
 @list_hook("queries")
 def list_own_requests(service: CouncilSource, person: bytes, /) -> Iterable[str]:
     """List the ids of questions to a person alone, for notifications."""
+
+
+@find_hook("queries")
+def check_proposed_files(service: CouncilSource, council: Council, envelope: Envelope, /) -> Refusal | None:
+    """Return why this node does not take the files of a new version of a proposal that is handed in here, or None."""
 
 
 @find_hook("queries")

@@ -38,8 +38,10 @@ def wire(envelope: Envelope) -> bytes:
     return Envelope(envelope.operation, select_inline_contents(envelope.contents)).encode()
 
 
-def attachment(text: str) -> Content:
+def attachment(text: str | bytes) -> Content:
     """Return an attachment of an operation, whose salt derives from its text."""
+    if isinstance(text, bytes):
+        return Content(seed("salt", text.hex())[:16], text)
     return Content(seed("salt", text)[:16], text.encode())
 
 
@@ -270,7 +272,7 @@ class World:
         body: dict[str, Any],
         needs: tuple[bytes, ...] = (),
         *,
-        texts: tuple[str, ...] = (),
+        texts: tuple[str | bytes, ...] = (),
         deps: tuple[bytes, ...] | None = None,
         device: int = 0,
     ) -> bytes:

@@ -119,7 +119,7 @@ def test_exported_cells_have_their_types_and_no_text_is_a_formula() -> None:
     ]
     ((_, sheet),) = read_sheets(export_entries(".xlsx", items))
     assert [row for _, row in sheet] == rows
-    lines, _ = split_lines(export_entries(".csv", items))
+    lines = split_lines(export_entries(".csv", items))
     assert lines[3] == "2027-03-01,'=1+1,,Ben,member,-90,-1.50,Ana,e2"
 
 
@@ -128,7 +128,7 @@ def test_each_currency_is_exported_with_its_decimal_places() -> None:
         make_entry(number, member_account("Ana"), member_account("Ben"), 1200, unit)
         for number, unit in enumerate(("EUR", "JPY", "KWD"))
     ]
-    lines, _ = split_lines(export_entries(".csv", items))
+    lines = split_lines(export_entries(".csv", items))
     assert [line.split(",")[5:7] for line in lines[2:7:2]] == [["12.00", "EUR"], ["1200", "JPY"], ["1.200", "KWD"]]
 
 

@@ -220,7 +220,7 @@ def test_oddities_of_a_file_are_noted_beside_the_result(moot: Moot, tmp_path: Pa
         (("pairs.cvotes", "--rule", "stv-scottish"), "add --seats N"),
         (("ward.blt", "--rule", "stv-scottish", "--seats", "9"), "9 seats for 3 candidates"),
         (("bad.blt", "--rule", "irv"), "bad.blt: Line 2: the ballot does not end with 0"),
-        (("latin.blt", "--rule", "irv"), "latin.blt: Line 4: the text is not UTF-8"),
+        (("latin.blt", "--rule", "irv"), "latin.blt is not UTF-8 text (line 4). Save it again"),
         (("ballots.pdf", "--rule", "irv"), "ballots.pdf is not a supported election file"),
         (("ballots.csv", "--rule", "irv"), "ballots.csv: Line 1: no votes were found below these headings"),
         (("ward.blt", "--rule", "irv", "--seats", "1", "--svg", "no/such/folder.svg"), "cannot be written"),
@@ -230,7 +230,7 @@ def test_invalid_files_and_options_are_refused_with_one_sentence(
     moot: Moot, tmp_path: Path, args: tuple[str, ...], said: str
 ) -> None:
     (tmp_path / "bad.blt").write_text("2 1\n1 1\n", "utf-8")
-    (tmp_path / "latin.blt").write_bytes(b'1 1\n1 1 0\n0\n"Jos\xe9\x81"\n')
+    (tmp_path / "latin.blt").write_bytes(b'\xef\xbb\xbf1 1\n1 1 0\n0\n"Jos\xe9\x81"\n')
     for name in ("ballots.csv", "ballots.pdf"):
         (tmp_path / name).write_text("a,b\n", "utf-8")
     done = moot(*args)

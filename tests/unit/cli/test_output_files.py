@@ -8,8 +8,10 @@ import pytest
 from click.testing import CliRunner
 
 from node.cli.terminal.output_files import check_new_file, force_option, write_file
-from node.cli.terminal.text_options import decode_text
+from node.cli.terminal.text_options import unify_line_ends
 from node.errors import Refused
+from node.support.text_decoding import decode_text
+from protocol.errors import Malformed
 
 
 @click.command()
@@ -55,10 +57,10 @@ def test_a_file_that_cannot_be_written_is_reported(tmp_path: Path) -> None:
     ],
 )
 def test_encodings_and_line_endings_are_normalized(data: bytes) -> None:
-    assert decode_text(data) == "Zoë\nund Jörg\n"
+    assert unify_line_ends(decode_text(data)) == "Zoë\nund Jörg\n"
 
 
 def test_binary_data_is_not_decoded_as_text() -> None:
     for data in (b"Z\xf6e", codecs.BOM_UTF16_LE + b"\x00\xd8"):
-        with pytest.raises(UnicodeDecodeError):
+        with pytest.raises(Malformed):
             decode_text(data)

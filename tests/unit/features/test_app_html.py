@@ -10,6 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from node.api.routes.signed_operations import check_signed
 from node.features.app import proposal_apps_queries, queries
 from node.features.app.app_html import (
     MAX_APP_BYTES,
@@ -43,7 +44,8 @@ PAGE = "<!doctype html><h1>%s</h1>"
             True,
         ),
         (b"<!doctype html><meta charset=windows-874>\xa1", True),
-        (b"<!doctype html><meta charset=windows-9999>\xa1", False),
+        (b"<!doctype html><meta charset=windows-9999>\xa1", True),
+        ("<!doctype html><p>Äpfel".encode("utf-16-le"), True),
         (b"<p>Hello</p>", False),
         (b"Look: <!doctype html>", False),
         (b"%PDF-1.7 \x00\xff", False),
@@ -95,13 +97,33 @@ def test_scripts_can_be_listed_for_arbitrary_markup(parts: list[str]) -> None:
     assert all(one and one in "".join(parts) for one in list_scripts("".join(parts)))
 
 
-def propose_files(world: World, who: Person, *files: str, on: bytes | None = None) -> bytes:
+def propose_files(world: World, who: Person, *files: str | bytes, on: bytes | None = None) -> bytes:
     """Open a proposal with these attached files, or amend the proposal `on`, and return the operation's id."""
     body = {"title": 0, "text": 1, "files": list(range(2, 2 + len(files)))}
     texts = ("Cakes", "Let us try it.", *files)
     if on is None:
         return world.say(who, "proposal.open", body, texts=texts)
     return world.say(who, "proposal.amend", {**body, "proposal": on, "replaces": on}, (on,), texts=texts)
+
+
+@pytest.mark.trio
+async def test_a_new_app_has_to_be_utf8_but_a_stored_one_opens_and_can_be_amended(tmp_path: Path) -> None:
+    world, _ = make_council()
+    old_app = (PAGE % "Äpfel").encode("windows-1252")
+    stored = propose_files(world, ADA, old_app)
+    async with open_pages(tmp_path / "hall", world) as hall:
+        assert load_app_heading(hall, stored) == "Äpfel"
+
+        def check(file: bytes | str, on: bytes | None = None) -> str | None:
+            propose_files(world, ADA, file, on=on)
+            rejected = check_signed(hall.node.service, world.said[-1])
+            return None if rejected is None else rejected.refusal.rule
+
+        assert check(old_app) == "app-encoding"
+        assert check(old_app + b"<p>", on=stored) == "app-encoding"
+        assert check(old_app, on=stored) is None
+        assert check(PAGE % "Äpfel") is None
+        assert check("Äpfel".encode("windows-1252")) is None
 
 
 def adopt_version(world: World, proposal: bytes, version: bytes) -> None:
@@ -312,7 +334,7 @@ async def test_all_apps_in_use_are_listed_by_title(tmp_path: Path) -> None:
         assert list_titles(list_used_apps(service, stored, PeopleNames(service, stored))) == ["Cakes", "Cakes"]
 
 
-@pytest.mark.parametrize("filler", [b"\n", b"\r", b"\xe4"])
+@pytest.mark.parametrize("filler", [b"\n", b"\r"])
 def test_a_file_that_is_slow_to_decode_is_no_app(filler: bytes) -> None:
     are_apps = [decode_app_html(b"<!doctype html>" + filler * count) is not None for count in (1000, 200_001)]
     assert are_apps == [True, False]

@@ -164,7 +164,7 @@ def test_bnn_price_list_is_read_by_column_position() -> None:
     text = "\n".join(
         ["BNN;3;0;Our trade;EUR", line("7", "A", "Öl für alle", "1"), line("8", "X", "Müsli", "1"), ";;99"]
     )
-    parsed = parse_price_list(text.encode("cp850"))
+    parsed = parse_price_list(text.encode("cp850"), "cp850")
     assert [(one.price_basis, one.taxed, one.rows) for one in parsed.choices] == [
         ("piece", True, [ArticleInput("Öl für alle #7", "12.84", "6", "x 0,5 l")]),
         ("piece", False, [ArticleInput("Öl für alle #7", "12.00", "6", "x 0,5 l")]),

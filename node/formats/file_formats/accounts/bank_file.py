@@ -10,10 +10,9 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from datetime import date
 from hashlib import sha256
 from io import BytesIO
-from typing import Final
+from typing import Final, Literal
 from zipfile import ZipFile
 
-from node.formats.file_formats.accounts.bank_headings import COLUMN_HEADINGS
 from node.formats.file_formats.accounts.bank_statement import (
     Payment,
     PaymentBatch,
@@ -24,9 +23,9 @@ from node.formats.file_formats.accounts.bank_statement import (
 from node.formats.file_formats.accounts.cut_files import COMPARED_ROWS, check_last_row
 from node.formats.file_formats.accounts.qif import is_qif, qif_rows
 from node.formats.file_formats.accounts.unknown_tables import read_tables, split_by_delimiter
-from node.formats.file_formats.spreadsheets.text_encoding import decode_lines
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 from node.formats.file_formats.spreadsheets.zip_files import read_parts
+from node.support.text_decoding import UTF8, check_shared_encoding, decode_loosely
 from node.support.text_files import split_lines
 from node.support.zip_errors import ZIP_ERRORS
 from protocol.codec import encode
@@ -41,14 +40,15 @@ _MAX_TEXT: Final = 4_000_000
 """The largest number of characters in the names and texts of all payments together."""
 _SPREADSHEET_PARTS: Final = ("[Content_Types].xml", "mimetype")
 """Files that are part of every spreadsheet, which is a ZIP too."""
-_HEADER_BYTES: Final = 4096
-"""The number of bytes at the beginning of a file by which its format is recognized."""
+_HEADER_LENGTH: Final = 4096
+"""The number of characters at the beginning of a file by which its format is recognized."""
 
-_HTML_STARTS: Final = (b"<html", b"<table", b"<!doctype html", b"<workbook", b"<ss:workbook")
+_HTML_STARTS: Final = ("<html", "<table", "<!doctype html", "<workbook", "<ss:workbook")
+_TEXT_FORMATS: Final = ("ofx", "html", "mt940", "table")
 
 
 def read_bank_file(
-    data: bytes, unit: str | None = None, layout_text: str | None = None, now: date = date.max
+    data: bytes, unit: str | None = None, layout_text: str | None = None, now: date = date.max, encoding: str = UTF8
 ) -> Statement:
     """Parse a bank statement file, and return the payments that the bank has booked, in the order of the file.
 
@@ -57,11 +57,13 @@ def read_bank_file(
     unit: the currency, if the file names none.
     layout_text: for an ambiguous file, the `layout_text` of the reading that the user picked from `Statement.choices`.
     now: the latest date that a payment can have.
+    encoding: that of `decode_text`.
     """
     files = unpack_zip(data) if data.startswith(b"PK\x03\x04") else None
     if files is None:
-        return _read_one_file(data, unit, layout_text, now)
-    statements = [_read_one_file(file, unit, layout_text, now) for file in files]
+        return _read_one_file(data, unit, layout_text, now, encoding)
+    check_shared_encoding((file for file in files if _find_format(file) in _TEXT_FORMATS), encoding)
+    statements = [_read_one_file(file, unit, layout_text, now, encoding) for file in files]
     if not statements or any(statement.choices for statement in statements):
         raise Malformed(
             "bank.zip", "Unpack this ZIP file, and import the files in it one by one. You have to check each of them."
@@ -69,88 +71,79 @@ def read_bank_file(
     return join_statements(statements)
 
 
-def read_bank_upload(data: bytes, unit: str | None, layout_text: str | None, now: date) -> Statement:
+def read_bank_upload(
+    data: bytes, unit: str | None, layout_text: str | None, now: date, encoding: str = UTF8
+) -> Statement:
     """Parse a file as `read_bank_file` does, but refuse more than a node can compare with its accounts at once."""
-    statement = read_bank_file(data, unit, layout_text, now)
+    statement = read_bank_file(data, unit, layout_text, now, encoding)
     for payments in (statement.payments, *(choice.payments for choice in statement.choices)):
         if len(payments) > _MAX_PAYMENTS or sum(len(one.who) + len(one.text) for one in payments) > _MAX_TEXT:
             raise Malformed("file.size", "This file has too many payments. Download fewer months at once.")
     return statement
 
 
-def _read_one_file(data: bytes, unit: str | None, layout_text: str | None, now: date) -> Statement:
+def _find_format(data: bytes) -> Literal["workbook", "pdf", "camt", "ofx", "html", "mt940", "table"]:
+    """Recognize a statement's format by its content. Some banks give an HTML page the extension of a spreadsheet."""
     if data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
-        from node.formats.file_formats.spreadsheets.workbook import read_sheets
+        return "workbook"
+    if data.startswith(b"%PDF"):
+        return "pdf"
+    text = decode_loosely(data).replace("\x00", "")  # UTF-16 without its mark has a zero beside each ASCII letter.
+    header = text[:_HEADER_LENGTH].lower()
+    if "<ofx>" in header:
+        return "ofx"
+    if text.lstrip("\ufeff \t\r\n").startswith("<"):
+        return "html" if any(start in header for start in _HTML_STARTS) else "camt"
+    return "mt940" if text.startswith(":61:") or "\n:61:" in text or "\r:61:" in text else "table"
 
-        statement = read_tables([rows for _, rows in read_sheets(data)], unit, layout_text, now)
-        is_uncertain = False
-    else:
-        if b"<OFX>" in data[:_HEADER_BYTES].upper():
-            from node.formats.file_formats.accounts.ofx import read_ofx
 
-            lines, is_uncertain = decode_lines(data)
-            return read_ofx(lines, unit)._replace(has_uncertain_encoding=is_uncertain)
-        if data.startswith(b"%PDF"):
+def _read_one_file(data: bytes, unit: str | None, layout_text: str | None, now: date, encoding: str) -> Statement:
+    match _find_format(data):
+        case "pdf":
             raise Malformed(
                 "bank.pdf",
                 "Payments cannot be read from a PDF. Download the same payments from your bank as CSV, CAMT.053 or OFX.",
             )
-        if data.lstrip(b"\xef\xbb\xbf\xff\xfe\x00 \t\r\n").startswith(b"<"):
-            return _read_markup(data, unit, layout_text, now)
-        if data.startswith(b":61:") or b"\n:61:" in data or b"\r:61:" in data:
+        case "camt":
+            from node.formats.file_formats.accounts.camt import read_camt
+
+            return read_camt(data)
+        case "ofx":
+            from node.formats.file_formats.accounts.ofx import read_ofx
+
+            return read_ofx(split_lines(data, encoding), unit)
+        case "mt940":
             from node.formats.file_formats.accounts.mt940 import read_mt940
 
-            lines, is_uncertain = decode_lines(data)
-            return read_mt940(lines, unit)._replace(has_uncertain_encoding=is_uncertain)
-        lines, is_uncertain = decode_lines(data)
-        if not any(map(str.strip, lines)):
-            raise Malformed("file.empty", "The file is empty. Download it from your bank again.")
-        if lines[-1] and not lines[-1].endswith('"') and not is_qif(lines):
-            for last_rows in split_by_delimiter(lines[-COMPARED_ROWS:]):
-                check_last_row(last_rows)
-        statement = read_tables(
-            [qif_rows(lines)] if is_qif(lines) else split_by_delimiter(lines), unit, layout_text, now
+            return read_mt940(split_lines(data, encoding), unit)
+        case "html":
+            return _read_html(split_lines(data, encoding), unit, layout_text, now)
+        case "workbook":
+            from node.formats.file_formats.spreadsheets.workbook import read_sheets
+
+            statement = read_tables([rows for _, rows in read_sheets(data)], unit, layout_text, now)
+        case "table":
+            statement = _read_text_table(split_lines(data, encoding), unit, layout_text, now)
+    if statement is None:
+        raise Malformed(
+            "bank.headings",
+            "The file has no column with dates, or none with amounts. Download the payments from your bank again, as CSV or CAMT.053.",
         )
-    if is_uncertain:
-        # The headings may show that the file is in Polish, Czech or Hungarian, which use another encoding.
-        try:
-            eastern = read_tables(
-                split_by_delimiter(split_lines(data.decode("windows-1250", "replace").encode())[0]),
-                unit,
-                layout_text,
-                now,
-            )
-        except Malformed:
-            if statement is None:
-                raise
-            eastern = None
-        if eastern is not None and (
-            statement is None or _count_known_headings(eastern) > _count_known_headings(statement)
-        ):
-            return eastern
-    if statement is not None:
-        return statement._replace(has_uncertain_encoding=is_uncertain)
-    raise Malformed(
-        "bank.headings",
-        "The file has no column with dates, or none with amounts. Download the payments from your bank again, as CSV or CAMT.053.",
-    )
+    return statement
 
 
-def _read_markup(data: bytes, unit: str | None, layout_text: str | None, now: date) -> Statement:
-    """Parse a bank statement from an XML or HTML file.
+def _read_text_table(lines: list[str], unit: str | None, layout_text: str | None, now: date) -> Statement | None:
+    if not any(map(str.strip, lines)):
+        raise Malformed("file.empty", "The file is empty. Download it from your bank again.")
+    if lines[-1] and not lines[-1].endswith('"') and not is_qif(lines):
+        for last_rows in split_by_delimiter(lines[-COMPARED_ROWS:]):
+            check_last_row(last_rows)
+    return read_tables([qif_rows(lines)] if is_qif(lines) else split_by_delimiter(lines), unit, layout_text, now)
 
-    The file is CAMT.053, or a table that the bank saved as an HTML page with the extension of a spreadsheet.
 
-    unit: the currency, if the file names none.
-    layout_text: for an ambiguous table, identifies the interpretation that the user chose, if any.
-    now: the latest date that a payment can have.
-    """
-    from node.formats.file_formats.accounts.camt import read_camt
+def _read_html(lines: list[str], unit: str | None, layout_text: str | None, now: date) -> Statement:
     from node.formats.file_formats.spreadsheets.html_tables import read_html_rows
 
-    if not any(start in data[:_HEADER_BYTES].lower() for start in _HTML_STARTS):
-        return read_camt(data)
-    lines, is_uncertain = decode_lines(data)
     rows = read_html_rows(lines)
     statement = None if rows is None else read_tables([rows], unit, layout_text, now)
     if statement is None:
@@ -158,14 +151,7 @@ def _read_markup(data: bytes, unit: str | None, layout_text: str | None, now: da
             "bank.camt",
             "The file is a web page without payments. Download them from your bank again, as CSV or CAMT.053.",
         )
-    return statement._replace(has_uncertain_encoding=is_uncertain)
-
-
-def _count_known_headings(statement: Statement) -> int:
-    """Return how many column headings of a bank statement are among the known ones in `COLUMN_HEADINGS`."""
-    return sum(
-        any(heading in known for known in COLUMN_HEADINGS.values()) for heading in statement.layout_key.split("|")
-    )
+    return statement
 
 
 def mark_payments(payments: Iterable[Payment], imported: Container[bytes] = ()) -> Iterator[tuple[Payment, bytes]]:
@@ -256,7 +242,6 @@ def join_statements(statements: Sequence[Statement]) -> Statement:
     joined = Statement(
         payments,
         sum(statement.pending for statement in statements),
-        any(statement.has_uncertain_encoding for statement in statements),
         balance=max(balances, key=lambda balance: balance.day, default=None),
         missing=sum(statement.missing for statement in statements),
         notices=join_notices([statement.notices for statement in statements]),

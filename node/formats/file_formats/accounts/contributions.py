@@ -7,10 +7,10 @@ from node.formats.file_formats.accounts.balances import find_currency
 from node.formats.file_formats.accounts.bank_statement import to_smallest_unit
 from node.formats.file_formats.accounts.expense_headings import TOTAL_WORDS
 from node.formats.file_formats.spreadsheets.amounts import AmountReader
-from node.formats.file_formats.spreadsheets.text_encoding import decode_lines
 from node.formats.file_formats.spreadsheets.text_tables import Row, parse_rows
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases
-from node.support.text_files import raise_file_error, shorten_text
+from node.support.text_decoding import UTF8
+from node.support.text_files import raise_file_error, shorten_text, split_lines
 from node.support.white_space import collapse_spaces
 from protocol.errors import Malformed
 from protocol.text import compose, fold_case
@@ -28,7 +28,7 @@ _AMOUNT_HEADINGS: Final = parse_phrases("""
 """)
 
 
-def read_contributions(data: bytes, unit: str | None) -> tuple[str, dict[str, int]]:
+def read_contributions(data: bytes, unit: str | None, encoding: str = UTF8) -> tuple[str, dict[str, int]]:
     """Parse a spreadsheet or CSV file of monthly contributions into `(currency, {household name: amount})`.
 
     Amounts are in the currency's smallest coin, such as cents. If several columns could be meant, the headings decide.
@@ -41,7 +41,7 @@ def read_contributions(data: bytes, unit: str | None) -> tuple[str, dict[str, in
 
         rows = read_sheets(data)[0][1]
     else:
-        rows = parse_rows(decode_lines(data)[0], lists=False)
+        rows = parse_rows(split_lines(data, encoding), lists=False)
     unit = next((currency for _, row in rows for cell in row[1:] if (currency := find_currency(cell))), unit)
     if unit is None:
         raise Malformed("homes.unit", "The currency is missing. Add it, such as EUR.")

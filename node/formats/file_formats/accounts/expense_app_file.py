@@ -17,8 +17,9 @@ from node.formats.file_formats.accounts.splitwise_and_tricount import (
     read_splitwise_table,
     read_tricount_table,
 )
-from node.formats.file_formats.spreadsheets.text_encoding import decode_lines
 from node.formats.file_formats.spreadsheets.text_tables import Row, parse_rows
+from node.support.text_decoding import UTF8
+from node.support.text_files import split_lines
 from protocol.errors import Malformed
 
 
@@ -41,6 +42,7 @@ def read_expense_file(
     others: Collection[str] = (),
     known: Collection[str] = (),
     titles: Iterable[ColumnTitles] = (ENGLISH_TITLES,),
+    encoding: str = UTF8,
 ) -> ImportedBalances:
     """Read a file of shared expenses, such as a Splitwise export, and return each person's balance.
 
@@ -51,7 +53,7 @@ def read_expense_file(
     known: names of members, to recognize tables with a column for each.
     titles: the column titles of Folkmoot's own exports, in each language in which they may have been written.
     """
-    for rows in _list_tables(data):
+    for rows in _list_tables(data, encoding):
         balances = RunningBalances(unit, others, known)
         if read_folkmoot_table(rows, balances, titles):
             return ImportedBalances(*balances.finish())
@@ -66,9 +68,9 @@ def read_expense_file(
     )
 
 
-def _list_tables(data: bytes) -> Iterable[Sequence[Row]]:
+def _list_tables(data: bytes, encoding: str) -> Iterable[Sequence[Row]]:
     if not data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
-        return [parse_rows(decode_lines(data)[0], lists=False)]
+        return [parse_rows(split_lines(data, encoding), lists=False)]
     from node.formats.file_formats.spreadsheets.workbook import read_sheets
 
     return [rows for _, rows in read_sheets(data)]

@@ -3,9 +3,11 @@
 import quopri
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from typing import Final
 
 from node.formats.file_formats.spreadsheets.text_tables import Row, clean_cell
+from node.support.text_decoding import UTF8, check_shared_encoding, decode_text
 
 _FIELDS: Final = ("FN", "N", "NICKNAME", "ORG", "EMAIL", "TEL")
 _NAME_ORDER: Final = (1, 2, 0, 4)
@@ -20,19 +22,27 @@ def is_contacts(lines: Sequence[str]) -> bool:
     return any(line.strip().upper() == "BEGIN:VCARD" for line in lines[:10])
 
 
-def read_contacts(lines: Iterable[str]) -> list[Row]:
-    """Return each contact's number, with its name, email address and phone number. Any of the three can be empty."""
-    cards: list[dict[str, list[str]]] = []
+def read_contacts(lines: Iterable[str], encoding: str = UTF8) -> list[Row]:
+    """Return each contact's number, with its name, email address and phone number. Any of the three can be empty.
+
+    encoding: that of `decode_text`, for quoted-printable fields that declare none.
+    """
+    raw_cards: list[dict[str, list[bytes]]] = []
     for line in _unfold(lines):
         head, _, value = line.partition(":")
         head = head.upper()
         value = value[:_MAX_VALUE]
         field = head.partition(";")[0].rpartition(".")[2].strip()  # Apple writes `item1.EMAIL`.
         if field == "BEGIN":
-            cards.append({})
-        elif cards and field in _FIELDS and value.strip("; "):
+            raw_cards.append({})
+        elif raw_cards and field in _FIELDS and value.strip("; "):
             parts = re.split(r"(?<!\\);", value) if field in ("N", "ORG") else [value]
-            cards[-1].setdefault(field, [_decode(head, part) for part in parts])
+            raw_cards[-1].setdefault(field, [_unquote(head, part) for part in parts])
+    check_shared_encoding((part for card in raw_cards for parts in card.values() for part in parts), encoding)
+    cards = [
+        {field: [_unescape(decode_text(part, encoding)) for part in parts] for field, parts in card.items()}
+        for card in raw_cards
+    ]
     return [
         (number, [_find_name(card), *(card.get(field, [""])[0] for field in ("EMAIL", "TEL"))])
         for number, card in enumerate(cards, 1)
@@ -55,17 +65,22 @@ def _unfold(lines: Iterable[str]) -> Iterator[str]:
     yield "".join(pieces)
 
 
-def _decode(head: str, value: str) -> str:
-    """Return the text of a field's value. `head` is what precedes its colon, in capitals."""
-    if "QUOTED-PRINTABLE" in head:
-        data = quopri.decodestring(value.encode())
-        charset = _CHARSET.search(head)
-        try:
-            value = data.decode(charset[1] if charset else "utf-8")
-        except (LookupError, ValueError):
-            value = data.decode("cp1252", "replace")  # Outlook uses this without saying so.
-    text = re.sub(r"\\(.)", lambda match: " " if match[1] in "nN" else match[1], value)
-    return clean_cell(text.encode(errors="replace").decode())
+def _unquote(head: str, value: str) -> bytes:
+    """Return a field's value, in UTF-8 unless it declares no encoding that fits.
+
+    head: what precedes its colon, in capitals.
+    """
+    if "QUOTED-PRINTABLE" not in head:
+        return value.encode()
+    data = quopri.decodestring(value.encode()).replace(b"\x00", b"")
+    if charset := _CHARSET.search(head):
+        with suppress(LookupError, ValueError):
+            return data.decode(charset[1]).encode(errors="replace")
+    return data
+
+
+def _unescape(value: str) -> str:
+    return clean_cell(re.sub(r"\\(.)", lambda match: " " if match[1] in "nN" else match[1], value))
 
 
 def _find_name(card: dict[str, list[str]]) -> str:

@@ -7,6 +7,7 @@ from typing import Final
 from zipfile import ZipFile
 
 from node.formats.file_formats.spreadsheets.zip_files import read_parts
+from node.support.text_decoding import UTF8
 from node.support.text_files import split_lines
 from node.support.white_space import collapse_spaces
 from node.support.zip_errors import ZIP_ERRORS
@@ -25,7 +26,7 @@ _UNSUPPORTED_MAGIC: Final = (b"\xd0\xcf\x11\xe0", b"{\\rtf")
 """The first bytes of legacy Word (.doc) and RTF files, which this module cannot read."""
 
 
-def read_document(name: str, data: bytes) -> ArchiveEntry | None:
+def read_document(name: str, data: bytes, encoding: str = UTF8) -> ArchiveEntry | None:
     """Return a document's text as an entry for a council's archive, or None if its file type is not supported.
 
     Raises `Malformed` if it is damaged, or has no text.
@@ -40,8 +41,7 @@ def read_document(name: str, data: bytes) -> ArchiveEntry | None:
     elif data.startswith(_UNSUPPORTED_MAGIC):
         return None
     else:
-        lines, _ = split_lines(data)
-        text = "\n".join(lines)
+        text = "\n".join(split_lines(data, encoding))
         if suffix in (".html", ".htm") or re.match(r"\s*<(?:!doctype|html)\b", text, re.IGNORECASE):
             text = convert_html(text)
         elif suffix in (".md", ".markdown"):

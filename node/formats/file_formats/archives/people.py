@@ -11,9 +11,10 @@ from typing import Final, Literal
 import msgspec
 
 from node.formats.file_formats.spreadsheets.html_tables import read_html_rows
-from node.formats.file_formats.spreadsheets.text_encoding import decode_lines
 from node.formats.file_formats.spreadsheets.text_tables import Row, clean_cell, parse_rows
 from node.formats.file_formats.spreadsheets.workbook import read_sheets
+from node.support.text_decoding import UTF8, decode_text
+from node.support.text_files import split_lines
 from node.support.white_space import collapse_spaces
 from protocol.errors import Malformed
 
@@ -76,21 +77,21 @@ class MemberTable(msgspec.Struct, frozen=True):
     is_guess: bool = False
 
 
-def read_member_tables(data: bytes, today: date) -> list[MemberTable]:
+def read_member_tables(data: bytes, today: date, encoding: str = UTF8) -> list[MemberTable]:
     """Return the tables in a list of members. Raises `Malformed` if it cannot be read, is too large or has no words.
 
     today: people who left before this day are left out.
     """
     if data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
         sheets = read_sheets(data)
-    elif is_loomio_export(data):
+    elif is_loomio_export(data := decode_text(data, encoding).encode()):
         source = read_loomio_export(data)
         rows = [(number, [name]) for number, name in enumerate((*source.people, *source.former_people), 1)]
         return [_build_list(rows, gone_from=len(source.people))]
     else:
-        lines, _ = decode_lines(data)
+        lines = split_lines(data)
         if is_contacts(lines):
-            return [_build_list(read_contacts(lines))]
+            return [_build_list(read_contacts(lines, encoding))]
         sheets = [("", _parse_text(lines))]
     sheets = _trim_sheets(sheets)
     by_sheet = [_build_tables(title if len(sheets) > 1 else "", rows, today) for title, rows in sheets]

@@ -7,9 +7,10 @@ import contextlib
 import gzip
 import re
 import zlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from io import BytesIO
 from pathlib import PurePosixPath
+from types import MappingProxyType
 from typing import Final
 from zipfile import ZipFile, ZipInfo
 
@@ -19,6 +20,7 @@ from node.formats.file_formats.spreadsheets.html_tables import read_html_rows
 from node.formats.file_formats.spreadsheets.text_tables import parse_rows
 from node.formats.file_formats.spreadsheets.workbook import read_sheets
 from node.formats.file_formats.spreadsheets.zip_files import read_parts
+from node.support.text_decoding import UTF8, EncodingPreview, UnknownEncoding, decode_text
 from node.support.text_files import split_lines
 from node.support.unicode_forms import normalize
 from node.support.white_space import collapse_spaces
@@ -48,24 +50,43 @@ File = tuple[str, bytes]
 """A file's name, possibly with folders, and its content."""
 
 
-def read_source(files: Sequence[File]) -> Source:
+class UnknownEncodings(Malformed):
+    """Raised if files need a choice of encoding. Each gets its own, since they may come from different computers.
+
+    files: a file's position among the unpacked files -> its name and its previews.
+    """
+
+    def __init__(self, files: Mapping[int, tuple[str, Sequence[EncodingPreview]]]) -> None:
+        super().__init__("file.encoding", "Some files are not UTF-8 text. Name the encoding of each.")
+        self.files = files
+
+    def __reduce__(self) -> tuple[type["UnknownEncodings"], tuple[object]]:
+        return UnknownEncodings, (self.files,)
+
+
+def read_source(files: Sequence[File], encodings: Mapping[int, str] = MappingProxyType({})) -> Source:
     """Read the discussions, decisions and documents in these files, for importing them into a council's archive.
 
     The result also names the files that could not be read. Raises `Malformed` if none can be read, if they exceed
     `MAX_SOURCE_BYTES` after unpacking, or if a compressed file is damaged or contains too many files.
+
+    encodings: the answers to `UnknownEncodings`.
     """
     source = Source()
     documents = list[tuple[ArchiveEntry, SourceFile]]()
     parts = list(_unpack_files(files))
     bytes_left = MAX_SOURCE_BYTES
-    for name, data in parts:
+    undecoded = dict[int, tuple[str, Sequence[EncodingPreview]]]()
+    for position, (name, data) in enumerate(parts):
         bytes_left -= len(data)
         if bytes_left < 0:
             raise _build_size_error()
         try:
-            content = _read_file(name, data)
+            content = _read_file(name, data, encodings.get(position, UTF8))
         except Malformed as error:
-            if len(parts) == 1 or error.rule == "archive.size":
+            if isinstance(error, UnknownEncoding) and error.previews:
+                undecoded[position] = (name, error.previews)
+            elif len(parts) == 1 or error.rule == "archive.size":
                 raise
             content = None
         if content is None:
@@ -79,6 +100,8 @@ def read_source(files: Sequence[File]) -> Source:
         else:
             file = SourceFile(name, data, _is_table(name, data), has_hidden_content(data))
             documents += [(entry, file) for entry in content]
+    if undecoded:
+        raise UnknownEncodings(undecoded)
     if documents:
         documents.sort(key=lambda item: item[0].day or "9999")  # Entries of the same day keep their order.
         origins = {index: file for index, (_, file) in enumerate(documents)}
@@ -184,7 +207,7 @@ def _is_table(name: str, data: bytes) -> bool:
     return _is_workbook(name, data) or PurePosixPath(name).suffix.lower() in _TABLE_SUFFIXES
 
 
-def _read_file(name: str, data: bytes) -> Source | list[ArchiveEntry] | None:
+def _read_file(name: str, data: bytes, encoding: str) -> Source | list[ArchiveEntry] | None:
     """Return a `Source` for an export of Loomio, or the archive entries in a table of decisions or a document.
 
     Return None if the file's type cannot be read. Raises `Malformed` if the file is empty, or is other JSON.
@@ -192,8 +215,8 @@ def _read_file(name: str, data: bytes) -> Source | list[ArchiveEntry] | None:
     suffix = PurePosixPath(name).suffix.lower()
     if not data.strip():
         raise Malformed("file.empty", "The file is empty. Check that it was saved or copied completely.")
-    if data.startswith((b"\xff\xfe", b"\xfe\xff")) and suffix in (".json", ".jsonl", ".txt"):
-        data = data.decode("utf-16", "replace").encode()
+    if suffix in (".json", ".jsonl", ".txt") and not data.startswith((b"PK\x03\x04", b"%PDF")):
+        data = decode_text(data, encoding).encode()
     if is_loomio_export(data):
         return read_loomio_export(data)
     if _is_workbook(name, data):
@@ -203,7 +226,7 @@ def _read_file(name: str, data: bytes) -> Source | list[ArchiveEntry] | None:
             entries += read_decisions(f"{name} {sheet}", rows)
         return entries
     if suffix in _TABLE_SUFFIXES:
-        lines, _ = split_lines(data)
+        lines = split_lines(data, encoding)
         if is_loomio_table(lines):
             return read_loomio_table(lines)
         rows = read_html_rows(lines) or parse_rows(lines, lists=False)
@@ -211,7 +234,7 @@ def _read_file(name: str, data: bytes) -> Source | list[ArchiveEntry] | None:
         return read_decisions(name, rows)
     if suffix == ".json":
         raise Malformed("archive.json", "This is not a Loomio export. In Loomio, choose “Export group data” as JSON.")
-    entry = read_document(name, data)
+    entry = read_document(name, data, encoding)
     if entry is None:
         return None
     refuse_converted_export(entry.posts[0].text.split("\n"))

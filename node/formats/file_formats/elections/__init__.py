@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from node.support.text_decoding import UTF8
 from node.support.text_files import load_bytes, split_lines
 from protocol.errors import Malformed
 
@@ -52,7 +53,9 @@ _UNSAVED_TERMS = re.compile(r"# This file lacks: ([a-z, ]{1,200})")
 _TABLE_OPTIONS_ERROR = "--question and --ballots are only for spreadsheets. Leave them out."
 
 
-def read_election(path: Path, *, question: str | None = None, ballots: BallotKind | None = None) -> ElectionFile:
+def read_election(
+    path: Path, *, question: str | None = None, ballots: BallotKind | None = None, encoding: str = UTF8
+) -> ElectionFile:
     """Return the election in ``path``. Its extension determines the format.
 
     For tables, ``question`` is a part of the headings of the columns to count, and ``ballots`` says what the cells
@@ -68,7 +71,7 @@ def read_election(path: Path, *, question: str | None = None, ballots: BallotKin
     data = load_bytes(path)
     if suffix in (*_WORKBOOK_SUFFIXES, ".xls") or data.startswith(b"PK\x03\x04"):
         return _read_workbook(data, question, ballots)
-    lines, notes = split_lines(data)
+    lines = split_lines(data, encoding)
     if suffix in _TEXT_SUFFIXES:
         suffix = _guess_suffix(lines) or suffix
     if suffix in _TEXT_SUFFIXES and not is_pabulib(lines):
@@ -81,7 +84,7 @@ def read_election(path: Path, *, question: str | None = None, ballots: BallotKin
         raise Malformed("file.options", _TABLE_OPTIONS_ERROR)
     else:
         file = _read_text_format(suffix, lines)
-    return replace(file, notes=(*notes, *file.notes, *_note_unsaved_terms(lines)))
+    return replace(file, notes=(*file.notes, *_note_unsaved_terms(lines)))
 
 
 def _note_unsaved_terms(lines: list[str]) -> list[str]:

@@ -71,10 +71,7 @@ ERROR_TEXTS: Final = {
     "brought.whom": gettext_noop("This does not say who was helped. Add that in a column “for whom”."),
     "file.binary": _NOT_A_TABLE,
     "file.empty": _EMPTY,
-    "file.encoding": _NOT_A_TABLE,
-    "file.letters": gettext_noop(
-        "This file does not declare its text encoding, so names would be wrong. Open it in a spreadsheet, and save it as .xlsx."
-    ),
+    "file.encoding": gettext_noop("This file is not UTF-8 text, and no other encoding fits. Save it again as UTF-8."),
     "file.size": _TOO_LARGE,
     "table.amount": gettext_noop(
         "“%(cell)s” could mean two different amounts. Write it with cents, and with nothing between the thousands: 1234.00."

@@ -76,7 +76,7 @@ export async function call(path, body, type = "application/json", method = "POST
   // If the session ended while the page was open, sign in again without asking the user.
   const lacksSession = response.status === 403 && reply.rule !== "not-administrator";
   const device = lacksSession && mayRetry && !SESSIONLESS_PATHS.includes(path) && (await kept("device"));
-  if (!device) throw Object.assign(new Error(reply.message ?? response.statusText), { status: response.status, rule: reply.rule });
+  if (!device) throw Object.assign(new Error(reply.message ?? response.statusText), { status: response.status, rule: reply.rule, reply });
   await signIn(device, challengeOf(response));
   return call(path, body, type, method, { ...options, mayRetry: false });
 }

@@ -169,7 +169,7 @@ def test_ambiguous_qif_dates_offer_both_readings() -> None:
     ("text", "encoding"), [(FRENCH, "cp1252"), (SPANISH, "utf-8"), (TURKISH, "utf-8-sig"), (BRITISH, "utf-16")]
 )
 def test_single_text_column_becomes_the_name(text: str, encoding: str) -> None:
-    assert read_bank_file(text.encode(encoding), "EUR").payments == [
+    assert read_bank_file(text.encode(encoding), "EUR", encoding=encoding).payments == [
         Payment(one.day, "EUR", one.amount, f"{one.who} {one.text}", "") for one in (POWER, NOVAK)
     ]
 
@@ -190,7 +190,10 @@ def test_single_text_column_becomes_the_name(text: str, encoding: str) -> None:
     ids=["Dutch", "Dutch, with a column for the sign", "Czech", "Hungarian", "Italian", "MT940 as Dutch banks have it", "whose it is stands below the payment", "parts with names", "what came today"],
 )  # fmt: skip
 def test_files_of_foreign_banks_are_read(text: str, encoding: str) -> None:
-    assert read_bank_file(text.encode(encoding), "CHF" if ":34F:" in text else "EUR").payments == [POWER, NOVAK]
+    assert read_bank_file(text.encode(encoding), "CHF" if ":34F:" in text else "EUR", encoding=encoding).payments == [
+        POWER,
+        NOVAK,
+    ]
 
 
 def test_the_currency_is_read_from_a_column_with_any_heading() -> None:

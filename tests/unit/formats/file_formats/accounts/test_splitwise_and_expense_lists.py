@@ -110,7 +110,9 @@ def test_handmade_spreadsheets_give_the_same_balances(text: str, everybody: bool
 def test_names_are_read_in_every_encoding(encoding: str) -> None:
     """Names in a list of expenses are read correctly in every text encoding."""
     text = "Wer;Für wen;Betrag\r\nJürgen;Zoë;12,50\r\n"
-    assert read_expense_file(text.encode(encoding), "EUR").balances == {"EUR": {"Jürgen": 1250, "Zoë": -1250}}
+    assert read_expense_file(text.encode(encoding), "EUR", encoding=encoding).balances == {
+        "EUR": {"Jürgen": 1250, "Zoë": -1250}
+    }
 
 
 def test_expense_list_is_read_from_a_spreadsheet_file() -> None:

@@ -50,7 +50,7 @@ def test_minutes_are_read_from_documents_of_all_kinds() -> None:
     assert summarize_entries(read_files(old_odt=ODT)) == [
         ("old", "1987-03-12", "Protokoll 12.03.1987\n- Das  Dach\nist neu.")
     ]
-    html = "<html><head><title>x</title></head><body><h1>Réunion</h1><p>Le toit.</p></body></html>".encode("cp1252")
+    html = "<html><head><title>x</title></head><body><h1>Réunion</h1><p>Le toit.</p></body></html>".encode()
     assert summarize_entries(read_files(a_html=html)) == [("a", None, "Réunion\n\nLe toit.")]
 
 

@@ -40,7 +40,7 @@ def list_reasons(text: str) -> list[str | None]:
         ["a@b.c,Uma Lind,12\nb@b.c,Vic Roe,13\n", BOTH],
         ["Uma Lind,Owner,1\nVic Roe,Tenant,2\n", BOTH],
         ["Members\nUma Lind\nVic Roe\nTotal", BOTH],
-        ["Mitglieder\nNachname;Vorname;Tel\nLind;Uma;1\nÖst;Vic;2\n".encode("cp1252"), ["Uma Lind", "Vic Öst"]],
+        ["Mitglieder\nNachname;Vorname;Tel\nLind;Uma;1\nÖst;Vic;2\n".encode("utf-16"), ["Uma Lind", "Vic Öst"]],
         ["Surname,Name\nLind,Uma\nRoe,Vic", BOTH],
         ["Name,Vorname\nLind,Uma\nRoe,Vic", BOTH],
         ["Name,Surname\nUma Lind,Lind\nVic Roe,Roe", BOTH],
@@ -171,7 +171,7 @@ def test_a_remark_beside_a_name_can_say_that_someone_is_gone() -> None:
         ["item1.FN;LANGUAGE=en:Uma L\n ind\nPHOTO;ENCODING=BASE64:AAA=\nTEL:1", "Uma Lind"],
         ["FN;CHARSET=windows-1251;QUOTED-PRINTABLE:=D3=EC=E0", "Ума"],
         ["FN;ENCODING=QUOTED-PRINTABLE:Vic R=  \noe", "Vic Roe"],
-        ["FN;ENCODING=QUOTED-PRINTABLE:Vic =D6st=", "Vic Öst"],
+        ["FN;ENCODING=QUOTED-PRINTABLE:Vic =C3=96st=", "Vic Öst"],
     ],
 )
 def test_the_name_of_a_contact_is_found(fields: str, name: str) -> None:

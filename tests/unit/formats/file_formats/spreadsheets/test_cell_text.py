@@ -29,7 +29,7 @@ def test_no_text_becomes_a_formula(said: str, shown: str) -> None:
 def test_a_table_has_no_formula_for_either_separator_and_is_read_back(point: str) -> None:
     texts = ["Milch,=1+1,Brot", "Milch;@A1", 'a,"=1+1', 'a;"=1+1', "+5% rent", "'-x", "'90s", "5,- €"]
     rows = [["day", "text"], *(["Monday", text] for text in texts)]
-    lines, _ = split_lines(write_csv(rows, point))
+    lines = split_lines(write_csv(rows, point))
     for separator in ",;":
         cells = [cell for line in lines for cell in next(csv.reader([line], delimiter=separator))]
         assert [cell for cell in cells if cell.startswith(tuple("=+-@"))] == []

@@ -1,0 +1,87 @@
+"""Tests of statements that are not UTF-8: one choice for each bank account, and lines that were misread before."""
+
+from pathlib import Path
+
+import pytest
+
+from protocol.codec import encode
+from tests.support.accounts.bank_files import Line, write_statement
+from tests.support.accounts.desks import ADA, bring, new_desk, places
+from tests.support.councils.small_councils import World
+from tests.support.harness.dialogues import converse
+from tests.support.nodes.homes import run_in_thread
+from tests.support.pages.page_client import open_pages
+from tests.warm_moot import PreloadedMoot
+
+TURKISH = "windows-1254"
+
+
+def save_statement(payer: str, encoding: str = TURKISH) -> bytes:
+    return write_statement("csv", [Line("2025-05-15", 5000, payer, "fee")]).decode().encode(encoding)
+
+
+@pytest.mark.parametrize("kind", ["csv", "csv without balance"])
+def test_a_line_with_a_misread_name_is_not_recorded_again(kind: str) -> None:
+    payers = ["Ayşe Yılmaz", "Şule Işık", "Ayşe Yılmaz", "Doğan Çağlar", "Şule Işık", "Işıl Öz"]
+    days = ["05-03", "05-03", "05-14", "05-20", "05-20", "06-02"]
+    lines = [Line(f"2025-{day}", 5000, who, "aidatı", "ours:fees") for day, who in zip(days, payers, strict=True)]
+
+    def misread(text: str) -> str:
+        return text.encode(TURKISH).decode("windows-1252")
+
+    desk = new_desk()
+    bring(desk, kind, [line._replace(who=misread(line.who), text=misread(line.text)) for line in lines[:5]])
+    assert places(desk) == {"bank": 25000}
+    for _ in range(2):
+        bring(desk, kind, lines)
+        assert places(desk) == {"bank": 30000}
+
+
+@pytest.mark.slow
+@pytest.mark.trio
+async def test_the_choice_is_remembered_for_one_account_as_far_as_it_settles_the_letters(tmp_path: Path) -> None:
+    async with open_pages(tmp_path / "hall", World(named=True)) as hall:
+
+        async def upload(data: bytes, encoding: str | None = None, place: str = "bank") -> str | dict[str, str]:
+            """Return the payer, or the encoding of each preview."""
+            status, reply = await hall.press(ADA, "/year/bank", encode([data, "EUR", place, None, encoding]))
+            if status == 200:
+                return reply["asked"][0]["lines"][0]["who"]
+            return {choice["text"]: choice["encoding"] for choice in reply["questions"][0]["choices"]}
+
+        for payer in ("Jörg", "Ayşe"):
+            previews = await upload(save_statement(payer))
+            (right,) = [encoding for text, encoding in previews.items() if payer in text]
+            assert await upload(save_statement(payer), right) == payer
+        assert await upload(save_statement("Jürgen", "utf-8")) == "Jürgen"
+        assert await upload(save_statement("Doğan")) == "Doğan"
+        assert isinstance(await upload(save_statement("Doğan"), place="savings"), dict)
+        assert isinstance(await upload(save_statement("Doğan"), ""), dict)
+        assert isinstance(await upload(save_statement("Doğan")), dict)
+
+
+@pytest.mark.long
+def test_a_script_names_the_encoding_and_a_person_picks_it(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
+    file = tmp_path / "may.csv"
+    file.write_bytes(save_statement("Ayşe Yılmaz"))
+    with run_in_thread(tmp_path / "ana") as node:
+        ana = node.home
+        ana.person("ana")
+        ana.sign("council", "found", "--name", "Mill", "--reason", "few")
+        bank = ("year", "bank", str(file))
+        assert "Ayşe Yılmaz" in ana.moot(*bank, "--encoding", TURKISH, "--dry-run").out
+        refused = ana.moot(*bank)
+        assert (refused.code, refused.out) == (1, "")
+        assert "--encoding windows-1254: 2025-05-15,Ayşe Yılmaz" in refused.err
+        assert ana.moot(*bank, "--encoding", "klingon").code == 2
+        assert "Ayþe Yýlmaz" in ana.moot(*bank, "--encoding", "windows-1252").out
+        assert "This file was read as windows-1252" in ana.moot(*bank).out
+
+        def pick(screen: str) -> str:
+            return next(line.split()[0] for line in screen.splitlines() if "Ayşe Yılmaz" in line)
+
+        assert converse(warm_moot, ana, "year bank may.csv --ask", pick).code == 0
+        assert "Ayşe Yılmaz" in ana.moot(*bank).out
+        assert converse(warm_moot, ana, "propose Fees --file may.csv", "0").code == 1
+        assert ana.sign("propose", "Fees", "--file", str(file), "--encoding", TURKISH).code == 0
+        assert "Ayşe Yılmaz" in ana.moot("show", "Fees").out
