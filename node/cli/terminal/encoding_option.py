@@ -5,7 +5,7 @@ from typing import Final, TypeVar
 
 import click
 
-from node.cli.terminal.confirmation import is_at_terminal
+from node.cli.terminal.consent import is_typed_by_person
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, print_notes
 from node.cli.terminal.prompts import ask_number
@@ -59,7 +59,7 @@ def _ask_encoding(caller: CommandContext, cause: str, error: UnknownEncoding) ->
         raise unreadable
     if caller.as_json:
         raise Refused(error.rule, f"{error.message}. Add it with --encoding NAME.")
-    if not is_at_terminal(caller, yes=caller.yes):
+    if not is_typed_by_person():
         print_notes(f"--encoding {one.encoding.replace(',', ' or ')}: {clean_text(one.text)}" for one in previews)
         raise Refused(error.rule, f"{cause}. Add the --encoding of the line above in which all letters are right.")
     print_notes(f"{cause}. It can be read in these ways:")
