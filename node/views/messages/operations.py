@@ -74,7 +74,7 @@ _CORE_TEXTS: Final = {
     "talk.draft": OperationTexts("said whether a proposal is a draft", gettext_noop("You said whether this is a draft")),
     "talk.names": OperationTexts("named the attached files", gettext_noop("You attached files"), action_on_title="named the files of %s"),
     "talk.open": OperationTexts("began a talk", gettext_noop("You began this talk"), text_fields=("title", "text")),
-    "talk.pass": OperationTexts("passed on an argument", gettext_noop("You passed on an argument")),
+    "talk.pass": OperationTexts("passed on an argument or a head count", gettext_noop("You passed on an argument")),
     "talk.rule": OperationTexts("said whether it is a rule or something to do", gettext_noop("You said whether this is a rule or something to do"), action_on_title="said whether %s is a rule or something to do"),
     "talk.summary": OperationTexts("summarised the reasons for and against", gettext_noop("You summarised the reasons for and against"), action_on_title="summarised the reasons for and against %s", text_fields=("text",)),
     "talk.touch": OperationTexts("said whether this strongly affects them", gettext_noop("You said whether this strongly affects you"), action_on_title="said whether %s strongly affects them", text_fields=("text",)),

@@ -17,7 +17,7 @@ _OUTCOMES: Final = {
     "agreed": "Enough communes agree, but it is not yet in force.",
     "in force": "It is in force.",
     "replaced": "It was in force until another text replaced it.",
-    "decided": "The delegates decided it.",
+    "decided": "It was decided.",
     "refused": "It was not accepted.",
     "lapsed": "It ended without a decision.",
 }

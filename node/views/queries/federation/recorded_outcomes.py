@@ -21,7 +21,7 @@ Cause = Literal["seats", "tellers", "uncounted", "split"]
 Stage = Literal[
     "delegates", "voting", "communes", "agreed", "in force", "replaced", "decided", "answered", "refused", "lapsed"
 ]
-"""`agreed`: enough communes said yes, but something delays it. `decided`: by the delegates alone. `answered`: the
+"""`agreed`: enough communes said yes, but something delays it. `decided`: it needs no endorsement. `answered`: the
 federation has its answer to a question from further up.
 """
 Outcome = Literal[

@@ -17,7 +17,7 @@ STAGE_TEXTS: Final = {
     "agreed": gettext_noop("Agreed, but not yet in force"),
     "in force": gettext_noop("In force"),
     "replaced": gettext_noop("Replaced by another text"),
-    "decided": gettext_noop("Decided by the delegates"),
+    "decided": gettext_noop("Decided"),
     "answered": gettext_noop("The outcome further up is not known here"),
     "refused": gettext_noop("Not accepted"),
     "lapsed": gettext_noop("Ended without a decision"),
