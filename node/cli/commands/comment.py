@@ -139,7 +139,7 @@ def _pick_subject(signer: Signer, query: str) -> Resolved:
     matches = client.get("/v1/resolve", list[Resolved], what=query, council=council)
     if len({match.kind for match in matches}) > 1 and not any(is_whole_title(match.title, query) for match in matches):
         check_one_title(query, {match.id: match.title for match in matches})
-    is_found = is_latest or client.get("/v1/resolve", list[Resolved], what=query, council=council, kind="proposal")
+    is_found = is_latest or any(match.kind in PROPOSAL_KINDS for match in matches)
     return pick_operation(client, query, council, _TITLED_KINDS if is_found else (), prefer_open=True)
 
 
