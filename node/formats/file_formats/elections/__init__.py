@@ -20,6 +20,7 @@ from .preflib import read_preflib
 
 if TYPE_CHECKING:
     from .tables.cell_marks import BallotKind
+    from .tables.comma_lists import Separator
 
 __all__ = [
     "SUFFIXES",
@@ -50,17 +51,22 @@ SUFFIXES = (
 """The file extensions that can be read."""
 
 _UNSAVED_TERMS = re.compile(r"# This file lacks: ([a-z, ]{1,200})")
-_TABLE_OPTIONS_ERROR = "--question and --ballots are only for spreadsheets. Leave them out."
+_TABLE_OPTIONS_ERROR = "--question, --ballots and --separator are only for spreadsheets. Leave them out."
 
 
 def read_election(
-    path: Path, *, question: str | None = None, ballots: BallotKind | None = None, encoding: str = UTF8
+    path: Path,
+    *,
+    question: str | None = None,
+    ballots: BallotKind | None = None,
+    separator: Separator | None = None,
+    encoding: str = UTF8,
 ) -> ElectionFile:
     """Return the election in ``path``. Its extension determines the format.
 
-    For tables, ``question`` is a part of the headings of the columns to count, and ``ballots`` says what the cells
-    contain, if that is not clear. Raises `Malformed` with a sentence for the user, and `OSError` if the file cannot be
-    opened.
+    For tables, ``question`` is a part of the headings of the columns to count. ``ballots`` says what the cells
+    contain, and ``separator`` what is between the names in a cell, if that is not clear. Raises `Malformed` with a
+    sentence for the user, and `OSError` if the file cannot be opened.
     """
     suffix = path.suffix.casefold()
     if suffix not in (*SUFFIXES, ".xls"):
@@ -70,7 +76,7 @@ def read_election(
         )
     data = load_bytes(path)
     if suffix in (*_WORKBOOK_SUFFIXES, ".xls") or data.startswith(b"PK\x03\x04"):
-        return _read_workbook(data, question, ballots)
+        return _read_workbook(data, question, ballots, separator)
     lines = split_lines(data, encoding)
     if suffix in _TEXT_SUFFIXES:
         suffix = _guess_suffix(lines) or suffix
@@ -79,8 +85,8 @@ def read_election(
 
         from .tables.election import read_table
 
-        file = read_table(parse_rows(lines), question=question, ballots=ballots)
-    elif question is not None or ballots is not None:
+        file = read_table(parse_rows(lines), question=question, ballots=ballots, separator=separator)
+    elif (question, ballots, separator) != (None, None, None):
         raise Malformed("file.options", _TABLE_OPTIONS_ERROR)
     else:
         file = _read_text_format(suffix, lines)
@@ -126,7 +132,9 @@ def _guess_suffix(lines: list[str]) -> str | None:
     return ".abif" if is_abif(lines) else None
 
 
-def _read_workbook(data: bytes, question: str | None, ballots: BallotKind | None) -> ElectionFile:
+def _read_workbook(
+    data: bytes, question: str | None, ballots: BallotKind | None, separator: Separator | None
+) -> ElectionFile:
     """Return the election in a spreadsheet file, from the first sheet that has one."""
     from node.formats.file_formats.spreadsheets.workbook import read_sheets
 
@@ -137,7 +145,11 @@ def _read_workbook(data: bytes, question: str | None, ballots: BallotKind | None
     for name, rows in sheets:
         lines = [";".join('"' + cell.replace('"', '""') + '"' if cell else "" for cell in row) for _, row in rows]
         try:
-            file = read_pabulib(lines) if is_pabulib(lines) else read_table(rows, question=question, ballots=ballots)
+            file = (
+                read_pabulib(lines)
+                if is_pabulib(lines)
+                else read_table(rows, question=question, ballots=ballots, separator=separator)
+            )
         except Malformed as error:
             # Another sheet may have the votes if this one has none.
             if error.rule not in ("table.columns", "table.question"):

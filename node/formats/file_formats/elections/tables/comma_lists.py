@@ -13,19 +13,31 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import pairwise
-from typing import NoReturn
+from typing import Final, Literal, NoReturn
 
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases
 from node.support.text_files import raise_file_error, shorten_text
 
 from .yes_no_words import parse_tick
 
+Separator = Literal["comma", "semicolon", "line", "bar", "slash", "arrow", "none"]
+SEPARATOR_SIGNS: Final[dict[Separator, str]] = {
+    "comma": ",",
+    "semicolon": ";",
+    "line": "\n",
+    "bar": "|",
+    "slash": "/",
+    "arrow": ">",
+    "none": "",
+}
+"""The values of ``--separator`` -> their signs."""
+
 _Pair = tuple[str, str]
 
 _EDGE = ""
 """Stands for the beginning or the end of a list."""
 _MAX_COINCIDENCES = 2
-"""How often an option can be ticked only after one other option, before the two are suspected to be one name."""
+"""How often two options can be ticked only together, before they are taken for one name."""
 _NUMBER_OR_COMMA = re.compile(r"(?<![\d:./])\d+(?:(?:,\d{3})+(?!\d)|,\d\d?(?![\d:./]))|,")
 _BARE_NUMBERS = re.compile(r"\d+(?:,[1-9]\d*)+")
 _YEAR_OR_TIME = re.compile(r"\d{4}$|\d\d?:\d\d")
@@ -37,6 +49,40 @@ _WEEKDAYS = parse_phrases("""
     pazartesi | salı | çarşamba | perşembe | cuma | cumartesi | pazar |
     الاثنين | الثلاثاء | الأربعاء | الخميس | الجمعة | السبت | الأحد
 """)
+
+
+class UnclearSign(Exception):
+    """A sign in a cell may separate names, or belong to one.
+
+    text: the parts with the sign between them.
+    """
+
+    def __init__(self, line: int, text: str, parts: Sequence[str], sign: str = ",") -> None:
+        super().__init__(text)
+        self.line = line
+        self.text = text
+        self.parts = [part.strip() for part in parts]
+        self.sign = sign
+
+    def refuse(self, cells: Sequence[str]) -> NoReturn:
+        """Raise `Malformed` with the option for each reading of the column, whose arrows are all written as ``>``."""
+        name = shorten_text(self.text)
+        options = [
+            f"--separator {word}"
+            for word, sign in SEPARATOR_SIGNS.items()
+            if sign and any(sign in cell for cell in cells)
+        ]
+        if self.sign in (";", ""):
+            repair = f"write such names as '{shorten_text(' - '.join(self.parts))}'"
+        else:
+            separated = shorten_text("; ".join(self.parts))
+            repair = f"write a semicolon after each name, in all cells like this one: '{name};' for one name, or '{separated};' for two"
+        raise_file_error(
+            self.line,
+            "table.comma",
+            f"'{name}' may be one name or two. If each cell is one answer, add --separator none. If cells list several, add "
+            f"{' or '.join(options)}. If the sign between names also occurs within names, {repair}.",
+        )
 
 
 def split_at_commas(text: str) -> list[str]:
@@ -54,7 +100,7 @@ def split_at_commas(text: str) -> list[str]:
 def split_comma_lists(
     texts: Sequence[tuple[int, str]], declared: set[str], *, other_lists: Sequence[Sequence[str]]
 ) -> tuple[dict[str, list[str]], tuple[str, ...]]:
-    """Return the names in each text of a column, and notes for the user. Raise `Malformed` if a comma is unclear.
+    """Return the names in each text of a column, and notes for the user. Raise `UnclearSign` for a doubtful comma.
 
     texts: each with the number of its line.
     declared: the texts that are known to be one name.
@@ -83,15 +129,15 @@ def split_comma_lists(
     notes: dict[_Pair, str] = {}
     for line, text in texts:
         if _BARE_NUMBERS.fullmatch(text) and text not in declared:
-            _refuse(line, text, text.split(","))
+            raise UnclearSign(line, text, text.split(","))
         for name in names[text]:
             if _get_key(name) not in whole and len(split_at_commas(name)) > 1:
-                _refuse(line, name, split_at_commas(name))
+                raise UnclearSign(line, name, split_at_commas(name))
         for head, tail in pairwise(parts[text]):
             pair = (_get_key(head), _get_key(tail))
             both = f"{head},{tail}".strip()
-            if pair in unclear:
-                _refuse(line, both, [head, tail])
+            if pair in unclear or (pair not in inner and column.has_dependent_tail(pair)):
+                raise UnclearSign(line, both, [head, tail])
             if pair not in inner and column.is_attached(pair):
                 notes.setdefault(
                     pair,
@@ -107,17 +153,44 @@ def _has_other_separator(lists: Sequence[Sequence[str]]) -> bool:
 
 
 def check_separator(cells: Sequence[tuple[int, str]], sign: re.Pattern[str], *, is_doubtful: bool) -> None:
-    """Raise `Malformed` if a sign may belong to a name, as in ``Bar/Café`` or ``Wed | 19:00``.
+    """Raise `UnclearSign` if a sign may belong to a name, as in ``Bar/Café`` or ``Wed | 19:00``.
 
     cells: each with the number of its line.
     is_doubtful: whether the column has another separator too, so that this sign is unclear wherever it stands.
     """
     column = _Neighbours(sign.split(cell) for _, cell in cells)
+    is_doubtful = is_doubtful or not any(map(column.is_proven, column.pairs))
     # The shortest cell is the clearest example.
     for line, cell in sorted(cells, key=lambda entry: len(entry[1])):
         for between, (head, tail) in zip(sign.findall(cell), pairwise(sign.split(cell)), strict=True):
             if is_doubtful or column.is_closed((_get_key(head), _get_key(tail))):
-                _refuse(line, f"{head}{between}{tail}".strip(), [head, tail], between.strip())
+                raise UnclearSign(line, f"{head}{between}{tail}".strip(), [head, tail], between.strip())
+
+
+def check_punctuation(cells: Sequence[tuple[int, str]], sign: str) -> None:
+    """Raise `UnclearSign` if a semicolon or a line break may be within an answer, as in ``Yes; with a fence``.
+
+    cells: each with the number of its line.
+    """
+    lists = [(line, [part for part in cell.split(sign) if part.strip()]) for line, cell in cells]
+    column = _Neighbours(parts for _, parts in lists)
+    # A form writes no space after the semicolon between two ticks.
+    suspects = [
+        (line, head, tail)
+        for line, parts in lists
+        for head, tail in pairwise(parts)
+        if sign != ";" or tail.startswith(" ")
+    ]
+    has_lists = any(column.is_proven((_get_key(head), _get_key(tail))) for _, head, tail in suspects)
+    for line, head, tail in suspects:
+        if not has_lists or column.is_worded_as_one((_get_key(head), _get_key(tail))):
+            raise UnclearSign(line, f"{head}{sign}{tail}".strip(), [head, tail], sign.strip())
+
+
+def shows_lists(lists: Iterable[Sequence[str]]) -> bool:
+    """Return whether the other lists of a column show, for some pair, that it is two names."""
+    column = _Neighbours(lists)
+    return any(map(column.is_proven, column.pairs))
 
 
 class _Neighbours:
@@ -159,6 +232,18 @@ class _Neighbours:
         head, tail = pair
         return _EDGE in self._after[head] and _EDGE in self._before[tail]
 
+    def is_proven(self, pair: _Pair) -> bool:
+        """Return whether these are two names: in other lists they stand apart, change places or enclose a third."""
+        head, tail = pair
+        is_swapped = head != tail and (tail, head) in self.pairs
+        between = (self._after[head] & self._before[tail]) - {_EDGE}
+        return self.is_between_names(pair) or is_swapped or bool(between)
+
+    def has_dependent_tail(self, pair: _Pair) -> bool:
+        """Return whether the tail only occurs right after this head, as in ``Paris, Texas``."""
+        head, tail = pair
+        return self._before[tail] == {head}
+
     def is_attached(self, pair: _Pair) -> bool:
         """Return whether one of the two parts never occurs without the other."""
         head, tail = pair
@@ -167,7 +252,7 @@ class _Neighbours:
     def is_within_name(self, pair: _Pair) -> bool:
         """Return whether the wording and the other cells agree that a pair is one name, such as ``Yes, but later``."""
         head, tail = pair
-        if not self._is_worded_as_one(pair):
+        if not self.is_worded_as_one(pair):
             return False
         is_answer = len(head) > 1 and parse_tick(head) is not None
         is_only_pair = len(self.pairs) == 1 and self.pairs[head, tail] > 1
@@ -175,21 +260,18 @@ class _Neighbours:
 
     def find_unclear(self, pairs: set[_Pair]) -> set[_Pair]:
         """Return those of `pairs` that could as well be one name as two."""
-        if all(map(self.is_attached, pairs)):
+        if not any(map(self.is_proven, pairs)):
             # Nothing shows that voters could choose several options.
             return pairs
         return set(filter(self._may_be_one_name, pairs))
 
     def _may_be_one_name(self, pair: _Pair) -> bool:
-        if self.is_closed(pair) or self._is_worded_as_one(pair):
-            return True
-        head, tail = pair
-        if self._before[tail] == {head} and self.pairs[pair] > _MAX_COINCIDENCES:
+        if self.is_closed(pair) or self.is_worded_as_one(pair):
             return True
         # If one voter has a part twice, it seems to belong to two options.
         return not self._repeated.isdisjoint(pair) and not self.is_between_names(pair)
 
-    def _is_worded_as_one(self, pair: _Pair) -> bool:
+    def is_worded_as_one(self, pair: _Pair) -> bool:
         """Return whether the tail begins no list, and goes on with the head's phrase or date."""
         head, tail = pair
         if _EDGE in self._before[tail]:
@@ -232,14 +314,3 @@ def _join_parts(parts: Sequence[str], inner: set[_Pair]) -> list[str]:
         else:
             names.append(tail)
     return [name.strip() for name in names]
-
-
-def _refuse(line: int, text: str, parts: Sequence[str], sign: str = ",") -> NoReturn:
-    name = shorten_text(text)
-    separated = shorten_text("; ".join(part.strip() for part in parts))
-    raise_file_error(
-        line,
-        "table.comma",
-        f"'{name}' may be one name or two; write a semicolon after each name, in all cells like this one: '{name};' for "
-        f"one name, or '{separated};' for two. If no name contains '{sign}', replace every '{sign}' in the column with ';'.",
-    )

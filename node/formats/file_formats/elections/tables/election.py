@@ -9,24 +9,29 @@ from __future__ import annotations
 
 from collections import Counter
 from dataclasses import replace
+from functools import partial
 
 from node.formats.file_formats.spreadsheets.text_tables import Row
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 from node.support.text_files import normalize_digits, parse_number, raise_file_error, shorten_text
 from protocol.counting.elections import Weight
+from protocol.errors import Malformed
 
 from ..election_file import ElectionFile
 from .cell_marks import BallotKind, BallotRow, TableBallots
 from .column_groups import is_weight_heading
+from .comma_lists import Separator
 from .date_polls import merge_date_headings
 from .metadata_columns import is_about_the_voter
+from .named_candidates import read_name_lists
 from .questions import MAX_SHOWN, TableQuestion, add_named_column, choose_question, list_questions
 from .result_tables import check_not_report, check_not_tally
 from .row_per_candidate import group_by_voter
 from .scanner_exports import merge_scanner_columns
-from .summary_rows import remove_non_ballots, remove_totals
+from .summary_rows import note_skipped_row, remove_non_ballots
+from .total_rows import check_totals, split_totals
 from .two_row_headings import merge_headings, merge_survey_headings
-from .unread_columns import check_unread_columns
+from .unread_columns import check_unread_columns, check_unread_options
 from .vocabulary import CANDIDATE_HEADINGS, SHARE_HEADINGS
 from .yes_no_words import is_no_choice, is_no_opinion
 
@@ -34,12 +39,18 @@ _MAX_HEADING_ROWS = 6
 """The number of first rows in which the headings are searched, since titles can be above them."""
 
 
-def read_table(rows: list[Row], *, question: str | None = None, ballots: BallotKind | None = None) -> ElectionFile:
+def read_table(
+    rows: list[Row],
+    *,
+    question: str | None = None,
+    ballots: BallotKind | None = None,
+    separator: Separator | None = None,
+) -> ElectionFile:
     """Return the election in the rows of a table. Empty rows must be left out.
 
     ``question`` is a part of the headings of the columns to count, if there are several questions. ``ballots`` says
-    what the columns contain, if that is not clear. Raises `Malformed` with the line that cannot be read, and what to
-    do.
+    what the columns contain, and ``separator`` what is between the names in a cell, if that is not clear. Raises
+    `Malformed` with the line that cannot be read, and what to do.
     """
     check_not_report(rows)
     rows = group_by_voter(merge_scanner_columns(rows))
@@ -50,23 +61,35 @@ def read_table(rows: list[Row], *, question: str | None = None, ballots: BallotK
         heading, below = (rows[0], rows[1:]) if merged else merge_headings(rows[start:])
         if start and _is_ballot_row(heading[1], below):
             break
-        below, totals = remove_totals(below)
+        below, totals = split_totals(heading[1], below)
         questions = list_questions(heading, below, ballots)
         if question is not None:
             questions = add_named_column(heading, below, questions, question, ballots)
         if question is not None or any(candidate.doubt < 3 for candidate in questions):
             _check_width(heading[1], below)
             chosen = choose_question(heading, questions, question)
+            columns = [column for column, _ in chosen.columns]
             if question is None:
-                check_not_tally(heading, below, [column for column, _ in chosen.columns])
+                check_not_tally(heading, below, columns)
+            check_totals(below, totals, columns, has_grades=ballots == "grades")
+            if separator is not None:
+                chosen = _apply_separator(chosen, ballots, separator)
             election = _read_question(heading[1], below, chosen, ballots)
-            return replace(election, notes=(*election.notes, *totals))
+            return replace(election, notes=(*election.notes, *map(note_skipped_row, reversed(totals))))
     raise_file_error(
         rows[starts[0]][0],
         "table.columns",
         "no votes were found below these headings. Write the candidates' names there, and places, grades or yes below "
         "them; or 'First choice', 'Second choice' and so on, and names below them. If one column has the votes, add "
         "its heading: --question TEXT.",
+    )
+
+
+def _apply_separator(question: TableQuestion, ballots: BallotKind | None, separator: Separator) -> TableQuestion:
+    if not question.has_lists:
+        raise Malformed("table.separator", "--separator is only for one column whose cells have names. Leave it out.")
+    return question._replace(
+        read_votes=partial(read_name_lists, title=question.title, wanted=ballots, stated=separator)
     )
 
 
@@ -98,6 +121,7 @@ def _read_question(
 ) -> ElectionFile:
     columns = [column for column, _ in question.columns]
     rows, notes = remove_non_ballots(headings, below, columns)
+    check_unread_options(headings, rows, columns)
     if question.doubt and not question.title:
         notes += check_unread_columns(headings, rows, columns)
     weight_column = next(

@@ -12,7 +12,7 @@ from typing import Literal
 
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases, split_joined_words
 
-from .vocabulary import TOTAL_WORDS, WEIGHT_HEADINGS
+from .vocabulary import TOTAL_HEADINGS, WEIGHT_HEADINGS
 
 _QUESTION_CODE = re.compile(r"([^\W\d_]\w*(?:\[[^\]]*\])*)[.:)]\s+(?=\S)")
 _QUIZ_HEADING = re.compile(r"(points|feedback|punkte) - ", re.IGNORECASE)
@@ -61,7 +61,7 @@ _METADATA_HEADINGS = (
     | _PROGRESS_HEADINGS
     | _STATUS_HEADINGS
     | _LIMESURVEY_COLUMNS
-    | (TOTAL_WORDS - WEIGHT_HEADINGS)
+    | (TOTAL_HEADINGS - WEIGHT_HEADINGS)
     | parse_phrases("""
     timestamp | zeitstempel | horodateur | marca temporal | marca de temps | informazioni cronologiche | carimbo de data/hora |
     tijdstempel | sygnatura czasowa | tidstämpel | tidsstempel | zaman damgası | طابع زمني | الطابع الزمني | score | punktzahl |

@@ -7,12 +7,22 @@ from collections import Counter
 from collections.abc import Sequence
 from itertools import pairwise
 
+from node.support.text_files import raise_file_error, shorten_text
 from protocol.counting.elections import ApprovalElection, Election, RankedElection, Ranking, Weight
 
 from ..election_file import cut_at_gaps, skip_gaps
 from .candidate_names import CandidateNames
 from .cell_marks import BallotKind, BallotRow, TableBallots
-from .comma_lists import check_separator, split_at_commas, split_comma_lists
+from .comma_lists import (
+    SEPARATOR_SIGNS,
+    Separator,
+    UnclearSign,
+    check_punctuation,
+    check_separator,
+    shows_lists,
+    split_at_commas,
+    split_comma_lists,
+)
 from .none_of_the_above import remove_empty_choices
 from .yes_no_words import Tick, is_blank, is_overvote, parse_tick
 
@@ -21,6 +31,9 @@ _ORDER_WORD = re.compile(r",?\s(?:and\s)?(?:then|dann|puis|luego|después|sonra|
 _EQUALITY_SIGN = re.compile(r"[/=&+\n]")
 """The signs that people write between two names that share a place."""
 _SEPARATORS = (">", ";", "\n", "|", ",", "/")
+_LIST_SIGN = re.compile(r"[;,\n]")
+_FORM_SEMICOLON = re.compile(r";\S|[A-Z][^;]*; [a-z]")
+"""A semicolon that no one types between two names: without a space after it, or within a sentence."""
 _OTHER_SEPARATOR = re.compile(r"[;\n|]")
 _SIGNS_IN_NAMES = {">": re.compile(f"{_ARROW.pattern}|>"), "|": re.compile(r"\|"), "/": re.compile("/")}
 """The separators, besides the comma, that also occur within names."""
@@ -169,32 +182,34 @@ def _sort_numbered_names(parts: list[str]) -> list[str]:
     return names if len(set(names)) > 1 else parts
 
 
-def read_name_lists(votes: Sequence[BallotRow], title: str, wanted: BallotKind | None) -> TableBallots:
+def read_name_lists(
+    votes: Sequence[BallotRow], title: str, wanted: BallotKind | None, stated: Separator | None = None
+) -> TableBallots:
     """Read ballots from a single column in which each cell lists a voter's candidates, such as ``Ann; Bo``.
 
     Raises `Malformed` if a separator may be part of a name.
 
     wanted: the type of ballots, if the user has specified it.
+    stated: what separates the names, if the user has specified it.
     """
     votes, notes = remove_empty_choices(_unify_answers(votes))
     cells = normalize_arrows([vote.cells[0] for vote in votes])
-    has_places = _has_places(cells, wanted)
-    separator = _choose_separator(votes, wanted, has_places=has_places)
-    if separator == ">":
-        rows = [
-            [split_names(tier, "=", has_places=has_places) for tier in split_names(cell, ">", has_places=has_places)]
-            for cell in cells
-        ]
-    else:
-        rows, comma_notes = _split_lists(votes, separator, wanted, has_places=has_places)
-        notes = (*notes, *comma_notes)
+    has_places = stated != "none" and _has_places(cells, wanted)
+    try:
+        separator = SEPARATOR_SIGNS[stated] if stated else _choose_separator(votes, wanted, has_places=has_places)
+        if separator == ">":
+            rows = [_split_ranking(cell, has_places=has_places) for cell in cells]
+        elif stated:
+            rows = [_split_as_stated(vote.cells[0], separator, has_places=has_places) for vote in votes]
+        else:
+            rows, comma_notes = _split_lists(votes, separator, wanted, has_places=has_places)
+            notes = (*notes, *comma_notes)
+    except UnclearSign as unclear:
+        unclear.refuse(cells)
     if has_places:
         rows = [_remove_only_place(row) for row in rows]
-    single_names = {row[0][0].casefold() for row in rows if [len(tier) for tier in row] == [1]}
-    for row in rows:
-        for tier in row:
-            if len(tier) == 1 and (separator == ">" or "," not in tier[0]):
-                tier[:] = _split_shared_place(tier[0], single_names)
+    if separator == ">" or not stated:
+        _split_shared_places(rows, separator)
     numbered = [_NUMBERED_NAME.match(vote.cells[0]) for vote in votes if not is_blank(vote.cells[0])]
     if has_places and sum(match is not None for match in numbered) * 2 > len(numbered):
         # "1. Ann, 2. Bo" is an order, like "Ann > Bo".
@@ -209,6 +224,25 @@ def read_name_lists(votes: Sequence[BallotRow], title: str, wanted: BallotKind |
     return _build_listed_ballots(names, ballots, title, wanted, separator)._replace(notes=(*notes, *names.notes))
 
 
+def _split_ranking(cell: str, *, has_places: bool) -> list[list[str]]:
+    return [split_names(tier, "=", has_places=has_places) for tier in split_names(cell, ">", has_places=has_places)]
+
+
+def _split_as_stated(cell: str, separator: str, *, has_places: bool) -> list[list[str]]:
+    if separator == "," and cell.replace(",", "").isdecimal():
+        return [[name] for name in cell.split(",") if name]  # Otherwise "1,5" would be a number.
+    return [[name] for name in split_names(cell, separator, has_places=has_places)]
+
+
+def _split_shared_places(rows: list[list[list[str]]], separator: str) -> None:
+    """Split, in place, each entry such as ``Ann = Bo`` whose names other voters have chosen alone."""
+    single_names = {row[0][0].casefold() for row in rows if [len(tier) for tier in row] == [1]}
+    for row in rows:
+        for tier in row:
+            if len(tier) == 1 and (separator == ">" or "," not in tier[0]):
+                tier[:] = _split_shared_place(tier[0], single_names)
+
+
 def _remove_only_place(row: list[list[str]]) -> list[list[str]]:
     """Return the ballot ``1. Ann`` without its number, and any other ballot unchanged."""
     if [len(tier) for tier in row] != [1]:
@@ -218,7 +252,7 @@ def _remove_only_place(row: list[list[str]]) -> list[list[str]]:
 
 
 def _choose_separator(votes: Sequence[BallotRow], wanted: BallotKind | None, *, has_places: bool) -> str:
-    """Return the separator of a column. Raise `Malformed` if it may be part of a name; commas are checked later.
+    """Return the separator of a column. Raise `UnclearSign` if it may be part of a name; commas are checked later.
 
     A cell that ends with a semicolon declares its names. It does not show what separates those in other cells.
     """
@@ -229,7 +263,12 @@ def _choose_separator(votes: Sequence[BallotRow], wanted: BallotKind | None, *, 
     if wanted != "approvals" and find_separator(cells) == ">":
         is_usual = sum(">" in cell for cell in cells) * 2 >= len(cells)
         if is_usual or (wanted == "rankings" and not declared):
+            if wanted != "rankings" and not has_places:
+                _check_arrows(filled, cells)
             return ">"
+    if not has_places:
+        check_punctuation([*rest, *_list_saved_lists(filled)], ";")
+        check_punctuation(rest, "\n")
     if not rest:
         return ";"
     separator = find_separator(normalize_arrows([cell for _, cell in rest]))
@@ -245,6 +284,36 @@ def _choose_separator(votes: Sequence[BallotRow], wanted: BallotKind | None, *, 
     if declared and not separator:
         return ","
     return separator
+
+
+def _list_saved_lists(filled: list[tuple[int, str]]) -> list[tuple[int, str]]:
+    """Return the cells that end with a semicolon if a form wrote them, and none if the user may have corrected them."""
+    closed = [(line, cell) for line, cell in filled if cell.endswith(";")]
+    return closed if any(_FORM_SEMICOLON.search(cell) for _, cell in closed) else []
+
+
+def _check_arrows(filled: list[tuple[int, str]], cells: list[str]) -> None:
+    """Raise `Malformed` if the arrows in a column may belong to options, such as the route ``Mill → Quay``.
+
+    filled: the cells as they were written, each with the number of its line.
+    cells: the same with ``>`` for each arrow.
+    """
+    pieces = [piece for cell in cells for piece in _LIST_SIGN.split(cell)]
+    has_three_places = any(piece.count(">") > 1 for piece in pieces)
+    # A route and the way back look like two rankings.
+    may_be_routes = len(pieces) > len(cells) or any(_ARROW.search(cell) for _, cell in filled)
+    if shows_lists(re.split("[>=]", piece) for piece in pieces) and (has_three_places or not may_be_routes):
+        return
+    line, example = next(entry for entry, cell in zip(filled, cells, strict=True) if ">" in cell)
+    signs = {sign for _, cell in filled for sign in _LIST_SIGN.findall(cell)}
+    options = [f"--separator {word}" for word, sign in SEPARATOR_SIGNS.items() if sign in signs]
+    ticks = f" If cells list several such answers, add {' or '.join(options)}." if options else ""
+    raise_file_error(
+        line,
+        "table.arrow",
+        f"'{shorten_text(example)}' may be a ranking or not. If it is, add --ballots rankings. If each cell is one answer, add "
+        f"--separator none.{ticks}",
+    )
 
 
 def _split_lists(

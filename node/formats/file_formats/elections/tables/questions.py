@@ -61,12 +61,14 @@ class TableQuestion(NamedTuple):
 
     doubt: how uncertain this interpretation is; the question with the lowest value is counted. It is 0 if the headings
         say what the columns are, 1 or 2 if only the cells do, and 3 if the user has to name the question.
+    has_lists: whether it is one column, whose cells each list a voter's candidates.
     """
 
     title: str
     columns: Sequence[_Column]
     doubt: int
     read_votes: Callable[[Sequence[BallotRow]], TableBallots]
+    has_lists: bool = False
 
 
 def list_questions(heading: Row, rows: list[Row], ballots: BallotKind | None) -> list[TableQuestion]:
@@ -314,9 +316,13 @@ def _find_candidate_columns(
         kept = remove_other_columns(marked, rows, group.sure, ballots)
         others = tuple(entry for entry in others if entry in kept or entry not in marked)
         marked = [*kept]
-    if len(marked) < (1 if group.question else 2):
+    if not marked:
         return []
     columns = _add_empty_columns(others, marked, cells)
+    # If all voters have made their cross in the same column, the other candidates' columns are empty.
+    is_unanimous = len(columns) > 1 and all(map(_is_cross, cells[marked[0][0]]))
+    if len(marked) < 2 and not group.question and not is_unanimous:
+        return []
     names = tuple(label for _, label in columns)
     if all(label.rstrip(".").isdecimal() for label in names) and (list_places(names) or len(set(names)) < len(names)):
         raise_file_error(
@@ -419,6 +425,10 @@ def _add_empty_columns(columns: Sequence[_Column], marked: Sequence[_Column], ce
     while last + 1 < len(columns) and fits[last + 1]:
         last += 1
     return [entry for entry, fit in zip(columns[first : last + 1], fits[first : last + 1], strict=True) if fit]
+
+
+def _is_cross(cell: str) -> bool:
+    return parse_tick(cell) is Tick.YES and (cell in "xX" or not cell.isalpha())
 
 
 def _is_mark(label: str, cell: str) -> bool:
@@ -547,7 +557,8 @@ def _find_name_lists(line: int, column: _Column, cells: list[str], ballots: Ball
             f"'{shorten_text(column[1])}' seems to be a vote, not a heading; write a heading above it, such as 'Who?'."
         )
         return [TableQuestion(column[1], [column], doubt, partial(_raise_unreadable, line, "table.heading", message))]
-    return [TableQuestion(column[1], [column], doubt, partial(read_name_lists, title=column[1], wanted=ballots))]
+    read_votes = partial(read_name_lists, title=column[1], wanted=ballots)
+    return [TableQuestion(column[1], [column], doubt, read_votes, has_lists=True)]
 
 
 def _format_titles(titles: list[str]) -> list[str]:

@@ -1,9 +1,8 @@
-"""Clean up an imported table of votes by removing its totals, unsubmitted survey responses and duplicate answers."""
+"""Clean up an imported table of votes by removing its remarks, unsubmitted survey responses and duplicate answers."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from fractions import Fraction
 
 from node.formats.file_formats.spreadsheets.text_tables import Row
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
@@ -16,41 +15,20 @@ from .metadata_columns import (
     is_part_of_name_heading,
     is_submission_heading,
 )
-from .vocabulary import ANONYMOUS_WORDS, INCOMPLETE_WORDS, TOTAL_WORDS
+from .vocabulary import ANONYMOUS_WORDS, INCOMPLETE_WORDS
 from .yes_no_words import Tick, is_blank, parse_tick
 
 _COMPLETE_PERCENT = 100
 """The progress of a completed survey, in per cent."""
 
 
-def remove_totals(rows: list[Row]) -> tuple[list[Row], list[str]]:
-    """Remove rows such as ``Total`` from the end of a table. Return the other rows, and a note for each removed one.
-
-    Call this before the columns are classified, since totals would be mistaken for votes there.
-    """
-    rows = list(rows)
-    notes = list[str]()
-    while len(rows) > 1 and _is_total(rows):
-        notes.append(_note_skipped_row(rows.pop()))
-    return rows, notes
-
-
-def _is_total(rows: list[Row]) -> bool:
-    """Return whether the last row begins with a word such as ``Total`` that is not a candidate's name."""
-    first, *others = filter(None, rows[-1][1])
-    words = normalize_words(first)
-    if words in TOTAL_WORDS:
-        return not any(normalize_words(cell) == words for _, row in rows[:-1] for cell in row)
-    has_prefix = any(words.startswith(f"{total} ") for total in TOTAL_WORDS)
-    return has_prefix and bool(others) and all(parse_number(cell) is not None for cell in others)
-
-
-def _note_skipped_row(row: Row) -> str:
+def note_skipped_row(row: Row) -> str:
+    """Tell the user that a total or a remark was not counted."""
     return f"Line {row[0]}, '{shorten_text(next(filter(None, row[1])))}', is below the votes, so it was not counted."
 
 
 def remove_non_ballots(headings: list[str], rows: list[Row], columns: Sequence[int]) -> tuple[list[Row], list[str]]:
-    """Remove totals, remarks, unsubmitted answers and duplicates from a table of votes.
+    """Remove remarks, unsubmitted answers and duplicates from a table of votes.
 
     Return the remaining rows, and notes for the user about the removed ones. Raises `Malformed` if one person has given
     two different answers.
@@ -59,8 +37,8 @@ def remove_non_ballots(headings: list[str], rows: list[Row], columns: Sequence[i
     """
     notes: list[str] = []
     rows = list(rows)
-    while rows and _is_total_or_remark(rows, columns):
-        notes.append(_note_skipped_row(rows.pop()))
+    while rows and _is_remark(rows, columns):
+        notes.append(note_skipped_row(rows.pop()))
     other_columns = [column for column, heading in enumerate(headings) if heading and column not in columns]
     lines = [number for number, row in rows if other_columns and all(map(is_blank, row))]
     if lines:
@@ -96,45 +74,17 @@ def _get_cell(row: list[str], column: int) -> str:
     return row[column] if column < len(row) and not is_blank(row[column]) else ""
 
 
-def _is_total_or_remark(rows: list[Row], columns: Sequence[int]) -> bool:
-    """Return whether the last row of a table is a total or a free-text remark, rather than a ballot.
+def _is_remark(rows: list[Row], columns: Sequence[int]) -> bool:
+    """Return whether the last row of a table is a free-text remark, rather than a ballot.
 
     columns: the indexes of the columns with votes.
     """
     _, last = rows[-1]
     filled = [column for column, cell in enumerate(last) if cell]
-    words = normalize_words(last[filled[0]])
-    if filled[0] not in columns and any(words == total or words.startswith(f"{total} ") for total in TOTAL_WORDS):
-        return True
-    if (
-        len(filled) == 1
-        and filled[0] not in columns
-        and " " in last[filled[0]]
-        and not any(map(str.isdigit, last[filled[0]]))
-    ):
-        # A blank ballot would still fill the columns about the voter, as other rows do. A remark fills one cell.
-        return sum(map(bool, rows[0][1])) > 2
-    return _is_sum_row([row for _, row in rows[:-1]], last, columns)
-
-
-def _is_sum_row(above: list[list[str]], last: list[str], columns: Sequence[int]) -> bool:
-    """Return whether the row `last` contains the column sums of the rows `above`, and so is a total and not a ballot.
-
-    Always False with fewer than three rows above.
-
-    columns: the indexes of the columns with votes.
-    """
-    if len(above) < 3:
+    if len(filled) > 1 or filled[0] in columns or " " not in last[filled[0]] or any(map(str.isdigit, last[filled[0]])):
         return False
-    for column in columns:
-        total = parse_number(_get_cell(last, column))
-        parts = [
-            1 if parse_tick(_get_cell(row, column)) is Tick.YES else parse_number(_get_cell(row, column) or "0")
-            for row in above
-        ]
-        if total is None or sum((part for part in parts if part is not None), start=Fraction(0)) != total:
-            return False
-    return bool(columns)
+    # A blank ballot would still fill the columns about the voter, as other rows do. A remark fills one cell.
+    return sum(map(bool, rows[0][1])) > 2
 
 
 def _note_repeated_names(headings: list[str], rows: list[Row], columns: Sequence[int]) -> list[str]:

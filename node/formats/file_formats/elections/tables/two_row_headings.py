@@ -12,14 +12,16 @@ from node.formats.file_formats.spreadsheets.text_tables import Row
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases
 
 from .cell_marks import parse_mark
+from .metadata_columns import is_about_the_voter
 from .vocabulary import OTHER_HEADINGS
-from .yes_no_words import is_blank
+from .yes_no_words import is_blank, parse_tick
 
 _ANSWER_HEADINGS = parse_phrases(
     "response | open-ended response | antwort | réponse | respuesta | risposta | resposta | yanıt | cevap | الرد"
 )
 """The second heading of a question with only one column."""
 _RESPONDENT_HEADINGS = parse_phrases("respondent id | respondentid")
+_MAX_TITLE_ROWS = 20
 _QUALTRICS_MARK = '{"ImportId"'
 _UNTIL_WORDS = parse_phrases(
     "to | until | bis | à | jusqu'à | a | hasta | bitiş | kadar | إلى | حتى | al | tot | até | do | till | til"
@@ -32,11 +34,28 @@ def merge_survey_headings(rows: list[Row]) -> list[Row] | None:
     Its first row can be as narrow as a title. A ticked box repeats its label, which may be ``No`` or ``2``, so it is
     replaced by ``x``.
     """
-    if len(rows) < 3:
+    wide = [index for index, (_, row) in enumerate(rows[:_MAX_TITLE_ROWS]) if any(row[1:])]
+    if not wide:
         return None
-    line, first = rows[0]
-    second = rows[1][1]
-    below = rows[2:]
+    start = wide[0]
+    if start and (merged := _merge_survey_rows(rows[start - 1], rows[start:])):
+        return merged
+    # The second row names no voter, so lines of text between the two are no ballots.
+    following = wide[1] if len(wide) > 1 and not rows[wide[1]][1][0] else start + 1
+    return _merge_survey_rows(rows[start], rows[following:])
+
+
+def _merge_survey_rows(heading: Row, rows: list[Row]) -> list[Row] | None:
+    """Return the merged table if `heading` has a survey's questions, and the first of `rows` their options."""
+    if len(rows) < 2:
+        return None
+    line, first = heading
+    second = rows[0][1]
+    below = rows[1:]
+    added = _list_added_columns(first, second, below)
+    labels = second
+    second = ["" if column in added else label for column, label in enumerate(labels)]
+    first = [labels[column] if column in added else cell for column, cell in enumerate(_pad(first, len(labels)))]
     questions = _list_question_columns(first, second)
     boxes = [columns for columns in questions if _are_tick_boxes(columns, second, below)]
     if not (boxes or _has_survey_words(first, second, below) or _are_grids(questions, first, second, below)):
@@ -47,6 +66,22 @@ def merge_survey_headings(rows: list[Row]) -> list[Row] | None:
         for number, row in below
     ]
     return [(line, _join_headings(first, second)), *marked]
+
+
+def _pad(row: list[str], width: int) -> list[str]:
+    return row + [""] * (width - len(row))
+
+
+def _list_added_columns(first: list[str], second: list[str], below: list[Row]) -> set[int]:
+    """List the columns such as ``Remarks`` that follow a question's tick boxes, but whose cells are no ticks of it."""
+    return {
+        last
+        for *boxes, last in _list_question_columns(first, second)
+        if is_about_the_voter(second[last])
+        and _are_tick_boxes(boxes, second, below)
+        and second[last].casefold() not in map(str.casefold, _list_cells(below, [last]))
+        and _list_cells(below, [last])
+    }
 
 
 def _list_question_columns(first: list[str], second: list[str]) -> list[list[int]]:
@@ -116,17 +151,35 @@ def merge_headings(rows: list[Row]) -> tuple[Row, list[Row]]:
     columns = [
         column for column, cell in enumerate(second) if column and cell and column < len(first) and first[column]
     ]
+    if not (_has_hours(first, second, below[1:]) or _has_labels(second, columns, below[1:])):
+        return heading, below
+    columns = [column for column in columns if not is_about_the_voter(first[column])]
+    joined = [f"{cell} {second[column]}" if column in columns else cell for column, cell in enumerate(first)]
+    return (line, joined), below[1:]
+
+
+def _has_hours(first: list[str], second: list[str], below: list[Row]) -> bool:
+    """Return whether the second row has a poll's hours, which are free text: no name, and no ticks like the rest."""
+    options = [column for column, cell in enumerate(first) if cell and not is_about_the_voter(cell)]
+    hours = [second[column] for column in options if column < len(second) and second[column]]
+    if first[0] or second[0] or not hours or any(map(parse_tick, hours)) or set(hours) <= {"0", "1"}:
+        return False
+    cells = _list_cells(below, options)
+    return sum(parse_tick(cell) is not None for cell in cells) * 2 > len(cells)
+
+
+def _has_labels(second: list[str], columns: list[int], below: list[Row]) -> bool:
+    """Return whether the second row has words in several columns, and the other rows have marks there."""
     if len(columns) < 2 or any(
         is_blank(second[column]) or parse_mark(second[column]) is not None for column in columns
     ):
-        return heading, below
-    cells = [
-        row[column] for _, row in below[1:] for column in columns if column < len(row) and not is_blank(row[column])
-    ]
-    if sum(parse_mark(cell) is not None for cell in cells) * 2 <= len(cells):
-        return heading, below
-    joined = [f"{cell} {second[column]}" if column in columns else cell for column, cell in enumerate(first)]
-    return (line, joined), below[1:]
+        return False
+    cells = _list_cells(below, columns)
+    return sum(parse_mark(cell) is not None for cell in cells) * 2 > len(cells)
+
+
+def _list_cells(rows: list[Row], columns: list[int]) -> list[str]:
+    return [row[column] for _, row in rows for column in columns if column < len(row) and not is_blank(row[column])]
 
 
 def _has_subheadings(first: list[str], second: list[str], below: list[Row]) -> bool:
@@ -162,5 +215,9 @@ def _join_headings(first: list[str], second: list[str]) -> list[str]:
     for column in range(max(len(first), len(second))):
         above, label = (row[column] if column < len(row) else "" for row in (first, second))
         question = above or question
-        headings.append(f"{question} [{label}]" if label and normalize_words(label) not in _ANSWER_HEADINGS else above)
+        is_alone = any(first[column + 1 : column + 2]) or not any(second[column + 1 : column + 2])
+        if not label or normalize_words(label) in _ANSWER_HEADINGS or (is_alone and is_about_the_voter(above)):
+            headings.append(above)
+        else:
+            headings.append(f"{question} [{label}]")
     return headings

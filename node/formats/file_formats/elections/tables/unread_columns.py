@@ -5,21 +5,22 @@ Such a column is skipped because of its heading. Its place and its cells show wh
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from fractions import Fraction
 from itertools import islice, takewhile
 
 from node.formats.file_formats.spreadsheets.text_tables import Row
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words, split_joined_words
-from node.support.text_files import shorten_text
+from node.support.text_files import raise_file_error, shorten_text
 from protocol.counting.elections import Weight
 
 from .cell_marks import Mark, parse_mark
-from .column_groups import is_weight_heading
+from .column_groups import is_weight_heading, split_label
 from .metadata_columns import is_about_the_voter, is_identifier_heading, is_name_heading
 from .other_columns import MAX_ROWS, find_scale, raise_unclear_column
-from .vocabulary import CANDIDATE_HEADINGS, PLACE_WORDS, TOTAL_WORDS
-from .yes_no_words import Tick, is_blank
+from .vocabulary import CANDIDATE_HEADINGS, OTHER_HEADINGS, PLACE_WORDS, TOTAL_HEADINGS
+from .yes_no_words import Tick, is_blank, parse_tick
 
 _Marks = list[Mark | None]
 
@@ -56,6 +57,34 @@ def check_unread_columns(headings: list[str], rows: Sequence[Row], columns: Sequ
             f"candidate, put its name in brackets: [{shorten_text(heading)}]."
         )
     return notes
+
+
+def check_unread_options(headings: list[str], rows: Sequence[Row], columns: Sequence[int]) -> None:
+    """Raise `Malformed` if an option of a poll was skipped because it has unknown words beside its ticks.
+
+    columns: the indexes of the candidates' columns.
+    """
+    patterns = {_find_pattern(headings[column]) for column in columns} - {""}
+    for column, heading in enumerate(headings):
+        if column in columns or _find_pattern(heading) not in patterns:
+            continue
+        cells = [(line, row[column]) for line, row in rows if column < len(row) and not is_blank(row[column])]
+        unknown = [(line, cell) for line, cell in cells if parse_mark(cell) is None]
+        if unknown and any(parse_tick(cell) is Tick.YES for _, cell in cells):
+            line, cell = unknown[0]
+            raise_file_error(
+                line,
+                "table.mark",
+                f"'{shorten_text(cell)}' under '{shorten_text(heading)}' is not a tick like the others; write yes or no, or leave the cell empty.",
+            )
+
+
+def _find_pattern(heading: str) -> str:
+    """Return what the heading of an option shares with the others: their question, or the form of their dates."""
+    question, label = split_label(heading)
+    if label:
+        return "" if normalize_words(label) in OTHER_HEADINGS else question
+    return re.sub(r"\d+", "0", heading) if len(re.findall(r"\d+", heading)) > 2 else ""
 
 
 def _is_skipped_heading(heading: str) -> bool:
@@ -106,7 +135,7 @@ def _is_like_votes(marks: _Marks, votes: list[_Marks]) -> bool:
 def _is_bookkeeping(heading: str, marks: _Marks, votes: list[_Marks]) -> bool:
     """Return whether a column at the edge of the votes is a weight, a total, a rank or a program's own."""
     words = normalize_words(heading)
-    if is_weight_heading(heading) or words in TOTAL_WORDS | PLACE_WORDS:
+    if is_weight_heading(heading) or words in TOTAL_HEADINGS | PLACE_WORDS:
         return True
     is_compound = " " in normalize_words(split_joined_words(heading))  # such as "Last page" or "pollID"
     if is_compound or is_identifier_heading(heading) or is_name_heading(heading):

@@ -1,4 +1,4 @@
-"""Multilingual word lists for recognizing the parts of a ballot table, such as a weight column or a row of totals."""
+"""Multilingual word lists for recognizing the parts of a ballot table, such as a weight column."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ PLACE_WORDS = parse_phrases(
 )
 """Words above a column with the places of the candidates in a result."""
 
-TOTAL_WORDS = parse_phrases("""
+TOTAL_HEADINGS = parse_phrases("""
     total | totals | sum | Σ | sums | average | mean | median | grand total | result | results | winner | count | summe |
     gesamt | gesamtsumme | mittelwert | durchschnitt | ergebnis | anzahl | somme | moyenne | résultat | suma | promedio |
     points left | remaining | remaining points | übrig | restpunkte | media | resultado | totale | somma | totaal | gemiddelde | soma | średnia | razem | toplam | ortalama | sonuç |
     responses | respondents | antworten | réponses | respuestas | yanıtlar | الردود |
     المجموع | مجموع | المتوسط | النتيجة
 """)
-"""Words at the beginning of rows below a table, such as totals and averages."""
+"""Headings of a column that is computed from the others, such as the sum of a voter's points."""
 
 INCOMPLETE_WORDS = parse_phrases("""
     partial | incomplete | not completed | started | in progress | abandoned | disqualified | screened out | survey preview | preview | test | spam |

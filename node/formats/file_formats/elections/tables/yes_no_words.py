@@ -91,9 +91,11 @@ _NO_CHOICE_WORDS = (
     voto em branco | sem resposta | sem preferência | nenhuma preferência | não sei | wstrzymuję się | brak odpowiedzi |
     brak preferencji | bez preferencji | nie wiem | avstår | blank röst | inget svar | ingen preferens | vet ej | blank stemme | intet svar |
     ved ikke | vet ikke | avholdende | en osaa sanoa | ei vastausta | zdržel se | bez odpovědi | nevím | воздержался | нет ответа |
-    без ответа | нет предпочтения | не знаю
+    без ответа | нет предпочтения | не знаю |
+    unknown | unkown | unbekannt | inconnu | desconocido | desconegut | sconosciuto | onbekend | nekonata | dianav | مجهول
 """)
 )
+"""The last line has what Framadate writes for a day that was added after a voter's answer, also in its misspelling."""
 _AMBIGUOUS_NONE_WORDS = parse_phrases("""
     none | nobody | no one | none of them | none of these | none of the above | blanc | blanco | branco | bianco | keine | keiner |
     niemand | keiner von ihnen | nichts davon | aucun | aucune | personne | aucun d'eux | ninguno | ninguna | ninguno de ellos | nadie |

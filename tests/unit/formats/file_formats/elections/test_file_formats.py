@@ -98,7 +98,7 @@ def test_the_sheet_with_the_votes_is_found_and_named(tmp_path: Path) -> None:
 
 
 def test_table_options_are_refused_for_other_formats(tmp_path: Path) -> None:
-    with pytest.raises(Malformed, match="--question and --ballots are only for spreadsheets"):
+    with pytest.raises(Malformed, match="--question, --ballots and --separator are only for spreadsheets"):
         read_election(write_file(tmp_path, "e.blt", SMALLEST[".blt"]), question="Who")
 
 

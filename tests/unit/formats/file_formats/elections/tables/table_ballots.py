@@ -2,13 +2,16 @@
 
 from node.formats.file_formats.elections.election_file import ElectionFile
 from node.formats.file_formats.elections.tables.cell_marks import BallotKind
+from node.formats.file_formats.elections.tables.comma_lists import Separator
 from node.formats.file_formats.elections.tables.election import read_table
 from node.formats.file_formats.spreadsheets.text_tables import parse_rows
 from protocol.counting.elections import ApprovalElection, RankedElection, ScoreElection
 
 
-def read_text_table(text: str, *, question: str | None = None, ballots: BallotKind | None = None) -> ElectionFile:
-    return read_table(parse_rows(text.split("\n")), question=question, ballots=ballots)
+def read_text_table(
+    text: str, *, question: str | None = None, ballots: BallotKind | None = None, separator: Separator | None = None
+) -> ElectionFile:
+    return read_table(parse_rows(text.split("\n")), question=question, ballots=ballots, separator=separator)
 
 
 def describe_ballots(file: ElectionFile, *, gaps: bool = False) -> list[str]:

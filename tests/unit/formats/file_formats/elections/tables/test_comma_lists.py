@@ -1,5 +1,8 @@
 """Tests of forms with commas, amounts and remarks in their answers."""
 
+import random
+import re
+
 import pytest
 
 from protocol.errors import Malformed
@@ -20,9 +23,70 @@ def test_an_option_that_is_never_ticked_alone_gets_its_votes() -> None:
     assert read_ticks(["Lake, Hills", "Hills, Zoo", "Lake", "Lake", "Zoo"])[:2] == ["Hills + Lake", "Hills + Zoo"]
 
 
-def test_an_option_that_only_follows_one_other_gets_a_note() -> None:
-    file = read_text_table(build_table(["Lake, Hills", "Lake, Zoo", "Lake", "Lake", "Zoo"]))
-    assert "Line 2: 'Lake, Hills' was counted as two names" in file.notes[1]
+def test_an_option_that_only_precedes_one_other_gets_a_note() -> None:
+    file = read_text_table(build_table(["Lake, Zoo", "Hills, Zoo", "Hills", "Hills", "Zoo"]))
+    assert "Line 2: 'Lake, Zoo' was counted as two names" in file.notes[1]
+
+
+SIGNS = {", ": "comma", "; ": "semicolon", "\n": "line", " | ": "bar", "/": "slash", " → ": "arrow"}
+
+
+def read_as_advised(cells: list[str], separator: str) -> list[set[str]]:
+    """Return each voter's answers. If the form is refused, use `separator`, which the refusal has to name."""
+    try:
+        file = read_text_table(build_table(cells), question="Which")
+    except Malformed as refusal:
+        if separator not in re.findall(r"--separator (\w+)", refusal.message):
+            raise
+        file = read_text_table(build_table(cells), question="Which", separator=separator)
+    return [set(re.split(" [+>] ", ballot)) for ballot in describe_ballots(file)]
+
+
+@pytest.mark.parametrize("sign", SIGNS)
+@pytest.mark.parametrize("options", [["Yes", "Yes_with a fence", "No"], ["Mill_Quay", "Mill_Park", "Zoo_Park", "Walk"]])
+def test_a_single_choice_is_never_split(sign: str, options: list[str]) -> None:
+    for seed in range(30):
+        cells = [option.replace("_", sign) for option in random.Random(seed).choices(options, k=9)]
+        assert read_as_advised(cells, "none") == [{cell} for cell in cells]
+
+
+@pytest.mark.parametrize(
+    ("sign", "options"),
+    [
+        *((sign, ["Lake", "Hills", "Zoo", "Quay"]) for sign in (", ", "; ", "\n")),
+        ("; ", ["Mill → Quay", "Quay → Mill", "Mill → Park"]),
+    ],
+)
+def test_ticks_are_counted_at_once_or_with_the_option_that_is_named(sign: str, options: list[str]) -> None:
+    for seed in range(30):
+        chance = random.Random(seed)
+        ticks = [sorted(chance.sample(options, count)) for count in (1, 1, 2, 2, 2, 3)]
+        assert read_as_advised([sign.join(names) for names in ticks], SIGNS[sign]) == [*map(set, ticks)]
+
+
+@for_each_row(
+    "cells",
+    [
+        ["Paris", "Paris, Texas", "Rome", "Oslo", "Rome, Oslo"],
+        ["Yes; with a fence;Zoo;", "Zoo;", "Zoo;Lake;", "Yes; with a fence;"],
+        ["Yes; with a fence", "Yes; Zoo", "Yes", "Zoo"],
+    ],
+)
+def test_a_longer_name_among_ticks_gives_no_votes_to_a_shorter_one(cells: list[str]) -> None:
+    with pytest.raises(Malformed, match=r"'(Paris, Texas|Yes; with a fence)' may be one name or two"):
+        read_ticks(cells)
+
+
+def test_arrows_between_two_names_are_rankings_only_if_the_user_says_so() -> None:
+    text = build_table(["Ann → Bo", "Bo → Ann", "Ann → Bo"])
+    with pytest.raises(Malformed, match="If it is, add --ballots rankings"):
+        read_text_table(text)
+    assert describe_ballots(read_text_table(text, ballots="rankings")) == ["Ann > Bo", "Bo > Ann", "Ann > Bo"]
+
+
+def test_a_separator_is_refused_for_a_column_for_each_candidate() -> None:
+    with pytest.raises(Malformed, match="--separator is only for one column"):
+        read_text_table("Ann,Bo\n1,2\n2,1", separator="comma")
 
 
 @for_each_row(
@@ -65,7 +129,7 @@ def test_a_named_column_is_counted_whatever_it_looks_like() -> None:
 
 @for_each_row("cell", ["Friday; Saturday 10am;", "Friday; Saturday 10am", "Any day; I do not mind"])
 def test_a_semicolon_in_one_cell_does_not_join_the_ticks_in_others(cell: str) -> None:
-    with pytest.raises(Malformed, match="'Tuesday, Saturday 10am' may be one name or two"):
+    with pytest.raises(Malformed, match=r"'(Tuesday, Saturday 10am|Any day; I do not mind)' may be one name or two"):
         read_ticks([cell, "Tuesday, Saturday 10am", "Friday", "Friday", "Saturday 10am"])
 
 

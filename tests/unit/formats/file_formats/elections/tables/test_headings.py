@@ -78,3 +78,52 @@ def test_a_question_that_was_not_counted_is_named_before_the_columns_about_the_v
     about = "Respondent ID,Collector ID,Start Date,End Date,IP Address,First Name,Last Name"
     text = f"{about},Buy?,,Urgent?\n,,,,,,,Oven,Ramp,Response\n71,,,,,,,Oven,,Oven\n72,,,,,,,,Ramp,Ramp"
     assert "Not read: Urgent?, Respondent ID" in read_text_table(text).notes[0]
+
+
+DOODLE = [
+    "Party,,",
+    "https://example.org/p,,",
+    ",May 2027,",
+    ",Mon 3,Tue 4",
+    ",9:00,9:00",
+    "Ana,OK,",
+    "Ben,OK,OK",
+    "Aantal,2:0:0,1:0:1",
+]
+BOXES = ["Respondent ID,Buy?,", ",Oven,Ramp", "71,Oven,", "72,,Ramp", "73,Oven,Ramp"]
+CHOICE = ["Respondent ID,Buy?", ",Response", "71,Oven", "72,Ramp", "73,Oven", "74,Oven"]
+
+
+@pytest.mark.parametrize(("lines", "headings"), [(DOODLE, [2, 3, 4]), (BOXES, [0, 1]), (CHOICE, [0])])
+def test_added_titles_and_remarks_change_no_poll(lines: list[str], headings: list[int]) -> None:
+    expected = read_text_table("\n".join(lines)).elections
+    commas = "," * lines[0].count(",")
+    assert read_text_table("\n".join([f"Report{commas}", f"Saved by Ana{commas}", *lines])).elections == expected
+    for place in headings:
+        remarks = [*[""] * place, "Remarks", *["checked"] * len(lines)]
+        text = "\n".join(f"{line},{remark}" for line, remark in zip(lines, remarks, strict=False))
+        assert read_text_table(text).elections == expected
+
+
+@pytest.mark.parametrize("hours", [("18.00", "20.00"), ("18", "20"), ("", "evening")])
+def test_the_hours_of_a_poll_are_no_ballot(hours: tuple[str, str]) -> None:
+    file = read_text_table(f",2027-03-08,2027-03-08,\n,{','.join(hours)},\nAna,Yes,Yes,\nBen,No,Yes,")
+    early, late = (f"2027-03-08 {hour}".strip() for hour in hours)
+    assert describe_ballots(file) == [f"{early} + {late}", late]
+
+
+def test_a_day_that_was_added_later_is_counted_or_stops_the_count() -> None:
+    text = ",2027-03-02,2027-03-03,2027-03-04\nAna,Yes,No,{0}\nBen,No,Yes,{0}\nCy,No,No,Yes"
+    for word in ("Unknown", "Inconnu", "Unbekannt"):
+        assert describe_ballots(read_text_table(text.format(word))) == ["2027-03-02", "2027-03-03", "2027-03-04"]
+    with pytest.raises(Malformed, match="'Ukjent' under '2027-03-04' is not a tick"):
+        read_text_table(text.format("Ukjent"))
+
+
+def test_crosses_in_only_one_column_are_votes_for_its_candidate() -> None:
+    assert describe_ballots(read_text_table("Name,Lake,Hills\na,,x\nb,,x\nc,,\nd,,x")) == [
+        "Hills",
+        "Hills",
+        "",
+        "Hills",
+    ]
