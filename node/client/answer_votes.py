@@ -17,8 +17,7 @@ def plan_votes(signer: MemberSigner, effect: Instruct) -> AnswerVotes:
 
 def sign_votes(signer: MemberSigner, plan: AnswerVotes, answer: str) -> list[str]:
     """Sign and submit a plan, and return the ids of the ballots. Raise `Refused` first if a vote would not count."""
-    asked = CastAsked(signer.me.membership, answer)
-    drafts = {id: signer.client.post(f"{signer.path}/ballots/{id}/draft", asked, CastDraft) for id in plan.ballots}
+    drafts = {id: _fetch_draft(signer, id, answer) for id in plan.ballots}
     if plan.opening is not None:
         id = sign_ballot(signer, plan.opening)
         # The node cannot draft this vote in a dry run, in which it never sees the ballot.
@@ -28,8 +27,19 @@ def sign_votes(signer: MemberSigner, plan: AnswerVotes, answer: str) -> list[str
     return list(drafts)
 
 
+def _fetch_draft(signer: MemberSigner, ballot: str, answer: str) -> CastDraft:
+    from node.client.voting import refuse_overridden
+
+    asked = CastAsked(signer.me.membership, answer)
+    draft = signer.client.post(f"{signer.path}/ballots/{ballot}/draft", asked, CastDraft)
+    refuse_overridden(draft)
+    return draft
+
+
 def sign_tier_votes(signer: MemberSigner, plan: TierVotes, choice: object) -> list[str]:
     """Open a delegate's planned ballots, vote for `choice` and against the other answers, and return their ids."""
+    for id, vote in plan.votes.items():
+        _fetch_draft(signer, id, vote)  # None is signed if one is refused.
     steps = [(vote, AnswerVotes(None, [id])) for id, vote in plan.votes.items()]
     steps += [("yes" if answer == choice else "no", AnswerVotes(draft, [])) for answer, draft in plan.openings]
     # The yes comes last, so that an interruption never leaves her with two.

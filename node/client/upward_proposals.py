@@ -5,6 +5,7 @@ from collections.abc import Callable
 from node.client.arguments import read_id
 from node.client.motions import build_first_adoption
 from node.client.signer import MemberSigner
+from node.client.terms import check_terms, fetch_terms
 from node.errors import Refused
 from node.views.schemas.upward_proposals import UpwardPlanAnswer
 from protocol.ids import parse_operation_id
@@ -19,11 +20,17 @@ def fetch_upward_plan(
     return signer.client.get(path, UpwardPlanAnswer, member=signer.me.membership, parent=parent, matter=matter or None)
 
 
-def propose_up(signer: MemberSigner, version: str, parent: str | None, matter: str = "") -> str:
+def propose_up(
+    signer: MemberSigner, version: str, parent: str | None, matter: str = "", attached: str | None = None
+) -> str:
     """Ask the delegate, or take the text up if `signer` signs in the parent. Return its id in the signer's council."""
     plan = fetch_upward_plan(signer, version, parent, matter)
+
+    def check_copy(copy: str) -> None:
+        check_terms(fetch_terms(signer, copy), attached)
+
     if plan.status.parent == signer.council.council:
-        return take_up(signer, plan, read_original(signer, plan), plan.matter or matter)
+        return take_up(signer, plan, read_original(signer, plan), plan.matter or matter, check_copy)
     ask_delegate(signer, plan)
     return version
 
@@ -48,7 +55,7 @@ def take_up(
     plan: UpwardPlanAnswer,
     original: list[bytes],
     matter: str = "",
-    check_new_copy: Callable[[str], None] | None = None,
+    check_copy: Callable[[str], None] | None = None,
 ) -> str:
     """Copy a text into the parent council, as far as that is not done. Return the copy's id.
 
@@ -56,7 +63,7 @@ def take_up(
     make it a draft and ask the next delegate.
     Raise `Refused` if the node names an earlier copy that differs from `original`.
 
-    check_new_copy: called with the id of a copy that was just made, before its adoption is moved.
+    check_copy: called with the id of the copy before its adoption is moved.
     """
     title, text, *files = original
     copy = plan.status.copy
@@ -76,8 +83,8 @@ def take_up(
                 "talk.about", council=parse_operation_id(plan.status.amends or plan.status.destination), on=copy
             )
         else:
-            if check_new_copy is not None and plan.status.copy is None:
-                check_new_copy(copy)
+            if check_copy is not None:
+                check_copy(copy)
             delegate.sign("motion.move", effect=build_first_adoption(copy, matter), needs=[copy])
     return copy
 

@@ -10,7 +10,7 @@ import { OWN_KIND, encodeOwnFields } from "./own_kinds.js";
 import { OnceFile, runOnce } from "./program_files.js";
 
 const ABOUT_OTHER_COUNCILS = ["talk.about", "talk.pass"];  // Their fields name operations of another log.
-const NOT_IN_LOG = /^unknown-(operation|ballot|endorsement|motion|proposal)$/;  // The id may be on its way from another node.
+const NOT_IN_LOG = /^(unknown-(operation|ballot|endorsement|motion|proposal)|text-missing)$/;  // It may be on its way from another node.
 
 const isOwnKind = (kind) => OWN_KIND.test(kind) && !Object.keys(KINDS).some((known) => known.split(".")[0] === kind.split(".")[0]);
 

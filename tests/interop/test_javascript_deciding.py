@@ -73,6 +73,23 @@ class Script:
         assert self.list_signed() == before
 
 
+def test_a_yes_names_the_closing_that_is_attached(tmp_path):
+    assemble(tmp_path / "folkmoot")
+    with people("ana", "ben") as (ana, ben):
+        mill = ana.found("Mill", ben, **QUICK)
+        python = ben.at(mill)
+        script = Script(ben, mill, tmp_path / "mill.key")
+        text = python.propose("Our year", "All is well.")
+        python.sign("book.close", on=text, balances=bytes(32))
+        key = python.get(f"/terms/{text}")["attached"]
+        script.refuses("attached:", "assent", text)
+        script("assent", text, attached=key)
+        ballot = python.open_ballot("Our year?", lasts="1d", adopts=text)
+        script("vote", ballot, "no")
+        script.refuses("attached:", "vote", ballot, "yes")
+        script("vote", ballot, "yes", attached=key)
+
+
 def test_a_council_federates_instructs_endorses_and_recalls(tmp_path):
     assemble(tmp_path / "folkmoot")
     with people("ana", "ben") as (ana, ben):

@@ -48,9 +48,9 @@ def test_treasurer_imports_payments_closes_the_year_and_hands_over(tmp_path: Pat
 
         closed = ana.sign("year", "close", "Spring 2027", "--json").json
         assert closed["entries"] == 4 + 4 * 4
-        ana.sign("assent", closed["proposal"])
+        ana.sign("assent", closed["proposal"], "--attached", closed["attached"])
         assert ben.moot("show", closed["proposal"], "--wait", "moved", "--seconds", PATIENCE).code == 0
-        ben.sign("assent", closed["proposal"], "--wait", "--seconds", PATIENCE)
+        ben.sign("assent", closed["proposal"], "--attached", closed["attached"], "--wait", "--seconds", PATIENCE)
         assert ana.moot("show", closed["proposal"], "--wait", "adopted", "--seconds", PATIENCE).code == 0
         (period,) = query_council(ana, ClosingAnswer, "year/closing").closed
         assert (period.title, period.entries) == ("Spring 2027", 20)

@@ -109,9 +109,14 @@ def suggest_vote(ballot: BallotAnswer, label: str | None = None) -> str:
     return suggest_answer(f"moot ballot cast {label or short_id(ballot.ballot)} {how}".rstrip(), ballot.ballot, how)
 
 
-def suggest_agreement(id: str, label: str | None = None) -> str:
-    """Return the command that agrees to a proposal or a motion. label: as for `suggest_vote`."""
-    return suggest_answer(f"moot assent {label or short_id(id)}", id)
+def suggest_agreement(id: str, label: str | None = None, attached: str | None = None) -> str:
+    """Return the command that agrees to a proposal or a motion.
+
+    label: as for `suggest_vote`.
+    attached: the key of its rota or closing, which a script has to name.
+    """
+    option = f" --attached {attached}" if attached else ""
+    return suggest_answer(f"moot assent {label or short_id(id)}{option}", id)
 
 
 def suggest_command(turn: TurnAnswer, council_option: str = "", label: str | None = None) -> str:

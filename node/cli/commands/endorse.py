@@ -17,7 +17,7 @@ from node.cli.actions.federation.endorsements import (
 )
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.common_options import ballot_deadline_options, deciding_options, in_council, is_ballot_requested
-from node.cli.terminal.context import CommandContext, pass_command_context
+from node.cli.terminal.context import CommandContext, attached_option, pass_command_context
 from node.cli.terminal.formatting import print_json
 
 _ANSWERS: Final = ("yes", "no", "abstain")
@@ -148,6 +148,7 @@ def ask(caller: CommandContext, /, text: str, **params: Any) -> None:
 @click.argument("answer", type=click.Choice(_ANSWERS, case_sensitive=False))
 @click.option("--why", metavar="TEXT", help="The reason for your council's answer. The federation can read it.")
 @click.option("--vote", is_flag=True, help="Also vote for your answer, if your council's quorum is below half.")
+@attached_option
 @ballot_deadline_options
 @deciding_options
 @pass_command_context

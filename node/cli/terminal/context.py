@@ -32,6 +32,7 @@ class CommandContext:
     name: the NAME in `--as NAME`, or None.
     seat: the COUNCIL in `--as NAME@COUNCIL`, for which the person acts as a delegate, or None.
     council, passphrase_fd, as_json, yes: the options `--council`, `--passphrase-fd`, `--json` and `--yes`.
+    attached: the KEY in `--attached KEY`, or None.
     """
 
     name: str | None = None
@@ -40,6 +41,7 @@ class CommandContext:
     passphrase_fd: int | None = None
     as_json: bool = False
     yes: bool = False
+    attached: str | None = None
 
     @classmethod
     def from_as_option(cls, value: str | None) -> "CommandContext":
@@ -109,6 +111,14 @@ json_option = click.option(
     expose_value=False,
     callback=store_in_context,
     help='Print the output as JSON, for use by other programs. See "Output with --json" below.',
+)
+
+attached_option = click.option(
+    "--attached",
+    metavar="KEY",
+    expose_value=False,
+    callback=store_in_context,
+    help="For scripts: also agree to the rota or closing of accounts that is attached to the text. Without its KEY, a yes is refused. The refusal says what is attached, and prints the KEY.",
 )
 
 details_option = click.option("--details", is_flag=True, help="Also show technical details.")

@@ -40,7 +40,7 @@ def assembly_minutes(local: NodeDependency, council: FromPath[str], assembly: Fr
     words = (minutes.where, minutes.notice, minutes.chairs, minutes.attendance, minutes.span, minutes.seal_note)
     return AssemblyMinutesAnswer(
         line=_build_line(called, local.clock()),
-        headline=f"{minutes.when}. {minutes.warning}".strip(),
+        headline=f"{minutes.when}. {minutes.unconfirmed or minutes.warning}".strip(),
         words=[*filter(None, words)],
         items=[
             AssemblyItemAnswer(one.title, [*filter(None, _describe_item(one))], one.winners, tuple(chain(*one.changes)))

@@ -34,11 +34,11 @@ class AssemblyMinutesAnswer(Answer, frozen=True):
 
     line: AssemblyLine
     headline: str
-    """When it was to begin and, if it could not decide anything, why."""
+    """When it was to begin and, if it could not decide anything or is unconfirmed, that."""
     words: list[str]
     """The place, the notice, the chairs, the attendance, and when voting began and ended, in paragraphs."""
     items: list[AssemblyItemAnswer]
     seals: list[str]
     """The seals of its proof. There are several if the tellers changed during the assembly."""
     unconfirmed: str | None = None
-    """What to show instead of `headline` if the tellers' confirmation may only be missing on this node."""
+    """The same as `headline` if the tellers' confirmation may only be missing on this node. Otherwise null."""

@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import time
 from contextlib import closing
 from types import SimpleNamespace
@@ -28,6 +29,7 @@ from node.views.queries.federation.vote_time import VoteTime, describe_short_vot
 from node.views.schemas.ballot_drafts import MOVED_DEADLINE, STANDARD_WORDS, BallotAsked, TierAnswerAsked
 from protocol.codec import decode, encode
 from protocol.ids import format_operation_id
+from scripts.npm import assemble
 from tests.life.busy.phones import open_planned_ballot, sign, sign_motion
 from tests.life.tiers.district_answers import open_vote
 from tests.life.tiers.passed_votes import open_answer_ballots, pass_down, propose_no
@@ -35,9 +37,16 @@ from tests.life.tiers.region import build_instruction, open_region
 from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.federations.towers import build_tower
 from tests.support.harness.typist import type_line
+from tests.support.nodes.example_programs import run_program
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
+
+NEEDS_NODE = pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the package is for it")
+ASSENT = """
+import { Program } from "./folkmoot/program.js";
+await (await Program.open("key.json")).assent(process.argv[1]);
+"""
 
 
 @pytest.fixture
@@ -209,6 +218,37 @@ async def test_a_yes_to_the_delegates_answer_replaces_the_members_own(region, wa
 
     await use_api(region, member, act)
     assert capsys.readouterr().err.count("Your yes also makes") == (way != "library")
+
+
+@pytest.mark.parametrize("way", ["assent", "library", "vote", pytest.param("javascript", marks=NEEDS_NODE)])
+async def test_every_other_approval_of_the_delegates_answer_replaces_the_members_own(region, way):
+    vote, asking = await propose_no(region)
+    member, neighbour = region.mill.people[1:3]
+    sign_motion(region.mill, [member], build_instruction(region.north, vote, "yes"))
+    sign_motion(region.mill, [neighbour], build_instruction(region.north, asking, "yes"))
+    await region.sync()
+    motions = region.service.councils[region.mill.council.id].pending().motions
+    (motion,) = (format_operation_id(id) for id, one in motions.items() if getattr(one.effect, "ballot", b"") == asking)
+
+    def act(home):
+        program = Person("me", home, passphrase=PASSPHRASE).at(region.mill.id)
+        if way == "assent":
+            run_moot("assent", motion, "-c", region.mill.id)
+        elif way == "javascript":
+            assemble(home / "folkmoot")
+            key = {"format": "folkmoot program key", "council": region.mill.id, "seed": member.device_seed().hex()}
+            (home / "key.json").write_text(json.dumps(key))
+            done = run_program("node", "--input-type=module", "-e", ASSENT, motion, folder=home, home=home)
+            assert done.returncode == 0, done.stderr
+        elif way == "library":
+            program.assent(motion)
+        else:
+            run_moot("endorse", format_operation_id(asking), "yes", "--in", "1d", "-c", region.mill.id)
+            (ballot,) = program.get("/ballots")
+            program.vote(ballot["ballot"], "yes")
+
+    await use_api(region, member, act)
+    assert list_own_answers(region, member, vote) == ["no"]
 
 
 async def test_the_summary_at_a_terminal_says_that_a_yes_is_also_an_answer(region):

@@ -23,7 +23,7 @@ def valley(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[TwoComput
 
 
 @pytest.mark.parametrize("valley", [("--rules", "folkmoot/8")], indirect=True, ids=["answers are advice"])
-def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_reported_to_scripts(
+def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_refused_to_scripts(
     valley: TwoComputers, real_time_moot
 ) -> None:
     plan = valley.mill.moot("--as", "ben", "mandate", "give", "me", "--for", "30d", "--dry-run", "--json")
@@ -68,13 +68,14 @@ def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_reported_to_s
             assert named.json["ballot"] == own
             assert named.err.count("'A ferry?'") == 1
 
-    against = valley.sign("ben", *cast, "yes", "--json")
-    assert (against.json["revision"], against.json["instructed"], against.json["counts"]) == (1, "no", False)
-    assert against.err == ""
-    assert valley.sign("ben", *cast, "no", "--json").json["counts"]
+    against = valley.moot("ben", *cast, "yes", "--json", "--json-errors")
+    assert (against.code, against.out) == (1, "")
+    assert '"overridden"' in against.err
+    following = valley.sign("ben", *cast, "no", "--json").json
+    assert (following["revision"], following["instructed"], following["counts"]) == (1, "no", True)
 
     valley.decide("mandate", "instruct", "A ferry", "--allow", "no", "--allow", "abstain")
-    assert [valley.sign("ben", *cast, one, "--json").json["counts"] for one in ("abstain", "yes")] == [True, False]
+    assert [valley.moot("ben", *cast, one, "--json").code for one in ("abstain", "yes")] == [0, 1]
 
     ballot = valley.asks("Which paint?", "--option", "Red", "--option", "Blue", "--option", "Green", runs="1h")
     valley.sign("ana", "mandate", "instruct", "Which paint", "Red, Blue")

@@ -12,6 +12,7 @@ import pytest
 from node.cli.actions.motions.charter import parse_mandate_duration
 from node.cli.terminal.formatting import format_deadline
 from node.views.schemas import CouncilLine
+from tests.support.harness.typist import type_line
 from tests.support.nodes.homes import Home
 from tests.support.nodes.two_computers import (
     MILL,
@@ -122,7 +123,7 @@ def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(
     shown = valley.mill.moot("--as", "ben", "ballot", "show", "Buy", "-c", "valley").out
     assert "Mill decided “Yes”. That counts instead." in shown
     assert "To vote: " not in shown
-    warned = valley.sign("ben", "ballot", "cast", "Buy", "no", "-c", "valley").out
+    warned = str(type_line(valley.mill, "ben", "moot ballot cast Buy no -c valley", sign=True))
     assert "That has no effect: your council has decided to vote yes, and that is its vote." in warned
     for home in (valley.mill, valley.above):
         answer = valley.final("Buy", home)
@@ -174,7 +175,7 @@ def test_an_instruction_can_allow_a_choice_or_split_the_vote(valley: TwoComputer
     valley.sign("vera", "ballot", "cast", "A roof", "no", "-c", "valley")
     valley.decide("mandate", "instruct", "A roof", "--allow", "yes", "--allow", "abstain")
     wait_until(valley.mill, lambda: valley.stands("A roof?") == ["cleo can choose: yes or abstain", "has not voted"])
-    warned = valley.sign("cleo", "ballot", "cast", "A roof", "no", "-c", "valley").out
+    warned = str(type_line(valley.mill, "cleo", "moot ballot cast 'A roof' no -c valley", sign=True))
     assert "your council only allows you to choose from yes or abstain" in warned
     # The Mill can also decide in a ballot of its own, with the question of the valley's ballot.
     asked = valley.sign(

@@ -4,10 +4,12 @@ from contextlib import closing
 
 import pytest
 import trio
+from folkmoot import Person
 
 from node.engine.councils.council_service import CouncilService
 from node.engine.home.keystore import Keystore
 from node.engine.storage.store import Store
+from node.errors import Refused
 from node.runtime.run import read_clock
 from protocol.ids import format_operation_id
 from tests.support.federations.relaying_towers import OLD_TITLE, TEXT, TITLE, AskingTower
@@ -41,12 +43,28 @@ def test_origin_and_copied_words_come_before_the_signature(tmp_path, real_time_m
     ), shown
 
 
-def test_person_cannot_say_yes_without_the_wording_but_a_script_is_only_warned(tmp_path, real_time_moot):
+def test_no_one_can_say_yes_without_the_wording(tmp_path, real_time_moot):
     home, relay = build_laptop(tmp_path, OLD_TITLE)
     terminal = Terminal(tmp_path, {"ben": PASSPHRASE}, warm=real_time_moot)
     with run_in_thread(tmp_path):
-        assert "Warning: this says yes" in home.sign("endorse", relay, "yes", "--in", "1d").err
-        for command in (f"vote {relay} yes", f"mandate instruct {relay} yes", "ballot cast shall yes -c Mill"):
+        (mill,) = (one["council"] for one in home.client().get("/v1/councils", list) if "Mill" in one["name"])
+        program = Person("ben", home.path, passphrase=PASSPHRASE).at(mill)
+        (asked,) = program.get("/endorsements")["asked"]
+        effect = {
+            "kind": "instruct",
+            "parent": asked["endorsement"]["council"],
+            "ballot": relay,
+            "split": [[1, 1, "yes"]],
+        }
+        motion = program.sign("motion.move", effect=effect)
+        program.sign("motion.withdraw", assent=motion)
+        for command in (f"endorse {relay} yes --in 1d", f"mandate instruct {relay} yes", f"assent {motion}"):
+            refused = home.moot(*command.split(), passphrase=PASSPHRASE)
+            assert (refused.code, "because District passed this on" in refused.err) == (1, True), refused.err
+        for act in (lambda: program.endorse(relay, "yes"), lambda: program.assent(motion)):
+            with pytest.raises(Refused, match="because District passed this on"):
+                act()
+        for command in (f"vote {relay} yes", f"mandate instruct {relay} yes", f"assent {motion}"):
             assert "because District passed this on" in terminal.run(Step(f"moot {command}"), 1)
         assert "new rules" not in terminal.run(Step(f"moot endorse {relay} no"))
 

@@ -29,6 +29,7 @@ from tests.support.pages.page_client import PageClient, open_pages
 from tests.unit.cli.test_assembly_votes import build_home
 from tests.unit.features.test_assembly_notices import list_announced
 from tests.unit.features.test_assembly_rounds import read
+from tests.unit.plugins.test_running_plugins import ask_api
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, charter_change
 
 
@@ -64,6 +65,16 @@ async def test_an_assembly_is_unconfirmed_until_its_teller_signs_something_later
         us.wait(MINUTE)
         for text in await read_everywhere(hall, us, call):
             assert "can decide nothing" in text
+
+
+@pytest.mark.trio
+async def test_the_minutes_in_json_do_not_call_an_invitation_late_on_a_node_that_may_be_behind(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    call = call_while_teller_is_off(us)
+    us.world.clock += 14 * DAY
+    async with open_pages(tmp_path, us.world) as hall:
+        minutes = await ask_api(hall, f"/assemblies/{format_operation_id(call)}/minutes")
+    assert minutes["headline"].endswith("This assembly is unconfirmed.")
 
 
 @pytest.mark.trio

@@ -1,5 +1,6 @@
 """Test of `moot month` with three people at one computer, from planning the work to the confirmed hours."""
 
+import shlex
 from pathlib import Path
 
 import pytest
@@ -32,7 +33,7 @@ def test_month_is_planned_and_its_hours_confirmed_from_the_terminal(tmp_path: Pa
         assert made.out.startswith("We need 60 hours. There is enough: 60 of 60. Hours from each of us: cleo 28")
         shown = hall.look("month", "show").out
         assert "  cleo: 28 hours, 1" in shown
-        hall.sign("ben", "assent", "Our kitchen", "--wait", *SECONDS)
+        hall.sign("ben", *shlex.split(made.out.partition("To agree: moot ")[2]), "--wait", *SECONDS)
         assert "The rota is agreed." in hall.look("month", "show").out
         last = hall.look("month", "show", "--json").json["last"]
         hall.clock.reach(day_start(last) + 36 * 3_600_000)  # noon of the day after

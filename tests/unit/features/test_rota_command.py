@@ -39,7 +39,7 @@ def test_a_rota_applies_once_both_agree_and_a_shift_is_swapped(tmp_path: Path) -
         made = ana.sign("rota", "propose", "--weeks", "2", "--json").json
         wait_for_operation(ben, made["motion"])
         assert "ana has proposed a rota for" in ben.moot("rota", "list").out
-        ben.sign("assent", made["proposal"], "--wait")
+        ben.sign("assent", made["proposal"], "--attached", made["attached"], "--wait")
         shifts = ben.moot("rota", "list", "--json").json["shifts"]
         assert len(shifts) == 14
         mine = [one["day"] for one in shifts if one["who"]["name"] == "ben"]

@@ -7,8 +7,7 @@ from node.cli.actions.discussion.version_output import fetch_changes, format_for
 from node.cli.actions.federation.question_progress import fetch_upward_texts
 from node.cli.actions.signing import Signer
 from node.cli.terminal.confirmation import is_at_terminal
-from node.cli.terminal.consent import get_consent, is_in_script
-from node.cli.terminal.context import CommandContext
+from node.cli.terminal.consent import get_consent
 from node.cli.terminal.formatting import clean_text, indent, one_line, print_notes
 from node.errors import Refused
 from node.views.messages.discussion.change_lines import NOT_ARRIVED
@@ -24,7 +23,7 @@ def show_motion_text(signer: Signer, motion: MotionAnswer) -> None:
         return
     if motion.kind == "instruct":
         if (above := _fetch_instructed_ballot(signer, motion.effect)) is not None:
-            check_wording(signer.caller, above.endorsement, motion.effect)
+            check_wording(above.endorsement, motion.effect)
             show_voted_texts(signer, above)
         else:
             print_notes(["The federation's vote is not on this computer, so its text cannot be shown."])
@@ -49,7 +48,7 @@ def show_answered_question(signer: Signer, ballot: BallotAnswer, choice: object)
     if choice != "yes" or not is_at_terminal(signer.caller) or not ballot.effect or ballot.effect["kind"] != "instruct":
         return
     if (above := _fetch_instructed_ballot(signer, ballot.effect)) is not None and above.endorsement is not None:
-        check_wording(signer.caller, above.endorsement, ballot.effect)
+        check_wording(above.endorsement, ballot.effect)
         show_voted_texts(signer, above)
 
 
@@ -63,17 +62,14 @@ def show_voted_texts(signer: Signer, ballot: BallotAnswer) -> None:
         confirm_missing(signer, lines)
 
 
-def check_wording(caller: CommandContext, question: EndorsementAnswer | None, instruction: Mapping[str, Any]) -> None:
-    """Raise `Refused` if a person at a terminal would say yes to a question that was passed on without its wording.
+def check_wording(question: EndorsementAnswer | None, instruction: Mapping[str, Any]) -> None:
+    """Raise `Refused` for a yes to a question that was passed on without its wording.
 
-    A script goes on, with a warning on standard error. instruction: the answer's effect, as plain data.
+    instruction: the answer's effect, as plain data.
     """
     choices = [*instruction.get("allowed", ()), *(part[2] for part in instruction.get("split", ()))]
-    if question is None or question.missing is None or "yes" not in choices:
-        return
-    if is_at_terminal(caller, yes=caller.yes) and not is_in_script():
+    if question is not None and question.missing is not None and "yes" in choices:
         raise Refused("endorsement-wording", clean_text(question.missing))
-    print_notes(["Warning: this says yes to a question whose wording is not on this computer."])
 
 
 def confirm_missing(signer: Signer, lines: Sequence[str]) -> None:

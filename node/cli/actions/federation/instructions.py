@@ -21,10 +21,10 @@ from node.cli.actions.open_questions import fetch_answerable
 from node.cli.actions.signing import Signer
 from node.cli.actions.wait_for_effect import describe_motion_status, raise_if_lapsed
 from node.cli.terminal.confirmation import is_at_terminal
-from node.cli.terminal.formatting import clean_text, indent, one_line, print_lines, print_notes, short_id
+from node.cli.terminal.formatting import clean_text, indent, one_line, print_lines, print_notes
 from node.cli.terminal.selection import pick_operation
 from node.client import Client
-from node.client.motions import MotionPlan, lacks_implied_answer, plan_motion
+from node.client.motions import MotionPlan, plan_motion
 from node.errors import Refused
 from node.formats.parsing.pledges import restore_question
 from node.views.messages.federation.head_counts import HEAD_NOTICE
@@ -109,15 +109,14 @@ def _describe_implied(plan: MotionPlan) -> str:
     return _SECOND_SEAT if plan.has_second_seat else IMPLIED_ANSWER
 
 
-def warn_of_missing_answer(signer: Signer, motion: MotionAnswer) -> None:
-    """Before an assent that approves the delegates' answer, say that it leaves the signer's own answer as it is."""
-    if lacks_implied_answer(signer, motion):
-        ballot = format_operation_id(bytes.fromhex(motion.effect["ballot"]))
-        command = f"moot endorse {short_id(ballot)} yes -c {short_id(motion.council)}"
-        print_notes(
-            "Warning: this approves the delegates' answer, but does not make it your own answer to that vote. "
-            f"Earlier answers could overrule it. To do both: {command}"
-        )
+def show_implied(signer: Signer, plan: MotionPlan) -> None:
+    """Before an assent, say which other answer it signs, if any."""
+    if plan.implied is None:
+        return
+    signer.show_summary({"Also": _describe_implied(plan)})
+    show_reasons(signer, plan.implied)
+    if not is_at_terminal(signer.caller) and not signer.caller.as_json:
+        print_notes([_describe_implied(plan)])
 
 
 def instruct_seat(

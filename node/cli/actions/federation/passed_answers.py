@@ -5,7 +5,6 @@ from typing import TYPE_CHECKING
 from node.cli.actions.federation.answer_warnings import describe_deciding_votes
 from node.cli.actions.federation.endorsement_output import format_answer_time, list_relay_notes
 from node.cli.actions.signing import Signer
-from node.cli.terminal.consent import is_typed_by_person
 from node.cli.terminal.formatting import clean_text, indent, one_line, print_lines, print_notes, short_id
 from node.client import Client
 from node.client.passed_questions import build_passed_answer, build_passed_question, fetch_passed_lines
@@ -51,16 +50,14 @@ def _list_parent_ballots(client: Client, mandate: MandateAnswer, query: str) -> 
 
 
 def parse_passed_answer(item: AskedItem, choice: str | None) -> "Instruct":
-    """Return the instruction for a typed answer. Raise `Refused` if it is none, or a person's yes to missing words."""
+    """Return the instruction for a typed answer. Raise `Refused` if it is none, or a yes to missing words."""
     from node.cli.actions.ballots.typed_choices import parse_typed_choice
 
     if choice is None:
         raise Refused("instruction", "Give one answer to this vote, without --share or --allow.")
     effect = build_passed_answer(item, parse_typed_choice(build_passed_question(item), choice))
     if item.missing and effect.split[0][2] in ("yes", "agree"):
-        if is_typed_by_person():
-            raise Refused("endorsement-wording", clean_text(item.missing))
-        print_notes(["Warning: this says yes to a question whose wording is not on this computer."])
+        raise Refused("endorsement-wording", clean_text(item.missing))
     return effect
 
 

@@ -7,7 +7,7 @@ from node.cli.actions.discussion.proposals import get_title
 from node.cli.actions.discussion.version_output import fetch_changes, format_text_changes, format_title_change
 from node.cli.actions.federation.matters import get_matters, pick_matter
 from node.cli.actions.federation.seats import pick_parent
-from node.cli.actions.motions.seen_terms import check_new_text, confirm_riders
+from node.cli.actions.motions.seen_terms import check_named, check_new_text, confirm_riders
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.advice import name_council
 from node.cli.terminal.consent import get_consent
@@ -16,6 +16,7 @@ from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.formatting import indent, one_line, print_notes, short_id
 from node.cli.terminal.selection import PROPOSAL_KINDS, council_argument, list_represented, pick_operation
 from node.client.motions import plan_assent
+from node.client.terms import fetch_terms
 from node.client.upward_proposals import ask_delegate, fetch_upward_plan, goes_further, read_original, take_up
 from node.errors import Refused
 from node.support.name_matching import find_by_name
@@ -173,9 +174,12 @@ def _carry(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> tuple[str, st
         label = f"{short_id(status.amends)} -c {council_argument(delegate.client, status.parent)}"
         return suggestion, f"{words} To propose it there: moot amend {label} --take {short_id(suggestion)}"
     _show_taking_up(delegate, title, text, matter, status.destination_name if goes_further(plan) else None)
-    if delegate.asks and status.copy is not None and status.state != "taken up" and not goes_further(plan):
-        _confirm_earlier_copy(delegate, status.copy)
-    copy = take_up(delegate, plan, original, matter, partial(check_new_text, delegate, matter=matter))
+    if status.copy is not None and status.state != "taken up" and not goes_further(plan):
+        check_named(delegate, fetch_terms(delegate, status.copy))
+        if delegate.asks:
+            _confirm_earlier_copy(delegate, status.copy)
+    check_copy = partial(check_new_text, delegate, matter=matter) if status.copy is None else None
+    copy = take_up(delegate, plan, original, matter, check_copy)
     if not goes_further(plan):
         return copy, f"You took '{title}' up to {one_line(status.parent_name)}, word for word, and agreed to it there."
     if is_dry_run():  # The node has not seen the copy.

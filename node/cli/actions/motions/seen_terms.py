@@ -1,15 +1,25 @@
-"""Let a person at a terminal read the reasons, riders and check codes that her yes signs besides what she named."""
+"""Let a person at a terminal read the reasons, riders and check codes that her yes signs besides what she named.
 
-from typing import NoReturn
+A script has no reader, so it has to name the riders with `--attached`.
+"""
+
+import shlex
+from collections.abc import Mapping
+from functools import partial
+from typing import Any, NoReturn
 
 from node.cli.actions.discussion.version_output import fetch_changes
 from node.cli.actions.signing import Signer
-from node.cli.terminal.consent import ShownEffect, get_consent
+from node.cli.terminal.consent import ShownEffect, get_consent, is_typed_by_person
+from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.formatting import print_notes
+from node.cli.terminal.typed_command import repeat_with_option
 from node.client.motions import MotionPlan, fetch_assent_steps
+from node.client.terms import check_terms, fetch_effect_terms, fetch_own_key, fetch_terms
 from node.errors import Refused
 from node.support.white_space import collapse_spaces
 from node.views.messages.json_data import get_reason
+from node.views.schemas.terms import TermsAnswer
 from protocol.ids import format_operation_id
 
 
@@ -29,7 +39,7 @@ def confirm_code(signer: Signer, plan: MotionPlan) -> None:
     """Ask about a plan that gives a seat. Raise `Refused` if the check code that was shown has changed by then."""
     if not (signer.asks and plan.signs):
         return
-    effect = plan.steps.effect or plan.motions[0].effect
+    effect = plan.get_change()
     if effect["kind"] != "seat":
         return
     from node.cli.actions.decision_summary import fetch_effect_words
@@ -45,11 +55,25 @@ def confirm_code(signer: Signer, plan: MotionPlan) -> None:
             )
 
 
+def check_named(signer: Signer, terms: TermsAnswer | None, own: str | None = None) -> None:
+    """Raise as `check_terms` does, unless a person reads what a yes covers and has not used `--attached`.
+
+    own: the key of what the running command has attached itself.
+    """
+    if signer.caller.attached is not None or not is_typed_by_person():
+        check_terms(terms, own or signer.caller.attached, lambda key: f"type: {repeat_with_option('--attached', key)}")
+
+
+def check_named_change(signer: Signer, effect: Mapping[str, Any], own: str | None = None) -> None:
+    """Do what `check_named` does for the support of a change, which is given as plain data."""
+    check_named(signer, fetch_effect_terms(signer, effect), own)
+
+
 def confirm_riders(signer: Signer, plan: MotionPlan) -> None:
     """Ask about a plan that adopts a text. If its riders have changed by then, print them and raise `Refused`."""
-    if not (signer.asks and plan.signs):
+    if is_dry_run() or not plan.signs:
         return
-    effect = plan.steps.effect or plan.motions[0].effect
+    effect = plan.get_change()
     if effect["kind"] != "adopt":
         return
     if plan.effect is not None and not get_consent().is_complete:
@@ -64,11 +88,23 @@ def confirm_riders(signer: Signer, plan: MotionPlan) -> None:
 
 
 def check_new_text(signer: Signer, version: str, matter: str) -> None:
-    """At a terminal, raise `Refused` if someone else has attached a rider to a text that the command has just made."""
-    if signer.asks and fetch_assent_steps(signer, version, version).riders_to_read:
+    """Raise `Refused` if someone else has attached a rider to a text that the command has just made."""
+    if not is_typed_by_person():
+        terms = fetch_terms(signer, version)
+        check_terms(terms, fetch_own_key(signer, version), partial(_advise_adoption, signer, version, matter))
+    elif signer.asks and fetch_assent_steps(signer, version, version).riders_to_read:
         vote = f"type: moot vote {version} yes -c {signer.council.council}"
         # Only a motion records the matter, so `moot vote` would move the text for all communes.
         _refuse_riders(signer, version, "type the command again." if matter else vote)
+
+
+def _advise_adoption(signer: Signer, version: str, matter: str, key: str) -> str:
+    """Name the command that agrees to a new text. Repeating the running one would propose it a second time."""
+    words = ["moot", "--as", signer.name, "motion", "adopt", version, "--version", version, "--attached", key]
+    words += ["--matter", matter] if matter else []
+    if signer.caller.passphrase_fd is not None:
+        words += ["--passphrase-fd", str(signer.caller.passphrase_fd)]
+    return f"type: {shlex.join(words)} -c {signer.council.council}"
 
 
 def _refuse_riders(signer: Signer, version: str, advice: str) -> NoReturn:

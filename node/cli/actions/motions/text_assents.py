@@ -28,6 +28,7 @@ from node.cli.actions.motions.sole_decisions import explain_missing_say, needs_c
 from node.cli.actions.signing import Signer
 from node.cli.terminal.confirmation import is_at_terminal, yes_option
 from node.cli.terminal.consent import get_consent
+from node.cli.terminal.context import attached_option
 from node.cli.terminal.formatting import clean_text, one_line, print_notes, short_id
 from node.cli.terminal.selection import command_argument
 from node.errors import Refused
@@ -52,7 +53,8 @@ class ChosenVersion(NamedTuple):
 
 
 def version_options(function: _F) -> _F:
-    """Add `--version` and `--yes` to a command that agrees to a text."""
+    """Add `--version`, `--attached` and `--yes` to a command that agrees to a text."""
+    function = attached_option(function)
     return click.option(
         "--version",
         metavar="ID",

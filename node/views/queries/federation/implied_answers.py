@@ -73,6 +73,15 @@ def find_answer_in_vote(service: CouncilSource, ballot: Ballot, choice: object) 
     return effect if any(does_lead_count(service, home, one) for one in running) else None
 
 
+def find_approved_answer(service: CouncilSource, ballot: Ballot, choice: object) -> Instruct | None:
+    """Return the delegates' answer that a vote in a commune's ballot approves. None for a hidden or secret vote."""
+    if choice not in ("yes", "agree") or ballot.secret or ballot.body.hidden:
+        return None
+    if service.councils[ballot.council].head.seats:  # Delegates answer a question by their votes in its own ballots.
+        return None
+    return find_answer_with(service, read_instruction(ballot))
+
+
 def add_implied_answer(service: CouncilSource, home: Council, signed: object, plan: AgreeingAnswer) -> AgreeingAnswer:
     """Return the plan for the effect `signed`, with the answer that goes with it."""
     implied = find_answer_with(service, signed) or find_own_seat_answer(service, home, signed)

@@ -2,7 +2,12 @@
 
 from msgspec.structs import replace
 
-from node.views.queries.federation.implied_answers import find_answer_in_vote, find_answer_with, find_own_seat_answer
+from node.views.queries.federation.implied_answers import (
+    find_answer_in_vote,
+    find_answer_with,
+    find_approved_answer,
+    find_own_seat_answer,
+)
 from node.views.queries.motions.motion_drafts import build_motion_plan
 from node.views.schemas.mandates import TellingAnswer
 from node.web.seen_terms import list_unread_motions
@@ -27,7 +32,9 @@ def plan_voted_answer(visit: Visit, ballot: str) -> TellingAnswer | None:
     if found is None or visit.me not in visit.council.head.list_voters():
         return None
     answer = find_answer_in_vote(visit.service, found, "yes")
-    return None if answer is None else _plan_answer(visit, replace(answer, why=""), "")
+    plan = None if answer is None else _plan_answer(visit, replace(answer, why=""), "")
+    approved = _plan_answer(visit, find_approved_answer(visit.service, found, "yes"), "")
+    return plan if approved is None else replace(plan or TellingAnswer([], None, [], []), implied=approved)
 
 
 def _plan_answer(visit: Visit, implied: Instruct | None, seen: str) -> TellingAnswer | None:

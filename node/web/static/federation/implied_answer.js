@@ -2,14 +2,14 @@
 // only names motions. The phone reads the answer from the signed ballot in which the yes is asked for. The same goes for a
 // yes in the commune's own ballot on an answer.
 import { findForeign, findValue } from "../copy/foreign_records.js";
-import { parseOperation, unhex } from "../base/ids.js";
+import { operationText, parseOperation, unhex } from "../base/ids.js";
 import { insistMatches } from "../base/mismatch.js";
 import { checkPlan, placeAfter } from "../deciding/signing_plans.js";
 import { findRecord } from "../copy/signed_records.js";
 import { call } from "../sending/submit_operation.js";
 
 // Return the checked steps that go with a yes in the ballot `endorsement`. Nothing is signed.
-export async function planImplied(council, endorsement, plan) {
+async function planImplied(council, endorsement, plan) {
   const asking = await findForeign(council, parseOperation(endorsement));
   insistMatches(asking?.kind === "ballot.open" && asking.body.endorses);
   const proposed = await findValue(council, asking.body.endorses);
@@ -18,10 +18,16 @@ export async function planImplied(council, endorsement, plan) {
 }
 
 // Return the checked steps that give `choice` for the commune's own seat too, in a vote that a middle tier passes down.
-export async function planOwnSeat(council, ballot, choice, plan) {
+async function planOwnSeat(council, ballot, choice, plan) {
   const above = await findForeign(council, parseOperation(ballot));
   insistMatches(above?.kind === "ballot.open" && !above.body.endorses);
   return planAnswer(council, { parent: unhex(above.council), ballot: parseOperation(ballot), split: [[1, 1, choice]] }, plan);
+}
+
+// Return the checked steps for the other answers that the hall's plan for an answer to `ballot` names.
+export async function planFurtherAnswers(council, ballot, choice, { implied, own_seat: ownSeat }) {
+  const steps = choice === "yes" && implied ? await planImplied(council, ballot, implied) : [];
+  return ownSeat ? [...steps, ...(await planOwnSeat(council, ballot, choice, ownSeat))] : steps;
 }
 
 // Sign the answer that goes with a vote in one of this council's ballots, if any does. A sealed vote must not show.
@@ -29,7 +35,9 @@ export async function signVotedAnswer({ path, council, say }, ballot, choice) {
   if (!["yes", "agree"].includes(choice)) return;
   const { effect, hidden, secret } = (await findRecord(council, parseOperation(ballot))).body;
   if (effect?.kind !== "instruct" || hidden || secret?.length) return;
-  for (const step of await planAnswer(council, effect, await call(`${path}/b/${ballot}/answer`, {}))) await say(...step);
+  const plan = await call(`${path}/b/${ballot}/answer`, {});
+  const approved = await planFurtherAnswers(council, operationText(effect.ballot), effect.split?.[0]?.[2], plan);
+  for (const step of [...approved, ...(await planAnswer(council, effect, plan))]) await say(...step);
 }
 
 async function planAnswer(council, { parent, ballot, split = [], allowed = [] }, { assent, effect: isNew, back, after }) {

@@ -69,13 +69,15 @@ def moving(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[RunningN
 
 
 @pytest.mark.slow
-def test_gate_leave_warns_before_it_gives_up_the_only_certificate(moving: RunningNode) -> None:
+def test_gate_leave_asks_before_it_gives_up_the_only_certificate(moving: RunningNode) -> None:
     terminal = Terminal(moving.home.path, {})
     terminal.run(Step("moot gate leave", ["Give up the old address anyway? [y/N]: n"]), 1)
     assert "The new address new.gate.test" in terminal.screen
-    done = moving.home.moot("gate", "leave", "--json")
+    refused = moving.home.moot("gate", "leave", "--json")
+    assert (refused.code, "has no certificate yet" in refused.err) == (1, True)
+    assert refused.err.endswith("To leave anyway: moot gate leave --json --last\n")
+    done = moving.home.moot("gate", "leave", "--json", "--last")
     assert (done.code, done.json["name"].partition(":")[0]) == (0, "old.gate.test")
-    assert "has no certificate yet" in done.err
 
 
 def test_gate_leave_does_not_warn_once_the_new_name_has_a_certificate(moving: RunningNode) -> None:
