@@ -122,7 +122,7 @@ def _read_one_file(data: bytes, unit: str | None, layout_text: str | None, now: 
             from node.formats.file_formats.spreadsheets.workbook import read_sheets
 
             statement = read_tables([rows for _, rows in read_sheets(data)], unit, layout_text, now)
-        case "table":
+        case _:
             statement = _read_text_table(split_lines(data, encoding), unit, layout_text, now)
     if statement is None:
         raise Malformed(
