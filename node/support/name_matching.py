@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import lru_cache
 from typing import Final, TypeVar
 
-from node.support.signs import list_signs
+from node.support.signs import list_signs, spell_out_signs
 from node.support.spellings import simplify_spelling
 from node.support.unicode_forms import normalize
 from node.support.white_space import collapse_spaces
@@ -19,6 +19,10 @@ _ID_PREFIXES: Final = ("bafyrei", "did:key:", "z6Mk")
 _PUNCTUATION: Final = str.maketrans("\u2018\u2019\u02bc\u201c\u201d\u201e\u2010\u2011\u2013\u2014", "'''\"\"\"----")
 """Characters that phones and word processors use in place of those on the keyboard."""
 _DIGRAPHS: Final = str.maketrans({"ä": "ae", "ö": "oe", "ü": "ue", "ø": "oe", "å": "aa"})
+_VOWEL_POINTS: Final = range(10, 36)
+"""Unicode combining classes of the vowel marks of Hebrew and Arabic, which ordinary spelling leaves out."""
+_MIN_ID_LENGTH: Final = 4
+"""The fewest characters of an id, after its prefix, that no word matches by chance."""
 _MAX_CACHED_LENGTH: Final = 100
 """The longest text whose normalized form is cached, in characters. Most titles are shorter."""
 _VARIATION_SELECTORS: Final = frozenset(map(chr, range(0xFE00, 0xFE10)))
@@ -169,6 +173,25 @@ def is_whole_title(title: str | None, query: str) -> bool:
     """Return whether `query` has all the words of `title`, whatever their case and punctuation, and no other sign."""
     has_same_words = split_words(normalized_name(title or "")) == split_words(normalized_name(query))
     return has_same_words and list_signs(query) <= list_signs(title or "")
+
+
+def is_named_in_full(query: str, names: Iterable[str], ids: Iterable[str]) -> bool:
+    """Return whether `query` is one of these names or the beginning of one of these ids, so that nothing is guessed.
+
+    Capitals and punctuation may differ. Words, accents and signs may not: `Rent 3` is not `Rent -3 %`.
+    """
+    typed = query.strip()
+    is_id = is_copied_id(typed) or (len(typed) >= _MIN_ID_LENGTH and not _ID_PREFIXES[0].startswith(typed))
+    if is_id and any(_has_id_prefix(id, typed) for id in ids):
+        return True
+    return any(_list_terms(name) == _list_terms(query) for name in names)
+
+
+def _list_terms(text: str) -> list[str]:
+    """Return the words and signs of a name. One that has only punctuation is a single term."""
+    normalized = normalized_name(text)
+    letters = "".join(char for char in normalized if unicodedata.combining(char) not in _VOWEL_POINTS)
+    return split_words(spell_out_signs(letters)) or [normalized]
 
 
 def has_respelled_words(name: str, query: str) -> bool:

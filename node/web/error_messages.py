@@ -225,7 +225,6 @@ REFUSAL_MESSAGES: Final = {
     ),
     "not-alone": gettext_noop("Others have already joined, so this council is theirs too."),
     "motion-version": PAGE_OUTDATED,
-    "several-versions": gettext_noop("Several people changed this text at the same time. Open the version you mean."),
     "updated": gettext_noop("Folkmoot was updated, but the old version is still running. Restart this computer."),
     "restore-room": gettext_noop(
         "There is not enough space for that on this computer. Delete files that no one needs, and try again."

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterator
-from contextlib import redirect_stdout, suppress
+from contextlib import redirect_stdout
 from io import StringIO
 from typing import Final
 
@@ -13,7 +13,7 @@ from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import Reader
 from node.views.queries.ballots.ballot_texts import build_pinned_texts
 from node.views.queries.discussion.proposals import build_proposal_answer
-from node.views.queries.motions.assent_operations import build_assent_plan, build_version_plan
+from node.views.queries.motions.assent_operations import build_version_plan
 from node.views.schemas import AgreeingAnswer, ProposalAnswer
 from protocol.council.discussion.proposals import Proposal
 from protocol.ids import format_operation_id, parse_operation_id
@@ -102,10 +102,11 @@ def _check_terminal(c: Commune, name: str, proposal: Proposal, answer: ProposalA
             yield "`show` prints the text under another title or name"
         if not re.sub(r"\A  Note: .*\n", "", rest).startswith(_indent(words.text)):
             yield "`show` prints something else as the text"
-    with suppress(Refused):  # a script has to name the version then
-        for version in list_plan_versions(c, build_assent_plan(c.shelf, c.council, proposal.id, me)) - {text.id}:
-            if _indent(read_words(c, version).text) not in printed or "To agree: moot assent IT\n" in printed:
-                yield "`show` does not print the text that a script would sign"
+    meant = answer.find_undisputed_version(format_operation_id(me))
+    if meant is not None and meant is not answer.get_text() and not meant.erased and answer.state != "withdrawn":
+        shown = _indent(read_words(c, parse_operation_id(meant.version)).text)
+        if shown not in printed or "To agree: moot assent IT\n" in printed:
+            yield "`show` does not print the text that a script would sign"
     for version in (choice.versions[0] for choice in list_choices(c, proposal)):
         heading, *lines = format_for_signing(answer, answer.get_version(format_operation_id(version.id)))
         title, signed = read_words(c, version.id)

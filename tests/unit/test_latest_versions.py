@@ -1,4 +1,4 @@
-"""The latest version of a proposal is whatever any member wrote last, so only old promises to scripts may use it."""
+"""The latest version of a proposal is whatever any member wrote last, so few places may use it."""
 
 import ast
 import re
@@ -9,11 +9,11 @@ ALLOWED = {
     "views/messages/discussion/current_text.py": 1,  # the definition
     "views/queries/discussion/proposals.py": 1,  # the key `latest`
     "views/queries/discussion/proposal_status.py": 1,  # the key `standing.texts`
-    "views/queries/motions/assent_operations.py": 1,  # `/agreeing/` without a version
+    "views/schemas/decisions.py": 2,  # whether a script has to name a version
     "cli/actions/discussion/proposals.py": 2,
     "cli/actions/discussion/seen_versions.py": 1,
 }
-"""File -> how often it may ask for the latest versions. Those in `cli/` keep what commands do without a terminal."""
+"""File -> how often it may ask for the latest versions. None of them lets a script sign another member's."""
 _OTHER_OWNERS = {"ballot", "fault", "faults", "item", "seen", "self", "side"}
 """The variables whose attribute `latest` is not about proposals."""
 

@@ -135,25 +135,22 @@ def _find_request(client: Client, council: str, query: str, as_json: bool) -> Re
     as_json: whether stdout is reserved for JSON, so that the message goes to stderr.
     """
 
-    try:
-        request = pick_request(client, council, query)
-    except Refused as unknown:
-        if unknown.rule != "request-unknown":
-            raise
-        try:
-            member = pick_member(client, council, query)
-        except Refused:
-            raise unknown from None
-    else:
-        if is_copied_id(query) or match_whole_names([request], query, lambda entry: [entry.name]):
-            return request
-        # An exact match with a member (Ben) takes precedence over a partial match with an applicant (Benno).
-        members = match_whole_names(
-            client.get(f"/v1/councils/{council}/roll", list[MemberAnswer]), query, lambda member: [member.name]
-        )
-        if not members:
-            return request
+    path = f"/v1/councils/{council}"
+    members = match_whole_names(client.get(f"{path}/roll", list[MemberAnswer]), query, lambda one: [one.name])
+    requests = match_whole_names(client.get(f"{path}/requests", list[RequestAnswer]), query, lambda one: [one.name])
+    # An exact match with a member (Ben) takes precedence over a partial match with an applicant (Benno).
+    if members and not requests and not is_copied_id(query):
         member = members[0]
+    else:
+        try:
+            return pick_request(client, council, query)
+        except Refused as unknown:
+            if unknown.rule != "request-unknown":
+                raise
+            try:
+                member = pick_member(client, council, query)
+            except Refused:
+                raise unknown from None
     (print_notes if as_json else print_lines)(f"{one_line(member.name)} is already a member.")
     return None
 

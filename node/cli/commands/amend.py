@@ -10,7 +10,6 @@ from node.cli.actions.discussion.proposals import (
     check_not_withdrawn,
     file_name,
     get_current,
-    get_latest_version,
     get_title,
     pick_version,
     sign_file_names,
@@ -123,9 +122,9 @@ def command(caller: CommandContext, /, proposal: str, text: str | None, file: st
     With --take, you read the merged text before you sign it. In a script, the command only prints that draft, unless
     you add --yes, or supply the result with --file. If two changes conflict, it prints both, and the exit code is 1.
 
-    Your change is based on the proposal's text. In a script without --suggest and --take, it is based on the latest
-    version by anyone. The new version keeps the attached files. If you attach a file with the same name as an old one,
-    the new file replaces the old one.
+    Your change is based on the proposal's text. In a script without --suggest and --take, it is based on your own
+    version if that is the latest. The new version keeps the attached files. If you attach a file with the same name as
+    an old one, the new file replaces the old one.
 
     Arguments:
         PROPOSAL: The title of the proposal, or the first characters of its id.
@@ -182,7 +181,7 @@ def command(caller: CommandContext, /, proposal: str, text: str | None, file: st
     elif suggest or take or is_at_terminal(caller, yes=yes):
         base = answer.get_version(get_current(answer).base)
     else:
-        base = get_latest_version(answer)
+        base = answer.find_undisputed_version(signer.me.membership) or answer.get_version(get_current(answer).base)
     if suggest and base.erased:
         raise Refused("erased", "This text was deleted. To propose another one, leave out --suggest.")
     if suggest and get_current(answer).carries_data:

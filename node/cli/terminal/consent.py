@@ -51,6 +51,17 @@ def is_typed_by_person() -> bool:
     return is_at_terminal(caller, yes=caller.yes) and not is_in_script()
 
 
+def is_signing_command() -> bool:
+    """Return whether a command is running that signs in a council, or would do so without `--dry-run`."""
+    ctx = click.get_current_context(silent=True)
+    return ctx is not None and any(param.name == "dry_run" for param in ctx.command.params)
+
+
+def is_unattended_signing() -> bool:
+    """Return whether the running command signs, and no person is there to notice a wrong guess."""
+    return is_signing_command() and not is_typed_by_person()
+
+
 @dataclass(slots=True)
 class Consent:
     """What the running command has shown and asked.

@@ -4,6 +4,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Final, TypeVar
 
 from node.cli.terminal.formatting import one_line, short_id
+from node.cli.terminal.full_names import check_named_in_full
 from node.errors import Refused
 from node.support.name_matching import is_copied_id, normalized_name
 
@@ -57,6 +58,8 @@ def pick_titled(
     matches = {id: titles[id] for id in ids}
     running = [id for id in ids if is_open(by_id[id])]
     if len(running or ids) == 1 and _are_alike(matches):
-        return by_id[(running or ids)[0]]
+        (id,) = running or ids
+        check_named_in_full(query, [titles[id]], [id])
+        return by_id[id]
     problem = f"several {noun}s: {_list_titles(matches)}" if matches else f"no {noun}"
     raise refuse(f"{query!r} matches {problem}. Type more of the title, or the id.")

@@ -1,12 +1,18 @@
 """Repeat the command that a person has typed, with a correction."""
 
+import re
 import shlex
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import Final
 
 import click
 
+from node.cli.terminal.advice import forget_council
+from node.support.system.shell import quote_argument
+
 _REPLACED_OPTIONS: Final = ("--in", "--deadline", "-c", "--council")
+_NO_ITEM_OPTIONS: Final = frozenset({"--as", "--council", "--name", "--note", "--reason", "--text", "--title"})
+"""The options that take free text, or say who acts and where."""
 
 
 def repeat_with_span(council: str, span: str) -> str:
@@ -40,3 +46,58 @@ def _repeat(first: Sequence[str], replaced: Sequence[str], last: Sequence[str]) 
         elif word.partition("=")[0] not in replaced:
             kept.append(word)
     return shlex.join([*kept, *last, *arguments])
+
+
+def repeat_with_options(*options: str) -> str:
+    """Return the running command, quoted for a shell, with more options."""
+    words = _get_words()
+    end = words.index("--") if "--" in words else len(words)
+    return _join([*words[:end], *options, *words[end:]])
+
+
+def repeat_with_word(typed: str, exact: str) -> str | None:
+    """Return the running command, quoted for a shell, with `exact` in place of `typed`. None if its place is unclear.
+
+    typed: an argument, or a part of one between separators, as in `ben=2` and `ana,ben`.
+    """
+    words = _get_words()
+    pattern = re.compile(rf"(?:^|(?<=[=,:;]))\s*({re.escape(typed)})\s*(?=$|[=,:;])")
+    places = [
+        (index, owner, match)
+        for index, owner in enumerate(_list_owners(words))
+        if owner not in _NO_ITEM_OPTIONS
+        for match in pattern.finditer(words[index])
+    ]
+    places = [(index, owner, match) for index, owner, match in places if _is_whole_value(match)] or places
+    # In `moot ballot open Roof --proposal Roof`, the argument is a new title.
+    places = [(index, owner, match) for index, owner, match in places if owner] or places
+    if len(places) != 1:
+        return None
+    index, _, match = places[0]
+    words[index] = words[index][: match.start(1)] + exact + words[index][match.end(1) :]
+    return _join(words)
+
+
+def _is_whole_value(match: re.Match[str]) -> bool:
+    return re.sub(r"^--[\w-]+=", "", match.string) == match[1]
+
+
+def _get_words() -> list[str]:
+    return list(click.get_current_context().meta["folkmoot.line"])
+
+
+def _list_owners(words: Sequence[str]) -> Iterator[str]:
+    """Yield for each word the long name of the option whose value it has, or an empty text."""
+    ctx = click.get_current_context()
+    params = [*ctx.find_root().command.params, *ctx.command.params]
+    options = [param for param in params if isinstance(param, click.Option) and not param.is_flag]
+    names = {flag: max(option.opts, key=len) for option in options for flag in option.opts}
+    previous = ""
+    for word in words:
+        yield names.get(previous) or names.get(word.partition("=")[0], "")
+        previous = word
+
+
+def _join(words: Sequence[str]) -> str:
+    forget_council()
+    return " ".join(["moot", *map(quote_argument, words)])

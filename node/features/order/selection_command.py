@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, one_line, print_lines
+from node.cli.terminal.full_names import check_named_in_full
 from node.cli.terminal.reader_language import terminal_reader
 from node.cli.terminal.titles import pick_titled
 from node.client import Client
@@ -75,7 +76,9 @@ def pick_article(typed: str, name: str, articles: Sequence[ArticleAnswer], examp
     matches = [index for index, article in enumerate(articles) if article.name.casefold().startswith(needle)]
     exact = [index for index in matches if articles[index].name.casefold() == needle]
     if needle and len(exact or matches) == 1:
-        return (exact or matches)[0]
+        (index,) = exact or matches
+        check_named_in_full(name.strip(), [articles[index].name])
+        return index
     if needle and matches:
         choices = ", ".join(clean_text(articles[index].name) for index in matches)
         raise Refused("order-wants", f"{typed!r} matches several articles: {choices}. Write more of the name.")

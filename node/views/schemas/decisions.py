@@ -566,3 +566,24 @@ class ProposalAnswer(Answer, frozen=True):
         """Return the version that is the proposal's text."""
         assert self.current is not None, "a node of this version says which version is the text"
         return self.get_version(self.current.version)
+
+    def find_undisputed_version(self, membership: str) -> VersionAnswer | None:
+        """Return the version that the proposal's title or id stands for if a script of this member names no version.
+
+        That is its text. A later copy of that, or a later version by the member, takes its place. None if another
+        member has changed it since.
+        """
+        assert self.current is not None, "a node of this version says which version is the text"
+        latest = [one for one in self.versions if one.latest]
+        if len(latest) != 1:
+            return None
+        (last,) = latest
+        if last.version in (self.current.base, *self.current.copies) or last.author.membership == membership:
+            return last
+        text = self.get_text()
+        return text if last is text or (last.text is not None and last.text == text.text) else None
+
+    def list_disputed_versions(self) -> list[VersionAnswer]:
+        """List the versions that a script may mean if `find_undisputed_version` finds none. The text comes first."""
+        text = self.get_text()
+        return [text, *(one for one in self.versions if one.latest and one is not text)]

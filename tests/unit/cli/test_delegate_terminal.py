@@ -59,14 +59,14 @@ def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_refused_to_sc
     partial = ("ballot", "cast", "ferry", "yes")
     refusal = valley.no("ben", *partial)
     assert all(part in refusal for part in ("'A ferry?'", "in The valley", "ferry company?'", "in Mill"))
-    own = valley.sign("ben", "ballot", "cast", "ferry company", "yes", "--json").json["ballot"]
+    own = valley.sign("ben", "ballot", "cast", "Sell to the ferry company?", "yes", "--json").json["ballot"]
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("MOOT_COUNCIL", "mill")
         assert "matches several" in valley.no("ben", *partial)
         for words in ((*partial, "-c", "mill"), ("-c", "mill", *partial)):
-            named = valley.sign("ben", *words, "--json")
-            assert named.json["ballot"] == own
-            assert named.err.count("'A ferry?'") == 1
+            named = valley.no("ben", *words)
+            assert f"ballot cast {own[:15]} yes" in named
+            assert named.count("'A ferry?'") == 1
 
     against = valley.moot("ben", *cast, "yes", "--json", "--json-errors")
     assert (against.code, against.out) == (1, "")

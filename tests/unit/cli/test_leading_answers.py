@@ -101,7 +101,7 @@ def test_a_member_reads_how_the_answers_stand_and_changes_hers(tmp_path):
     with open_laptop(tmp_path, cedar, 5) as laptop:
         here = ("-c", laptop.council)
         for choice, counts in (("no", {"Yes": 4, "No": 1}), ("yes", {"Yes": 5})):
-            said = laptop.home.sign("mandate", "instruct", "ferry", choice, *here).out
+            said = laptop.home.sign("mandate", "instruct", "Buy a ferry?", choice, *here).out
             assert f"is leading, with {counts['Yes']} of the 5 who take a side" in said
             assert "needed" not in said
             assert laptop.count_answers() == counts
@@ -114,8 +114,8 @@ def test_the_wait_lasts_only_while_an_answer_has_to_be_recorded(tmp_path):
     cedar.answer(range(2), "yes")
     with open_laptop(tmp_path, cedar, 5) as laptop:
         options = ("-c", laptop.council, "--wait", "--seconds")
-        laptop.home.sign("mandate", "instruct", "ferry", "no", *options, PATIENCE)
-        waited = laptop.home.moot("mandate", "instruct", "ferry", "yes", *options, "0.1", passphrase=PASSPHRASE)
+        laptop.home.sign("mandate", "instruct", "Buy a ferry?", "no", *options, PATIENCE)
+        waited = laptop.home.moot("mandate", "instruct", "Buy a ferry?", "yes", *options, "0.1", passphrase=PASSPHRASE)
         assert (waited.code, "Stopped waiting" in waited.err) == (1, True)
 
 
@@ -129,7 +129,7 @@ def test_a_delegate_is_still_asked_and_may_vote_against_a_lead(tmp_path, monkeyp
         (seat,) = (one["seat"] for one in delegate.get(f"/ballots/{laptop.question}")["votes"] if one["seat"])
         assert (seat["is_lead"], seat["asked"]) == (True, True)
         delegate.vote(laptop.question, "no")
-        said = laptop.home.sign("ballot", "cast", "ferry", "abstain", "-c", laptop.valley).out
+        said = laptop.home.sign("ballot", "cast", "Buy a ferry?", "abstain", "-c", laptop.valley).out
         assert "Your vote counts if no answer leads at the end." in said
         assert "decided" not in said
 
@@ -151,7 +151,7 @@ def test_a_budget_is_signed_as_the_pages_sign_it(tmp_path):
     cedar = ask(question=BUDGET)
     cedar.answer(range(2), [[1, 3]])
     with open_laptop(tmp_path, cedar, 5) as laptop:
-        laptop.home.sign("mandate", "instruct", "ferry", "Well=3, Roof=0", "-c", laptop.council)
+        laptop.home.sign("mandate", "instruct", "Buy a ferry?", "Well=3, Roof=0", "-c", laptop.council)
         assert list(laptop.count_answers().values()) == [3]
         laptop.program.instruct(laptop.question, {"Roof": 1})
         laptop.program.instruct(laptop.question, {"Roof": 0, "Well": 3})

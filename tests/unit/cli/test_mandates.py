@@ -185,7 +185,7 @@ def test_an_instruction_can_allow_a_choice_or_split_the_vote(valley: TwoComputer
     title = "Should we vote 70 % yes and 30 % no on 'A roof?' in The valley?"
     assert f"Vote opened: {title}" in asked.out
     for who in ("ana", "cleo"):
-        valley.sign(who, "ballot", "cast", "In The valley", "yes", "-c", "mill")
+        valley.sign(who, "ballot", "cast", title, "yes", "-c", "mill")
     answer = valley.final("A roof")
     assert dict(answer["result"]["result"]["rounds"][0]["answers"]) == {"yes": "7/10", "no": "13/10", "abstain": 0}
     assert valley.stands("A roof?")[0] == "instructed to vote 70 % yes and 30 % no, which counts as its vote"
@@ -310,7 +310,7 @@ def test_delegates_are_elected_within_the_charters_limits_and_a_petition_recalls
     )
     valley.sign("ben", "mandate", "elect", "me", offer, "--in", "40s", *WAIT)
     for who in MILL:
-        valley.sign(who, "ballot", "cast", "Who should", "ben" if who == "ben" else "cleo, ben", "-c", "mill")
+        valley.sign(who, "ballot", "cast", "last", "ben" if who == "ben" else "cleo, ben", "-c", "mill")
     valley.look("ballot", "show", "Who should", "-c", "mill", "--wait", "final", *SECONDS)
     assert "  Consecutive terms, including this one: 1. The charter allows 1.\n" in valley.look("mandate", "show")
     (mandate,) = valley.mill.moot("mandate", "show", "-c", "mill", "--json").json["mandates"]
@@ -323,7 +323,7 @@ def test_delegates_are_elected_within_the_charters_limits_and_a_petition_recalls
     # Ana opens the recall ballot, and so becomes the petition's second supporter.
     valley.sign("ana", "mandate", "recall", "ben", "--in", "30s", *WAIT)
     for who in ("ana", "cleo"):
-        valley.sign(who, "ballot", "cast", "Recall ben", "yes", "-c", "mill")
+        valley.sign(who, "ballot", "cast", "last", "yes", "-c", "mill")
     valley.look("ballot", "show", "Recall ben", "-c", "mill", "--wait", "final", *SECONDS)
     assert valley.look("mandate", "show", "-c", "mill").startswith("cleo represents Mill in The valley")
     then = valley.sign("ana", "mandate", "elect", "me", "--deadline", "next Friday", "--json").json

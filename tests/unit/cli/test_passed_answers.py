@@ -73,7 +73,7 @@ def test_each_way_of_answering_signs_one_instruction_that_names_the_vote(tmp_pat
         asked = run("moot vote ferry yes").partition("Sign this?")[0]
         assert all(one in asked for one in ("Province asks for an answer by", TEXT, "at least 2 of us give")), asked
         assert list_answers() == ["yes"]
-        assert f"'{FERRY}' in District with: no" in home.sign("mandate", "instruct", "ferry", "no", "-c", council).out
+        assert f"'{FERRY}' in District with: no" in home.sign("mandate", "instruct", FERRY, "no", "-c", council).out
         assert list_answers() == ["no"]
         program.instruct(vote, "yes")
         assert list_answers() == ["yes"]
@@ -88,7 +88,7 @@ def test_a_delegate_is_shown_her_communes_advice_and_answers_by_her_votes(tmp_pa
     monkeypatch.setattr(Secrets, "delegate_seed", lambda *_: tower.home.people[0].device_seed(5))
     district = format_operation_id(tower.tiers[1].id)
     with run_in_thread(folder):
-        result = home.sign("mandate", "instruct", "--vote", "ferry", "no", "-c", district)
+        result = home.sign("mandate", "instruct", "--vote", FERRY, "no", "-c", district)
         assert "One of us answered. Added up, our answers give: No." in result.err
         item = home.client().get(f"/v1/councils/{district}/asked/{format_operation_id(tower.vote)}", dict)
         assert item["passed"]["tiers"][0]["choice"] == "no"

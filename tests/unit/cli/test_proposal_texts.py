@@ -94,9 +94,9 @@ def test_a_script_signs_nothing_that_arrived_after_show(group: Group) -> None:
         < shown.index("Alternative: version 2 by hugo")
         < shown.index("    We spend 2000 euros")
     )
-    assert f"signs version {second[:15]} by hugo, which is not the text" in shown
-    signed = group.run("eve", "assent", "Buy paint")
-    assert f"hugo's text, version {second[:15]}\n    We spend 2000 euros on paint.\n" in signed.err
+    assert f"Version {second[:15]} by hugo is not the text, so a script has to name one" in shown
+    assert group.run("eve", "assent", "Buy paint").code == 1
+    signed = group.run("eve", "assent", "Buy paint", "--version", second)
     assert group.count("Buy paint") == [0, 1]
     assert "version 2 of 'Buy paint'" not in group.home.moot("doctor").out, "no one is asked about one member's text"
     assert group.follow("eve", signed.err, "moot assent").code == 0, "the rival is offered"
@@ -121,15 +121,16 @@ def test_erasing_only_a_note_warns_that_the_version_ends(group: Group) -> None:
     assert group.read("Soil")["current"]["version"] == first
 
 
-def test_scripts_without_show_sign_the_latest_version(group: Group) -> None:
-    group.propose("Gravel", "One load.")
+def test_a_script_signs_the_latest_version_only_if_it_is_the_members_own(group: Group) -> None:
+    last = {"version": group.propose("Gravel", "One load.")}
     for who in ("eve", "hugo", "ida"):
-        last = group.sign(who, "amend", "Gravel", "--text", f"A load for {who}.")
+        last = group.sign(who, "amend", last["version"], "--text", f"A load for {who}.")
     assert (last["number"], last["current"]) == (4, False)
-    group.sign("ana", "assent", "Gravel")
+    assert group.run("ana", "assent", "Gravel").code == 1
+    group.sign("ida", "assent", "Gravel")
     assert group.count("Gravel") == [0, 0, 0, 1]
     group.show("eve", "Gravel")
-    group.amend("eve", "Gravel", "Two loads.")
+    group.amend("eve", "Gravel", "Two loads.", "--version", last["version"])
     group.sign("eve", "assent", "Gravel")
     assert group.count("Gravel") == [0, 0, 0, 1, 1], "her own version is no surprise"
     for record in group.home.config.shown_dir.glob(f"*/{last['proposal']}.json"):
@@ -199,9 +200,9 @@ def test_a_terminal_agrees_to_equal_texts_together(group: Group, warm_moot: Prel
     assert group.read("Gate")["state"] == "adopted"
     change = group.amend("ida", "Gate", "Red.")
     assert f"moot vote {change[:15]} yes" in terminal.run(Step("moot --as eve assent Gate"), 1)
-    assert group.sign("ana", "ballot", "open", "Red?", "--proposal", "Gate", "--adopt", "--in", "1h")["pins"] == [
-        change
-    ]
+    refused = group.run("ana", "ballot", "open", "Red?", "--proposal", "Gate", "--adopt", "--in", "1h", "--json")
+    assert refused.code == 1
+    assert group.follow("ana", refused.err, "moot --as").json["pins"] == [change]
 
 
 def test_other_commands_use_the_text_and_not_an_alternative(group: Group) -> None:

@@ -58,6 +58,6 @@ def test_a_script_gets_an_assent_line_with_its_own_options(mill, creation, query
 
 def test_no_reminder_is_drafted_for_a_withdrawn_vote(mill):
     mill.open("ana", "A shed?", "--in", "1h", "-c", "Mill")
-    mill.sign("ana", "ballot", "withdraw", "shed", *WAIT)
+    mill.sign("ana", "ballot", "withdraw", "A shed?", *WAIT)
     assert "no one to remind" in mill.look("remind", "shed", "-c", "Mill").out
     assert mill.look("remind", "shed", "-c", "Mill", "--json").json["ballots"][0]["text"] == ""

@@ -25,5 +25,5 @@ def test_no_is_never_taken_for_the_opposite(tmp_path, real_time_moot):
         assert "Question: A ferry (The valley)" in asked.screen
 
         # These come last, since a yes in the vote at home is also his answer above, which he could not sign again.
-        valley.sign("ben", "vote", "Should we vote no on", "yes", "-c", "mill")
-        valley.sign("ben", "vote", "A roof", "yes", "-c", "mill")
+        valley.sign("ben", "vote", "Should we vote no on 'A ferry' in The valley?", "yes", "-c", "mill")
+        valley.sign("ben", "vote", "Should we vote yes on 'A roof' in The valley?", "yes", "-c", "mill")

@@ -16,7 +16,7 @@ def test_a_withdrawn_text_is_not_put_to_a_vote(tmp_path):
         assert before.end == "signs"
         assert all(row in " ".join(before.screen.split()) for row in ("Rule: more yes than no", "of the text: No. 1"))
         assert "Pins" not in before.screen
-        mill.open("ana", "Earlier", "--proposal", "swing", "--adopt", "--in", "1h")
+        mill.open("ana", "Earlier", "--proposal", "A swing", "--adopt", "--in", "1h")
         mill.sign("cleo", "amend", "A swing", "--withdraw", "--yes")
 
         for line in (opening, f"moot ballot open Whether --motion {swing['motion']}", "moot ballot support swing"):

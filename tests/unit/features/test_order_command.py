@@ -39,7 +39,7 @@ def test_order_is_opened_filled_placed_and_reused(tmp_path: Path) -> None:
             ("ben", ("say", order, "Tea=1"), "The articles are: Flour, Jam"),
             ("ben", ("say", order, "Flour=3-2"), "Write how many you want, and then"),
             ("ben", ("say", order, "Flour=1.000"), "not a clear amount"),
-            ("ben", ("say", order, "Flour=1", "Fl=2"), "You named an article twice"),
+            ("ben", ("say", order, "Flour=1", "flour=2"), "You named an article twice"),
             ("ana", ("open", "Tea", "--article", "Tea"), "no clear price"),
             ("ana", ("open", "Tea", "--article", "Tea=1", "--money", "gold"), "three letters"),
             ("ana", ("open", "Tea", "--article", "Tea=1 for 3000 bags"), "1 to 2,000"),
@@ -56,7 +56,7 @@ def test_order_is_opened_filled_placed_and_reused(tmp_path: Path) -> None:
         assert hall.look("order", "show", "flour", "--json").json == sent
         wares = tmp_path / "wares.csv"
         wares.write_text("what;price;pack\nTea;12,50;10 x 100 g\n")
-        more = hall.sign("ana", "order", "open", "More", "--like", "flour", "--list", str(wares), "--json").json
+        more = hall.sign("ana", "order", "open", "More", "--like", "flour and jam", "--list", str(wares), "--json").json
         assert [(one["name"], one["price"], one["pack"], one["unit"], one["least"]) for one in more["articles"]] == [
             ("Flour", 2749, 25, "kg", 0),
             ("Jam", 400, 1, "", 4),

@@ -56,7 +56,7 @@ def test_a_rota_applies_once_both_agree_and_a_shift_is_swapped(tmp_path: Path) -
             in ana.moot("rota", "list").out
         )
         assert "ben is looking for someone to take over: Cooking (" in ana.moot().out
-        assert ana.sign("rota", "take", mine[0], "cook").out == f"This is your shift now: Cooking, {mine[0]}.\n"
+        assert ana.sign("rota", "take", mine[0], "cooking").out == f"This is your shift now: Cooking, {mine[0]}.\n"
         wait_until(ben, lambda: "  ana does this instead of you.\n" in ben.moot("rota", "list").out)
         assert (
             f"To find a replacement: moot rota swap {mine[0]} Cooking\n"

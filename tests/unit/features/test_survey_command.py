@@ -47,12 +47,12 @@ def test_a_commune_answers_and_its_result_is_sent(tmp_path: Path) -> None:
         wait_until(
             valley.mill, lambda: bool(valley.mill.moot("survey", "list", "-c", "valley", "--json").json["surveys"])
         )
-        ballot = valley.sign("ana", "survey", "open", "bus", "-c", "mill", "--in", RUNS, "--json").json["ballot"]
+        ballot = valley.sign("ana", "survey", "open", "the bus", "-c", "mill", "--in", RUNS, "--json").json["ballot"]
         valley.look("ballot", "show", ballot, "-c", "mill", "--wait", "accepted", *SECONDS)
         for name in (*MILL, "dora", "emil"):
             valley.sign(name, "ballot", "cast", ballot, "The last bus waits=2, Bicycles ride free=1", "-c", "mill")
         valley.look("ballot", "show", ballot, "-c", "mill", "--wait", "final", *SECONDS)
-        survey = valley.sign("ben", "survey", "send", "bus", "-c", "valley", "--json").json
+        survey = valley.sign("ben", "survey", "send", "the bus", "-c", "valley", "--json").json
         (mill,) = survey["councils"]
         assert (mill["name"], mill["voted"], mill["sums"]) == ("Mill", 5, [[0, 0, 5], [0, 5, 0]])
         wait_until(

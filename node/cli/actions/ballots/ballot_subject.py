@@ -11,6 +11,7 @@ from node.cli.actions.discussion.proposals import (
     check_not_withdrawn,
     get_latest_version,
     get_named_version,
+    get_undisputed_version,
 )
 from node.cli.actions.discussion.signed_texts import describe_home_adoption
 from node.cli.actions.discussion.version_output import describe_author, fetch_changes, format_for_signing
@@ -20,6 +21,7 @@ from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.consent import get_consent, is_typed_by_person
 from node.cli.terminal.formatting import print_notes
 from node.cli.terminal.selection import PROPOSAL_KINDS, command_argument, pick_member, pick_operation, pick_request
+from node.cli.terminal.typed_command import repeat_with_word
 from node.client.motions import build_admission
 from node.errors import Refused
 from node.support.name_matching import is_whole_title
@@ -33,7 +35,8 @@ def find_proposal(signer: Signer, query: str | None, *, adopts: bool) -> tuple[P
     """Return the proposal that `query` names, and the id of the version to vote on.
 
     That is the version that `query` names, or else the proposal's text. Once a text is adopted, a ballot that `adopts`
-    is about the latest change to it. Raise `Refused` if it would adopt a withdrawn proposal.
+    is about the latest change to it, which a script has to name unless it is the signer's. Raise `Refused` if it would
+    adopt a withdrawn proposal.
     """
     if query is None:
         return None, None
@@ -42,7 +45,12 @@ def find_proposal(signer: Signer, query: str | None, *, adopts: bool) -> tuple[P
     if adopts:
         check_not_withdrawn(proposal)
     wants_change = adopts and picked.id == proposal.proposal and proposal.adopted is not None
-    version = get_latest_version(proposal) if wants_change else get_named_version(proposal, picked.id)
+    if not wants_change:
+        version = get_named_version(proposal, picked.id)
+    elif is_typed_by_person():
+        version = get_latest_version(proposal)
+    else:
+        version = get_undisputed_version(signer, proposal, lambda id: repeat_with_word(query, id), is_change=True)
     if is_at_terminal(signer.caller):
         print_notes(fetch_changes(signer.client, proposal.council, [version.version], signer.me.membership))
         print_notes(format_for_signing(proposal, version))

@@ -1,6 +1,6 @@
 """Helpers for commands about proposals: pick a version of the text, prepare its adoption, and name attached files."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from node.cli.actions.signing import Signer
@@ -47,7 +47,7 @@ def get_named_version(proposal: ProposalAnswer, picked: str) -> VersionAnswer:
 
 
 def find_latest_version(proposal: ProposalAnswer) -> VersionAnswer | None:
-    """Return the version that a title stands for in a script: the last one by anyone. None if there are several."""
+    """Return the last version by anyone, which need not be the text. None if there are several."""
     latest = [version for version in proposal.versions if version.latest]
     return latest[0] if len(latest) == 1 else None
 
@@ -62,6 +62,27 @@ def get_latest_version(proposal: ProposalAnswer) -> VersionAnswer:
         "several-versions",
         f"'{one_line(proposal.title or '')}' has {len(latest)} latest versions: {listed}. Name the one that you mean by its id.",
     )
+
+
+def get_undisputed_version(
+    signer: Signer, proposal: ProposalAnswer, repeat: Callable[[str], str | None], *, is_change: bool = False
+) -> VersionAnswer:
+    """Return the version that a script means by a proposal. Raise `Refused` if it has to name one.
+
+    repeat: given the short id of a version, returns the running command for that version, or None if there is none.
+    is_change: whether the command is about a change to the text, so that the text itself is not offered.
+    """
+    if (version := proposal.find_undisputed_version(signer.me.membership)) is not None:
+        return version
+    lines = [
+        f"Nothing was signed, because '{one_line(proposal.title or '')}' has several versions, and a script has to name one."
+    ]
+    for one in proposal.list_disputed_versions():
+        if not one.erased and not (is_change and one is proposal.get_text()):
+            id = short_id(one.version)
+            kind = "the text" if one is proposal.get_text() else "the version"
+            lines.append(f"For {kind} by {one_line(one.author.name, 30)}: {repeat(id) or id}")
+    raise Refused("several-versions", "\n".join(lines))
 
 
 def pick_change(proposal: ProposalAnswer, query: str) -> VersionAnswer | SuggestionAnswer:

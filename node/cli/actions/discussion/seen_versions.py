@@ -19,7 +19,7 @@ from node.views.schemas import ProposalAnswer
 class SeenVersions(msgspec.Struct, frozen=True):
     """The state of a proposal when it was last printed for a person.
 
-    latest: the version that a script would have signed then. None if there were several.
+    latest: the last version by anyone at that time. None if there were several.
     """
 
     versions: list[str]

@@ -13,11 +13,13 @@ from node.cli.actions.federation.question_progress import fetch_progress, show_a
 from node.cli.actions.motions.last_answer import show_last_answer
 from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import format_end, format_time, indent, one_line, print_lines, print_notes, short_id
+from node.cli.terminal.full_names import check_named_in_full
 from node.cli.terminal.reader_language import terminal_reader
 from node.cli.terminal.selection import council_argument
 from node.cli.terminal.titles import check_one_title
 from node.client import Client
 from node.errors import Refused
+from node.support.name_matching import is_copied_id
 from node.views.messages.federation.head_counts import HEAD_NOTICE
 from node.views.messages.overview import describe_decision
 from node.views.schemas import Resolved
@@ -38,11 +40,14 @@ def find_asked(client: Client, council: str, query: str) -> AskedItem | None:
     # The list has one id for each subject, but its versions and other ballots lead there too.
     matches: Sequence[AskedLine | Resolved] = lines or client.get("/v1/resolve", list[Resolved], what=query)
     try:
-        return client.get(f"{path}/{matches[0].id}", AskedItem) if len(matches) == 1 else None
+        item = client.get(f"{path}/{matches[0].id}", AskedItem) if len(matches) == 1 else None
     except Refused as refused:
         if refused.rule != "unknown-operation":
             raise
         return None
+    if item is not None and not is_copied_id(query):
+        check_named_in_full(query, [item.title, matches[0].title], [matches[0].id])
+    return item
 
 
 def fetch_voted_rules(client: Client, council: str, ballot: BallotAnswer) -> list[str]:

@@ -23,6 +23,7 @@ from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.dry_run import skip_in_dry_run
 from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.formatting import clean_text, format_deadline, now_ms, print_lines, print_notes
+from node.cli.terminal.full_names import find_named
 from node.client.parent_motions import (
     build_continued_mandate,
     build_joining,
@@ -34,7 +35,6 @@ from node.client.parent_motions import (
     take_proposed_term,
 )
 from node.errors import Refused
-from node.support.name_matching import find_by_name
 from node.views.schemas import MotionAnswer
 from node.views.schemas.mandates import MandateAnswer
 from protocol.council.operations.seats import Mandated
@@ -54,7 +54,7 @@ def pick_proposed_parent(signer: Signer, query: str) -> str | None:
         if motion.kind == "join" and motion.state in ("open", "waiting"):
             parent = format_operation_id(bytes.fromhex(motion.effect["parent"]))
             known[parent] = known.get(parent) or fetch_mandate(signer, parent)
-    matches = find_by_name(list(known.values()), query, lambda one: [one.parent_name], lambda one: [one.parent])
+    matches = find_named(list(known.values()), query, lambda one: [one.parent_name], lambda one: [one.parent])
     if len(matches) > 1:
         choices = "; ".join(f"{one.parent_name} ({one.parent})" for one in matches[:5])
         raise Refused("ambiguous", f"{query!r} matches several councils: {choices}. Enter the invitation instead.")

@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING, NamedTuple, NoReturn
 from node.cli.actions.members.agent_keys import list_agent_devices
 from node.cli.actions.signing import Signer
 from node.cli.terminal.dry_run import is_dry_run, skip_in_dry_run
+from node.cli.terminal.full_names import find_named
 from node.cli.terminal.text_options import read_pasted_text
 from node.client.delegation import build_offer, derive_unused_key
 from node.client.parent_motions import check_candidates, fetch_eligible_names, list_offered_delegates
 from node.engine.home.signing_key import SeedKey, SigningKey
 from node.engine.home.ssh_agent import AgentKey
 from node.errors import Refused
-from node.support.name_matching import find_by_name
 from node.views.schemas.mandates import MandateAnswer, VoiceAnswer
 from protocol.ids import format_did_key, parse_did_key, parse_operation_id
 
@@ -107,7 +107,7 @@ def _find_offer(
     represents = {voice.person: voice.council_name for voice in voices if voice.state == "speaks"}
     seats = {voice.seat for voice in voices}
     known = sorted(names.keys() - {member.person for member in signer.roll if member.membership in seats})
-    people = find_by_name(known, query, lambda person: [names[person], represents.get(person)], lambda person: [person])
+    people = find_named(known, query, lambda person: [names[person], represents.get(person)], lambda person: [person])
     if len(people) > 1:
         choices = "; ".join(f"{names[person]} ({person})" for person in people[:5])
         raise Refused("ambiguous", f"{query!r} matches several people: {choices}. Enter the first characters of a key.")

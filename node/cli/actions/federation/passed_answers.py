@@ -6,6 +6,7 @@ from node.cli.actions.federation.answer_warnings import describe_deciding_votes
 from node.cli.actions.federation.endorsement_output import format_answer_time, list_relay_notes
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text, indent, one_line, print_lines, print_notes, short_id
+from node.cli.terminal.full_names import check_named_in_full
 from node.client import Client
 from node.client.passed_questions import build_passed_answer, build_passed_question, fetch_passed_lines
 from node.errors import Refused
@@ -36,7 +37,10 @@ def find_passed_item(client: Client, mandate: MandateAnswer, query: str, *, by_v
     if meant[0] in own and not (by_vote and any(one.id == meant[0] for one in lines)):
         return None
     item = client.get(f"/v1/councils/{mandate.council}/asked/{meant[0]}", AskedItem)
-    return item if item.passed is not None and item.passed.parent == mandate.parent else None
+    if item.passed is None or item.passed.parent != mandate.parent:
+        return None
+    check_named_in_full(query, [titles[meant[0]]], meant)
+    return item
 
 
 def _list_parent_ballots(client: Client, mandate: MandateAnswer, query: str) -> dict[str, str]:

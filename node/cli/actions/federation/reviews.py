@@ -12,12 +12,13 @@ from node.cli.actions.signing import Signer
 from node.cli.actions.wait_for_effect import wait_until
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, format_deadline, print_lines, separate_groups, start_group
+from node.cli.terminal.full_names import check_named_in_full, find_named
 from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.selection import PROPOSAL_KINDS, pick_council, pick_operation
 from node.client import Client
 from node.errors import Refused
 from node.formats.parsing.durations import format_duration
-from node.support.name_matching import find_by_name, normalized_name
+from node.support.name_matching import normalized_name
 from node.support.white_space import collapse_spaces
 from node.views.schemas import CouncilLine, MemberAnswer, ProposalAnswer
 from node.views.schemas.reviews import ReviewAnswer, ReviewQuestion, SecondReading
@@ -88,7 +89,7 @@ def resolve_reviewer(
     if council is not None:
         known |= {seat.council: seat.name for seat in get_seats(client, council).seats}
         del known[council]
-    matches = find_by_name(list(known), query, lambda id: [known[id]], lambda id: [id])
+    matches = find_named(list(known), query, lambda id: [known[id]], lambda id: [id])
     try:
         matches = matches or [format_operation_id(parse_operation_id(query))]
     except Malformed as fault:
@@ -221,6 +222,7 @@ def find_question(
             "review-question",
             f"{query!r} {problem}. Enter the beginning of the question, and name the text with --about. The open questions are: {listed}.",
         )
+    check_named_in_full(query, [matches[0][1].text], [matches[0][1].question])
     return matches[0]
 
 

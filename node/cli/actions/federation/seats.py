@@ -19,6 +19,7 @@ from node.cli.terminal.formatting import (
     short_id,
     start_group,
 )
+from node.cli.terminal.full_names import check_named_in_full
 from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.selection import format_name_argument
 from node.client import Client
@@ -55,7 +56,7 @@ def pick_seat(answer: SeatsAnswer, query: str) -> SeatAnswer:
 
     answer: the seats of a council.
     """
-    return _pick_council(
+    return _pick_member_council(
         answer.seats, query, "No council called {} has a seat here. To see those that do: moot seat list"
     )
 
@@ -70,7 +71,7 @@ def pick_application(answer: SeatsAnswer, query: str) -> ApplicationAnswer:
     if chosen := [one for one in answer.applications if one.application == query]:
         return chosen[0]
     ready = {one.council for one in answer.applications if one.belongs}
-    return _pick_council(
+    return _pick_member_council(
         [one for one in answer.applications if not (one.ended_at and one.council in ready)],
         query,
         "No council called {} has asked for a seat. To see those that have: moot seat list",
@@ -126,6 +127,12 @@ def _pick_council(councils: Sequence[_T], query: str, not_found: str) -> _T:
             "ambiguous", f"{query!r} matches several councils: {choices}. Enter the first characters of its id."
         )
     return matches[0]
+
+
+def _pick_member_council(councils: Sequence[_T], query: str, not_found: str) -> _T:
+    council = _pick_council(councils, query, not_found)
+    check_named_in_full(query, [council.name], [council.council])
+    return council
 
 
 def show_seats(name: str, answer: SeatsAnswer, own: str | None = None) -> None:

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 
 from node.cli.actions.signing import Signer
+from node.cli.terminal.full_names import check_named_in_full
 from node.client import Client
 from node.errors import Refused
 from node.support import name_matching
@@ -44,4 +45,5 @@ def pick_committee(committees: Sequence[CommitteeAnswer], query: str) -> Committ
         listed = ", ".join(f"'{committee.committee}'" for committee in committees)
         hint = f"There are: {listed}" if committees else "There are no committees"
         raise Refused("committee-unknown", f"No committee is called {query!r}. {hint}.")
+    check_named_in_full(query, [matches[0].committee])
     return matches[0]

@@ -1,7 +1,7 @@
 """Choose the version of a proposal that a member agrees to, and show it before anything is signed.
 
-At a terminal, a title stands for the proposal's text, and the member is asked. In a script, it stands for the latest
-version by anyone, unless that member has read the proposal and something has changed since.
+At a terminal, a title stands for the proposal's text, and the member is asked. In a script, it is refused if
+another version may be meant, or if the member has read the proposal and something has changed since.
 """
 
 from collections.abc import Callable, Iterator
@@ -9,7 +9,14 @@ from typing import Any, NamedTuple, TypeVar
 
 import click
 
-from node.cli.actions.discussion.proposals import check_not_withdrawn, get_current, get_latest_version, pick_version
+from node.cli.actions.discussion.proposals import (
+    check_not_withdrawn,
+    find_latest_version,
+    get_current,
+    get_latest_version,
+    get_undisputed_version,
+    pick_version,
+)
 from node.cli.actions.discussion.seen_versions import load_seen_versions
 from node.cli.actions.discussion.signed_texts import (
     choose_question,
@@ -27,12 +34,12 @@ from node.cli.actions.discussion.version_output import (
 from node.cli.actions.motions.sole_decisions import explain_missing_say, needs_communes
 from node.cli.actions.signing import Signer
 from node.cli.terminal.confirmation import is_at_terminal, yes_option
-from node.cli.terminal.consent import get_consent
+from node.cli.terminal.consent import get_consent, is_typed_by_person
 from node.cli.terminal.context import attached_option
 from node.cli.terminal.formatting import clean_text, one_line, print_notes, short_id
-from node.cli.terminal.selection import command_argument
+from node.cli.terminal.selection import command_argument, means_latest
+from node.cli.terminal.typed_command import repeat_with_options
 from node.errors import Refused
-from node.support.name_matching import LATEST_WORDS, normalized_name
 from node.views.messages.discussion.change_lines import NOT_ARRIVED
 from node.views.schemas import ProposalAnswer, Resolved, VersionAnswer
 
@@ -59,7 +66,11 @@ def version_options(function: _F) -> _F:
         "--version",
         metavar="ID",
         help="Agree to exactly this version of the proposal. `moot show` prints the id beside each version.",
-    )(yes_option("Do not ask. Agree to the latest version by anyone, as a script does.")(function))
+    )(
+        yes_option("Do not ask. As in a script, you then need --version if another member has changed the text.")(
+            function
+        )
+    )
 
 
 def choose_version(
@@ -72,18 +83,18 @@ def choose_version(
     """
     check_not_withdrawn(proposal)
     at_terminal = is_at_terminal(signer.caller, yes=yes)
-    word = normalized_name(query)
     if version is not None:
         return ChosenVersion(pick_version(proposal, version), asks=False, shows=at_terminal)
     if picked.id != proposal.proposal:
         return ChosenVersion(proposal.get_version(picked.id), asks=False, shows=at_terminal)
-    if word in LATEST_WORDS and word not in normalized_name(picked.title or ""):
-        return ChosenVersion(get_latest_version(proposal), asks=False, shows=at_terminal)
+    if means_latest(query, picked) and is_typed_by_person():
+        return ChosenVersion(get_latest_version(proposal), asks=False, shows=True)
     if at_terminal:
         return _choose_text(signer, proposal)
-    latest = get_latest_version(proposal)
-    _check_seen(signer, proposal, latest)
-    return ChosenVersion(latest, asks=False, shows=True)
+    if (latest := find_latest_version(proposal)) is not None:
+        _check_seen(signer, proposal, latest)
+    meant = get_undisputed_version(signer, proposal, lambda id: repeat_with_options("--version", id))
+    return ChosenVersion(meant, asks=False, shows=True)
 
 
 def _choose_text(signer: Signer, proposal: ProposalAnswer) -> ChosenVersion:

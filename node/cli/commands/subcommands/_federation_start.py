@@ -16,6 +16,7 @@ from node.cli.terminal.confirmation import is_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.dry_run import end_dry_run, is_dry_run, skip_in_dry_run
 from node.cli.terminal.formatting import clean_text, one_line, pluralize, print_json, print_lines, print_notes
+from node.cli.terminal.full_names import find_named
 from node.cli.terminal.selection import council_argument, wait_options
 from node.client.enrolment import sign_departure
 from node.client.federation_start import (
@@ -26,7 +27,6 @@ from node.client.federation_start import (
     sign_start,
 )
 from node.errors import Refused
-from node.support.name_matching import find_by_name
 from node.views.schemas.federation_start import StartAnswer, StartApplicant, StartPlan
 
 _CODE_OR_ID: Final = re.compile(r"[0-9a-f]{4}(-[0-9a-f]{4})+|bafyrei\w*")
@@ -119,7 +119,7 @@ def _find_applicant(applicants: Sequence[StartApplicant], query: str) -> StartAp
     if _CODE_OR_ID.fullmatch(query.lower()):
         found = [one for one in applicants if one.code == query.lower() or one.council.startswith(query)]
     else:
-        found = find_by_name(applicants, query, lambda one: [one.name], lambda one: [one.council])
+        found = find_named(applicants, query, lambda one: [one.name], lambda one: [one.council])
     if len(found) > 1:
         choices = "; ".join(f"{one.name} ({one.code})" for one in found)
         raise Refused("ambiguous", f"{query!r} matches several councils: {choices}. Enter the right one's code.")

@@ -53,7 +53,7 @@ def is_version_erased(council: Council, version: bytes) -> bool:
 def list_latest_versions(council: Council, proposal: Proposal) -> list[Version]:
     """Return the versions of a proposal that no other version replaces, whoever wrote them.
 
-    They are not its text. This only serves programs that rely on the key `latest`, or agree without naming a version.
+    They are not its text. This only serves the key `latest`, by which scripts learn that they have to name a version.
     Erased versions are ignored, unless nothing else is left.
     """
     latest = proposal.latest()

@@ -10,10 +10,9 @@ from msgspec.structs import replace
 from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.views.messages.discussion.attachments import proposal_title
-from node.views.messages.discussion.current_text import is_version_erased, list_latest_versions
+from node.views.messages.discussion.current_text import is_version_erased
 from node.views.messages.failure_reasons import describe_failure
 from node.views.messages.json_data import effect_data
-from node.views.messages.people import PeopleNames
 from node.views.queries.discussion.proposal_status import (
     find_proposed_matter,
     get_adoption,
@@ -31,19 +30,16 @@ from protocol.council.epoch.record import GoverningOperation
 from protocol.council.operations.kinds import Admit, Adopt, Move
 from protocol.ids import format_operation_id
 
-_SHORT_ID_LENGTH = 15
-"""The number of characters of an id that people see."""
-
 
 def build_assent_plan(service: CouncilSource, council: Council, target: bytes, me: bytes) -> AgreeingAnswer:
     """Return the operations that the member `me` has to sign in order to agree to something.
 
     The member agrees to every motion that her yes covers, the named one first, and starts one if there is none.
 
-    Raises `Refused` if there is nothing to agree to, or if `target` is ambiguous.
+    Raises `Refused` if there is nothing to agree to.
 
-    target: the id of a motion, a request to join, or a version of a proposal. For scripts that name no version, the id
-        of a proposal stands for the last version that anyone wrote.
+    target: the id of a motion, a request to join, or a version of a proposal. The id of a proposal is that of its
+        first version.
     """
     if target in council.motions:
         target = group_twins(council).get_lead(target)
@@ -61,9 +57,7 @@ def build_assent_plan(service: CouncilSource, council: Council, target: bytes, m
         return plan
     if target in council.talk.proposal_of:
         proposal = council.talk.proposals[council.talk.proposal_of[target]]
-        # The first version has the proposal's own id.
-        version = _find_latest_version(service, council, proposal) if target == proposal.id else target
-        return build_version_plan(service, council, proposal, version, me)
+        return build_version_plan(service, council, proposal, target, me)
     if target in council.pending().requests:
         motions = [motion for motion in council.motions.values() if _get_effect(motion) == Admit(target)]
         return _build_plan(council, motions, Admit(target), [target], me)
@@ -90,25 +84,6 @@ def _list_equal_motions(council: Council, motion: bytes) -> list[GoverningOperat
 
 def _get_effect(motion: GoverningOperation) -> object:
     return motion.body.effect if isinstance(motion.body, Move) else None
-
-
-def _find_latest_version(service: CouncilSource, council: Council, proposal: Proposal) -> bytes:
-    """Return the id of the version of a proposal that no other version replaces.
-
-    Raises `Refused` if there are several.
-    """
-    latest = list_latest_versions(council, proposal)
-    if len(latest) > 1:
-        names = PeopleNames(service, council)
-        listed = ", ".join(
-            f"{format_operation_id(version.id)[:_SHORT_ID_LENGTH]} by {names.person(version.author).name}"
-            for version in latest
-        )
-        raise Refused(
-            "several-versions",
-            f"'{proposal_title(service, council, proposal) or ''}' has {len(latest)} latest versions: {listed}. Name the one that you mean by its id.",
-        )
-    return latest[0].id
 
 
 def build_version_plan(

@@ -116,7 +116,7 @@ async def test_assent_applies_to_the_version_that_the_member_read(hall: CouncilO
     await hall.settle()
     proposal = hall.council.talk.proposals[bench]
     assert build_version_plan(hall.service, hall.council, proposal, bench, ada).effect["version"] == bench.hex()
-    assert build_assent_plan(hall.service, hall.council, bench, ada).version == format_operation_id(larch)
+    assert build_assent_plan(hall.service, hall.council, bench, ada).version == format_operation_id(bench)
     hall.world.assent(BEN, move_adoption(hall, CLEO, bench, larch))
     await hall.settle()
     with pytest.raises(Refused, match="Another text has been adopted in the meantime"):
@@ -146,12 +146,7 @@ async def test_agreeing_is_refused_where_it_is_impossible(hall: CouncilOnNode) -
         hall.world.say(who, "proposal.amend", body, texts=(text,), deps=(bench,))
     hall.world.say(CLEO, "proposal.withdraw", {"proposal": well}, (well,))
     await hall.settle()
-    for what, rule in (
-        (bench, "several-versions"),
-        (well, "withdrawn"),
-        (ada, "admitted"),
-        (bytes(32), "unknown-operation"),
-    ):
+    for what, rule in ((well, "withdrawn"), (ada, "admitted"), (bytes(32), "unknown-operation")):
         with pytest.raises(Refused) as refused:
             build_assent_plan(hall.service, hall.council, what, ada)
         assert refused.value.rule == rule
