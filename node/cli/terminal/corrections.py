@@ -2,10 +2,7 @@
 
 from collections.abc import Collection, Sequence
 
-import click
-
-from node.cli.terminal.advice import forget_council
-from node.support.system.shell import quote_argument
+from node.cli.terminal.typed_command import format_command, get_typed_words, list_owners
 
 
 def offer_corrections(typed: str, corrections: Sequence[str], options: Collection[str] = ()) -> str:
@@ -15,27 +12,21 @@ def offer_corrections(typed: str, corrections: Sequence[str], options: Collectio
 
     options: those whose value `typed` can be. Equal values of other options stay.
     """
-    words: list[str] = click.get_current_context().meta["folkmoot.line"]
+    words = get_typed_words()
     place = _locate_value(words, typed, options)
     if place is None or not corrections:
         return ""
-    forget_council()  # The line chooses its council as it did before.
     option = words[place].removesuffix(typed)
-    lines = (["moot", *words[:place], option + correction, *words[place + 1 :]] for correction in corrections)
+    lines = ([*words[:place], option + correction, *words[place + 1 :]] for correction in corrections)
     advice = "If you mean this, type:" if len(corrections) == 1 else "Type the one that you mean:"
-    return "\n  ".join([advice, *(" ".join(map(quote_argument, line)) for line in lines)])
+    return "\n  ".join([advice, *map(format_command, lines)])
 
 
 def _locate_value(words: Sequence[str], value: str, options: Collection[str]) -> int | None:
     """Return the index of the last word that gives `value` as an argument, or to one of `options`."""
-    ctx: click.Context | None = click.get_current_context()
-    others = set[str]()
-    while ctx is not None:
-        valued = (param for param in ctx.command.params if isinstance(param, click.Option) and not param.is_flag)
-        others.update(name for param in valued for name in param.opts if name not in options)
-        ctx = ctx.parent
+    owners = list(list_owners(words))
     joined = {f"{option}={value}" for option in options}
     for index in reversed(range(1, len(words))):
-        if words[index] in joined or (words[index] == value and words[index - 1] not in others):
+        if words[index] in joined or (words[index] == value and (not owners[index] or words[index - 1] in options)):
             return index
     return None

@@ -35,7 +35,7 @@ def repeat_with_flag(flag: str) -> str:
 
 def _repeat(first: Sequence[str], replaced: Sequence[str], last: Sequence[str]) -> str:
     """Return the running command without the options `replaced` and their values, between `first` and `last`."""
-    words = iter(click.get_current_context().meta["folkmoot.line"])
+    words = iter(get_typed_words())
     kept = ["moot", *first]
     arguments: list[str] = []
     for word in words:
@@ -50,9 +50,9 @@ def _repeat(first: Sequence[str], replaced: Sequence[str], last: Sequence[str]) 
 
 def repeat_with_options(*options: str) -> str:
     """Return the running command, quoted for a shell, with more options."""
-    words = _get_words()
+    words = get_typed_words()
     end = words.index("--") if "--" in words else len(words)
-    return _join([*words[:end], *options, *words[end:]])
+    return format_command([*words[:end], *options, *words[end:]])
 
 
 def repeat_with_word(typed: str, exact: str) -> str | None:
@@ -60,11 +60,11 @@ def repeat_with_word(typed: str, exact: str) -> str | None:
 
     typed: an argument, or a part of one between separators, as in `ben=2` and `ana,ben`.
     """
-    words = _get_words()
+    words = get_typed_words()
     pattern = re.compile(rf"(?:^|(?<=[=,:;]))\s*({re.escape(typed)})\s*(?=$|[=,:;])")
     places = [
         (index, owner, match)
-        for index, owner in enumerate(_list_owners(words))
+        for index, owner in enumerate(list_owners(words))
         if owner not in _NO_ITEM_OPTIONS
         for match in pattern.finditer(words[index])
     ]
@@ -75,18 +75,19 @@ def repeat_with_word(typed: str, exact: str) -> str | None:
         return None
     index, _, match = places[0]
     words[index] = words[index][: match.start(1)] + exact + words[index][match.end(1) :]
-    return _join(words)
+    return format_command(words)
 
 
 def _is_whole_value(match: re.Match[str]) -> bool:
     return re.sub(r"^--[\w-]+=", "", match.string) == match[1]
 
 
-def _get_words() -> list[str]:
+def get_typed_words() -> list[str]:
+    """Return the words of the running command, without `moot`."""
     return list(click.get_current_context().meta["folkmoot.line"])
 
 
-def _list_owners(words: Sequence[str]) -> Iterator[str]:
+def list_owners(words: Sequence[str]) -> Iterator[str]:
     """Yield for each word the long name of the option whose value it has, or an empty text."""
     ctx = click.get_current_context()
     params = [*ctx.find_root().command.params, *ctx.command.params]
@@ -98,6 +99,7 @@ def _list_owners(words: Sequence[str]) -> Iterator[str]:
         previous = word
 
 
-def _join(words: Sequence[str]) -> str:
-    forget_council()
+def format_command(words: Sequence[str]) -> str:
+    """Quote the corrected words of the running command for a shell."""
+    forget_council()  # The line chooses its council as it did before.
     return " ".join(["moot", *map(quote_argument, words)])
