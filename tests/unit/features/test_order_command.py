@@ -113,7 +113,7 @@ def test_a_price_list_is_previewed_and_an_order_includes_present_members(tmp_pat
         opened = hall.sign("ana", "order", "open", "Oats again", "--list", str(file), "--read-as", "1")
         assert "Oats #1001: 1 pack = 6 × 500 g, €7.74" in opened.err
         for who in ("ana", "ben", "cleo"):
-            hall.sign(who, "order", "say", "Oats again", "Oats=2-6")
+            hall.sign(who, "order", "say", "Oats again", "Oats #1001=2-6")
         hall.sign("cleo", "leave", "--wait", "--seconds", PATIENCE)
         shown = hall.look("order", "show", "Oats again").out
         assert "cleo left. What they wanted will not be ordered." in shown
