@@ -52,8 +52,8 @@ def test_pledges_of_member_councils_add_up_in_the_federation(tmp_path: Path) -> 
             valley.sign(first, "mandate", "instruct", "The season", "-c", council)
             valley.sign(others[-1], "mandate", "instruct", "The season", "-c", council, *WAIT)
         # The Mill's delegate would pledge less, but is bound by the answers of its people.
-        lower = valley.sign("ben", "ballot", "cast", "The season", "1; 1", "-c", "valley").out
-        assert "no effect" in lower
+        lower = valley.no("ben", "ballot", "cast", "The season", "1; 1", "-c", "valley")
+        assert "would not count, and was not signed" in lower
         valley.sign("vera", "ballot", "cast", "The season", FARMER, "-c", "valley")
         wait_until(
             valley.above, lambda: all("which counts as its vote" in " ".join(one) for one in fetch_seat_votes(valley))
