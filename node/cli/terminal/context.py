@@ -118,7 +118,7 @@ attached_option = click.option(
     metavar="KEY",
     expose_value=False,
     callback=store_in_context,
-    help="For scripts: also agree to the rota or closing of accounts that is attached to the text. Without its KEY, a yes is refused. The refusal says what is attached, and prints the KEY.",
+    help="For scripts: agree to the attached rota or closing with this key.",
 )
 
 details_option = click.option("--details", is_flag=True, help="Also show technical details.")

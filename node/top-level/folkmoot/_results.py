@@ -59,6 +59,7 @@ from node.views.schemas.talks import TalkAnswer as TalkAnswer
 from node.views.schemas.talks import TalkLine as TalkLine
 from node.views.schemas.teller_exchange import TellerExchangeAnswer as TellerExchangeAnswer
 from node.views.schemas.teller_waits import TellerWait as TellerWait
+from node.views.schemas.terms import TermsAnswer as TermsAnswer
 from node.views.schemas.upward_proposals import DestinationAnswer as DestinationAnswer
 from node.views.schemas.upward_proposals import UpwardPlanAnswer as UpwardPlanAnswer
 from node.views.schemas.upward_proposals import UpwardProposalAnswer as UpwardProposalAnswer
