@@ -199,7 +199,7 @@ def test_ballots_use_the_class_shares_of_the_charter(hall: Hall) -> None:
         (("--elect", "Chair"), "needs a rule that chooses"),
         (("--elect", "Chair", "--option", "ana", "--seats", "2"), "more seats than candidates"),
         (("--elect", "Chair", "--rule", "irv", "--option", "ana", "--option", "Zoe"), "No member is called 'Zoe'"),
-        (("--elect", "Chair", "--rule", "irv", "--option", "ana", "--option", "an"), "same member"),
+        (("--elect", "Chair", "--rule", "irv", "--option", "ana", "--option", "ana."), "same member"),
         (("--elect", " ", "--rule", "irv", "--option", "ana"), "1 to 80 characters"),
         (("--elect", "Chair", "--remove", "ben"), "one effect"),
         (("--class", "a=ana", "--class", "b", "--weight", "ana=2"), "either --class or --weight"),
