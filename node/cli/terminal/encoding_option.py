@@ -32,7 +32,7 @@ encoding_option = click.option(
     metavar="NAME",
     expose_value=False,
     callback=_store_encoding,
-    help="The text encoding of a file that is not UTF-8, such as windows-1252. Without this option, the command shows how the file reads in each encoding.",
+    help="The text encoding of a file that is not UTF-8, such as windows-1252.",
 )
 
 
