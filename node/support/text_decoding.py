@@ -19,8 +19,8 @@ from protocol.text import replace_unprintable
 UTF8: Final = "utf-8"
 _OFFERED: Final = (
     *("windows-1252", "windows-1250", "windows-1254", "windows-1257", "iso-8859-15", "iso-8859-2"),
-    *("cp850", "cp852", "mac-roman"),
-    *("windows-1251", "windows-1253", "windows-1255", "windows-1256", "cp874"),
+    *("cp850", "cp852", "cp857", "mac-roman"),
+    *("windows-1251", "cp866", "windows-1253", "windows-1255", "windows-1256", "cp874"),
     *("gb18030", "cp950", "cp932", "cp949"),
 )
 _OFFERED_WITH_ZEROS: Final = ("utf-16-le", "utf-16-be")
@@ -94,6 +94,22 @@ def decode_unicode(data: bytes) -> str | None:
 def decode_loosely(data: bytes) -> str:
     """Decode a file in which only ASCII matters, such as a code in a greeting. Invalid bytes become U+FFFD."""
     return str(webencodings.decode(data, UTF8, "replace")[0])
+
+
+def is_damaged_utf8(data: bytes) -> bool:
+    """Return whether a text has invalid bytes, but at least as many UTF-8 letters, as when a letter was cut in two."""
+    text = decode_loosely(data)
+    not_ascii = len(text) - len(text.encode("ascii", "ignore"))
+    return 0 < 2 * text.count("\ufffd") <= not_ascii
+
+
+def list_encoded_forms(text: str) -> set[bytes]:
+    """Return a text in each offered encoding that can hold it. Two readings of the same bytes share one of these."""
+    forms = set[bytes]()
+    for name in _OFFERED:
+        with suppress(UnicodeEncodeError):
+            forms.add(text.encode(name))
+    return forms
 
 
 def check_shared_encoding(parts: Iterable[bytes], encoding: str) -> None:

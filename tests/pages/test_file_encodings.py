@@ -1,5 +1,8 @@
 """Test that each page that reads a file asks for its encoding, and goes on with the file that was chosen."""
 
+from io import BytesIO
+from zipfile import ZipFile
+
 import pytest
 from playwright.sync_api import Page, expect
 
@@ -61,3 +64,12 @@ def test_every_import_asks_for_the_encoding(phones: Phones, hall: RunningHall) -
     upload(page, SEE, f"{NAME} was elected.", f"{NAME} resigned.")
     choose(page, SEE)
     expect(page.get_by_text("2 texts")).to_be_visible()
+
+    data = BytesIO()
+    with ZipFile(data, "w") as archive:
+        archive.writestr("X" * len(NAME) + ".txt", "We decided.")
+    packed = data.getvalue().replace(b"X" * len(NAME), NAME.encode("cp857"))
+    page.locator("[type=file]").set_input_files({"name": "all.zip", "mimeType": "application/zip", "buffer": packed})
+    page.get_by_role("button", name=SEE).click()
+    choose(page, SEE)
+    expect(page.get_by_text("1 text")).to_be_visible()

@@ -60,7 +60,7 @@ def _ask_encoding(caller: CommandContext, cause: str, error: UnknownEncoding) ->
     if caller.as_json:
         raise Refused(error.rule, f"{error.message}. Add it with --encoding NAME.")
     if not is_typed_by_person():
-        print_notes(f"--encoding {one.encoding.replace(',', ' or ')}: {clean_text(one.text)}" for one in previews)
+        print_notes(f"--encoding {one.encoding}: {clean_text(one.text)}" for one in previews)
         raise Refused(error.rule, f"{cause}. Add the --encoding of the line above in which all letters are right.")
     print_notes(f"{cause}. It can be read in these ways:")
     for number, preview in enumerate(previews, 1):

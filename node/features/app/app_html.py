@@ -9,7 +9,7 @@ from typing import Final
 
 import webencodings
 
-from node.support.text_decoding import decode_unicode
+from node.support.text_decoding import UTF8, decode_unicode, is_damaged_utf8
 from node.support.text_files import split_exact_lines
 
 MAX_APP_BYTES: Final = 2 << 20
@@ -49,13 +49,14 @@ def decode_app_html(data: bytes) -> str | None:
 
 
 def _decode_as_browser(data: bytes) -> str:
-    """Decode a signed page that is not UTF-8, and cannot be saved again: as it declares, or by the web's default.
+    """Decode a signed page that is not UTF-8, and cannot be saved again: as it declares, or as browsers do.
 
     This cannot be left to the browser, since the sandbox needs the hashes of the decoded scripts.
     """
     charset = _CHARSET.search(data, 0, 1024)
     label = charset[1].decode() if charset else _UTF16_STARTS.get(data[:2], "")
-    return str(webencodings.decode(data, webencodings.lookup(label) or "windows-1252")[0])
+    default = UTF8 if is_damaged_utf8(data) else "windows-1252"
+    return str(webencodings.decode(data, webencodings.lookup(label) or default)[0])
 
 
 def insert_first_script(html: str, script: str) -> str:

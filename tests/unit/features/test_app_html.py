@@ -338,3 +338,7 @@ async def test_all_apps_in_use_are_listed_by_title(tmp_path: Path) -> None:
 def test_a_file_that_is_slow_to_decode_is_no_app(filler: bytes) -> None:
     are_apps = [decode_app_html(b"<!doctype html>" + filler * count) is not None for count in (1000, 200_001)]
     assert are_apps == [True, False]
+
+
+def test_one_invalid_byte_does_not_garble_a_stored_app() -> None:
+    assert "Äpfel" in decode_app_html((PAGE % "Äpfel").encode() + b"<!-- \xa9 -->")

@@ -54,6 +54,8 @@ async def test_the_choice_is_remembered_for_one_account_as_far_as_it_settles_the
             (right,) = [encoding for text, encoding in previews.items() if payer in text]
             assert await upload(save_statement(payer), right) == payer
         assert await upload(save_statement("Jürgen", "utf-8")) == "Jürgen"
+        cut_letter = save_statement("Jürgen Groß", "utf-8").replace(b"fee", b"caf\xc3")
+        assert isinstance(await upload(cut_letter), dict)
         assert await upload(save_statement("Doğan")) == "Doğan"
         assert isinstance(await upload(save_statement("Doğan"), place="savings"), dict)
         assert isinstance(await upload(save_statement("Doğan"), ""), dict)
@@ -73,6 +75,9 @@ def test_a_script_names_the_encoding_and_a_person_picks_it(tmp_path: Path, warm_
         refused = ana.moot(*bank)
         assert (refused.code, refused.out) == (1, "")
         assert "--encoding windows-1254: 2025-05-15,Ayşe Yılmaz" in refused.err
+        printed = next(line for line in refused.err.splitlines() if "Ayţe" in line).partition(":")[0].split()
+        assert printed == ["--encoding", "windows-1250,iso-8859-2"]
+        assert "Ayţe" in ana.moot(*bank, *printed).out
         assert ana.moot(*bank, "--encoding", "klingon").code == 2
         assert "Ayþe Yýlmaz" in ana.moot(*bank, "--encoding", "windows-1252").out
         assert "This file was read as windows-1252" in ana.moot(*bank).out
@@ -85,3 +90,21 @@ def test_a_script_names_the_encoding_and_a_person_picks_it(tmp_path: Path, warm_
         assert converse(warm_moot, ana, "propose Fees --file may.csv", "0").code == 1
         assert ana.sign("propose", "Fees", "--file", str(file), "--encoding", TURKISH).code == 0
         assert "Ayşe Yılmaz" in ana.moot("show", "Fees").out
+
+
+@pytest.mark.long
+def test_a_household_with_a_misread_name_is_not_asked_twice(tmp_path: Path) -> None:
+    file = tmp_path / "due.csv"
+    file.write_bytes("household,amount\nYılmaz,50\nMüller,40\n".encode(TURKISH))
+    with run_in_thread(tmp_path / "ana") as node:
+        ana = node.home
+        ana.person("ana")
+        ana.sign("council", "found", "--name", "Mill", "--reason", "few")
+        due = ("year", "due", str(file), "--unit", "EUR")
+        ana.sign(*due, "--encoding", "windows-1252", "--write")
+        refused = ana.moot(*due, "--encoding", TURKISH)
+        assert (refused.code, refused.out) == (1, "")
+        assert "Yılmaz may be the household Yýlmaz" in refused.err
+        assert "€90.00 from 2 households" in ana.moot(*due, "--encoding", TURKISH, "--gone", "Yýlmaz").out
+        file.write_text("household,amount\nYýlmaz,50\nYılmaz,50\n", "utf-8")
+        assert "€140.00 from 3 households" in ana.moot(*due).out

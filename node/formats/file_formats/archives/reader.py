@@ -3,7 +3,6 @@
 They can be exports of Loomio, tables of decisions, documents, and ZIP files with these.
 """
 
-import contextlib
 import gzip
 import re
 import zlib
@@ -20,7 +19,7 @@ from node.formats.file_formats.spreadsheets.html_tables import read_html_rows
 from node.formats.file_formats.spreadsheets.text_tables import parse_rows
 from node.formats.file_formats.spreadsheets.workbook import read_sheets
 from node.formats.file_formats.spreadsheets.zip_files import read_parts
-from node.support.text_decoding import UTF8, EncodingPreview, UnknownEncoding, decode_text
+from node.support.text_decoding import UTF8, EncodingPreview, UnknownEncoding, check_shared_encoding, decode_text
 from node.support.text_files import split_lines
 from node.support.unicode_forms import normalize
 from node.support.white_space import collapse_spaces
@@ -53,7 +52,8 @@ File = tuple[str, bytes]
 class UnknownEncodings(Malformed):
     """Raised if files need a choice of encoding. Each gets its own, since they may come from different computers.
 
-    files: a file's position among the unpacked files -> its name and its previews.
+    files: a file's position among the unpacked files -> its name and its previews. The names in a ZIP have a choice
+        of their own, at the ZIP's position among the given files, counted from -1 downwards.
     """
 
     def __init__(self, files: Mapping[int, tuple[str, Sequence[EncodingPreview]]]) -> None:
@@ -74,7 +74,7 @@ def read_source(files: Sequence[File], encodings: Mapping[int, str] = MappingPro
     """
     source = Source()
     documents = list[tuple[ArchiveEntry, SourceFile]]()
-    parts = list(_unpack_files(files))
+    parts = list(_unpack_files(files, encodings))
     bytes_left = MAX_SOURCE_BYTES
     undecoded = dict[int, tuple[str, Sequence[EncodingPreview]]]()
     for position, (name, data) in enumerate(parts):
@@ -139,13 +139,17 @@ def _choose_title(files: Sequence[File]) -> str:
     return ""
 
 
-def _unpack_files(files: Sequence[File]) -> Iterator[File]:
+def _unpack_files(files: Sequence[File], encodings: Mapping[int, str]) -> Iterator[File]:
     """Yield the files, with gzip files decompressed and ZIP archives replaced by the files in them."""
-    for name, data in files:
+    for number, (name, data) in enumerate(files, 1):
         if data.startswith(b"\x1f\x8b"):
             yield name.removesuffix(".gz"), _decompress(data)
         elif data.startswith(b"PK") and (parts := _list_parts(data)) is not None:
-            yield from _read_zip(data, parts)
+            try:
+                names = _decode_names(parts, encodings.get(-number, UTF8))
+            except UnknownEncoding as error:
+                raise UnknownEncodings({-number: (name, error.previews)}) from None
+            yield from zip(names, _read_zip(data, parts), strict=True)
         else:
             yield name, data
 
@@ -178,24 +182,26 @@ def _list_parts(data: bytes) -> list[ZipInfo] | None:
     return parts
 
 
-def _read_zip(data: bytes, parts: Sequence[ZipInfo]) -> Iterator[File]:
+def _read_zip(data: bytes, parts: Sequence[ZipInfo]) -> Iterator[bytes]:
     try:
         with ZipFile(BytesIO(data)) as archive:
-            contents = read_parts(archive, parts, MAX_SOURCE_BYTES, _build_size_error())
-            yield from ((_get_name(part), content) for part, content in zip(parts, contents, strict=True))
+            yield from read_parts(archive, parts, MAX_SOURCE_BYTES, _build_size_error())
     except ZIP_ERRORS:
         raise Malformed(
             "archive.locked", "The file is damaged, or protected by a password. Save it again without one."
         ) from None
 
 
-def _get_name(part: ZipInfo) -> str:
-    """Return the name of a file in a ZIP. macOS writes names in UTF-8 without setting the flag for it."""
-    name = part.filename
-    if not part.flag_bits & 0x800:
-        with contextlib.suppress(UnicodeError):
-            name = name.encode("cp437").decode()
-    return normalize("NFC", name)
+def _decode_names(parts: Sequence[ZipInfo], encoding: str) -> list[str]:
+    """Return the names of the files in a ZIP, which become titles. Raise as `decode_text` does."""
+    names = [part.filename.encode(UTF8 if _has_unicode_name(part) else "cp437") for part in parts]
+    check_shared_encoding(names, encoding)
+    return [normalize("NFC", decode_text(name, encoding)) for name in names]
+
+
+def _has_unicode_name(part: ZipInfo) -> bool:
+    """Return whether a flag or an extra field gives the name as UTF-8. `zipfile` reads all other names as cp437."""
+    return bool(part.flag_bits & 0x800) or part.filename != part.orig_filename
 
 
 def _is_workbook(name: str, data: bytes) -> bool:

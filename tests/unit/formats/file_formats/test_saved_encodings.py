@@ -123,6 +123,24 @@ def test_each_file_for_an_archive_gets_its_own_choice() -> None:
     assert [entry.posts[0].text for entry in read_source(files, chosen).groups[0].entries] == list(saved)
 
 
+@pytest.mark.parametrize(
+    ("title", "encoding"), [("Протокол", "cp866"), ("Toplantı kararı", "cp857"), ("Møte", "cp850"), ("Møte", UTF8)]
+)
+def test_the_names_in_a_zip_become_titles_with_the_right_letters(title: str, encoding: str) -> None:
+    name = title.encode(encoding)
+    data = BytesIO()
+    with ZipFile(data, "w") as archive:
+        archive.writestr("X" * len(name) + ".txt", "We decided.")
+    files = [("minutes.zip", data.getvalue().replace(b"X" * len(name), name))]
+    chosen = {}
+    if encoding != UTF8:
+        with pytest.raises(UnknownEncodings) as refusal:
+            read_source(files)
+        ((key, (_, previews)),) = refusal.value.files.items()
+        (chosen[key],) = [one.encoding for one in previews if title in one.text]
+    assert [entry.title for entry in read_source(files, chosen).groups[0].entries] == [title]
+
+
 @pytest.mark.parametrize("name", ["", "klingon", "zlib", "unicode_escape", "punycode", "a\0"])
 def test_a_name_that_is_no_encoding_is_refused(name: str) -> None:
     with pytest.raises(Malformed, match="is not a text encoding"):
