@@ -3,8 +3,10 @@
 from collections.abc import Callable, Mapping
 from typing import Any, Final
 
+from node.client.connection import UnknownPath
 from node.client.signer import MemberSigner
 from node.errors import Refused
+from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.terms import TermsAnswer
 from protocol.ids import format_operation_id
 
@@ -18,9 +20,19 @@ def fetch_terms(signer: MemberSigner, id: str) -> TermsAnswer:
 
 
 def fetch_own_key(signer: MemberSigner, version: str) -> str | None:
-    """Return the key of what is attached to a version. None unless the signer has attached all of it."""
-    terms = fetch_terms(signer, version)
+    """Return the key of what is attached to a version. None unless the node says that the signer attached all."""
+    try:
+        terms = fetch_terms(signer, version)
+    except UnknownPath:  # The text is signed by now, so a node that was not restarted must not fail the command.
+        return None
     return terms.attached if terms.authors == [signer.me.membership] else None
+
+
+def fetch_vote_terms(signer: MemberSigner, ballot: BallotAnswer, choice: object) -> TermsAnswer | None:
+    """Return what a vote covers. None unless it is a yes to a ballot's effect."""
+    # The node is asked for every choice, so that it learns nothing about a hidden one.
+    terms = None if ballot.effect is None else fetch_terms(signer, ballot.ballot)
+    return terms if choice in YES_WORDS else None
 
 
 def fetch_effect_terms(signer: MemberSigner, effect: Mapping[str, Any]) -> TermsAnswer | None:

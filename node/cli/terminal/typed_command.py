@@ -1,7 +1,6 @@
 """Repeat the command that a person has typed, with a correction."""
 
 import re
-import shlex
 from collections.abc import Iterator, Sequence
 from typing import Final
 
@@ -18,7 +17,7 @@ _NO_ITEM_OPTIONS: Final = frozenset({"--as", "--council", "--name", "--note", "-
 def repeat_with_span(council: str, span: str) -> str:
     """Return the running command, quoted for a shell, with `--in SPAN` in place of its own duration or deadline.
 
-    council: the value for `-c`. It comes first, so that `name_council` adds none in the middle of a quoted text.
+    council: the value for `-c`.
     """
     return _repeat(["-c", council], _REPLACED_OPTIONS, ["--in", span])
 
@@ -28,15 +27,10 @@ def repeat_with_option(option: str, value: str) -> str:
     return _repeat([], [option], [option, value] if value else [])
 
 
-def repeat_with_flag(flag: str) -> str:
-    """Return the running command, quoted for a shell, with one more option that takes no value."""
-    return _repeat([], [], [flag])
-
-
 def _repeat(first: Sequence[str], replaced: Sequence[str], last: Sequence[str]) -> str:
     """Return the running command without the options `replaced` and their values, between `first` and `last`."""
     words = iter(get_typed_words())
-    kept = ["moot", *first]
+    kept = list(first)
     arguments: list[str] = []
     for word in words:
         if word == "--":
@@ -45,7 +39,7 @@ def _repeat(first: Sequence[str], replaced: Sequence[str], last: Sequence[str]) 
             next(words, None)
         elif word.partition("=")[0] not in replaced:
             kept.append(word)
-    return shlex.join([*kept, *last, *arguments])
+    return format_command([*kept, *last, *arguments])
 
 
 def repeat_with_options(*options: str) -> str:
@@ -58,15 +52,15 @@ def repeat_with_options(*options: str) -> str:
 def repeat_with_word(typed: str, exact: str) -> str | None:
     """Return the running command, quoted for a shell, with `exact` in place of `typed`. None if its place is unclear.
 
-    typed: an argument, or a part of one between separators, as in `ben=2` and `ana,ben`.
+    typed: an argument, or a part of one between separators, as in `ben=2`, `ana,ben` and `--as ben@Mill`.
     """
     words = get_typed_words()
-    pattern = re.compile(rf"(?:^|(?<=[=,:;]))\s*({re.escape(typed)})\s*(?=$|[=,:;])")
+    pattern = re.compile(rf"(?:^|(?<=[=,:;@]))\s*({re.escape(typed)})\s*(?=$|[=,:;])")
     places = [
         (index, owner, match)
         for index, owner in enumerate(list_owners(words))
-        if owner not in _NO_ITEM_OPTIONS
         for match in pattern.finditer(words[index])
+        if owner not in _NO_ITEM_OPTIONS or (owner == "--as" and words[index].endswith(f"@{typed}"))
     ]
     places = [(index, owner, match) for index, owner, match in places if _is_whole_value(match)] or places
     # In `moot ballot open Roof --proposal Roof`, the argument is a new title.

@@ -1,6 +1,6 @@
 """Tell members what a closing of the accounts does, before they agree to the text that carries it."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.account_exports_queries import build_export_items
@@ -14,18 +14,19 @@ from protocol.council.accounting.accounts import is_between_members
 from protocol.council.accounting.book import Book
 from protocol.council.accounting.signed_entry import SignedEntry, get_log_position
 from protocol.council.council import Council
-from protocol.council.operations.accounts import Entry
+from protocol.council.operations.accounts import Close, Entry
 from protocol.council.units import MINUTES
 
 
 def describe_closings(service: CouncilSource, council: Council, version: bytes) -> list[str]:
     """Say that a version would close the accounts, and name each entry that it would confirm. Empty if it would not."""
-    if not council.book.closes(version):
+    closes = council.book.closes(version)
+    if not closes:
         return []
     names = PeopleNames(service, council)
-    entries = _list_confirmed_entries(council.book, version)
+    entries = _list_confirmed_entries(council.book, closes)
     lines = [names.language.gettext("Deciding this closes our accounts for a period.")]
-    if _has_too_many_closings(council.book, version):
+    if len(closes) > MAX_CHECKED_CLOSINGS:
         lines.append(
             names.language.gettext(
                 "Too much is attached to this text to check it. Assume that it confirms every unconfirmed entry. Do not agree; ask for a new proposal."
@@ -35,28 +36,21 @@ def describe_closings(service: CouncilSource, council: Council, version: bytes) 
 
 
 @hooks.list_riders.implement
-def list_riders(council: Council, version: bytes) -> list[hooks.Rider]:
+def list_riders(council: Council, version: bytes, can_apply: Callable[[bytes], bool]) -> list[hooks.Rider]:
     """List a version's closings, of which the first applies."""
-    confirmed = [entry.id for entry in _list_confirmed_entries(council.book, version)]
+    closes = [close for close in council.book.closes(version) if can_apply(close.id)]
+    confirmed = [entry.id for entry in _list_confirmed_entries(council.book, closes)]
     # Only the first carries the entries. They are the same for all, and would be hashed again with each rider.
-    return [
-        hooks.Rider(close.body, () if index else confirmed, close.author)
-        for index, close in enumerate(council.book.closes(version))
-    ]
+    return [hooks.Rider(close.body, () if index else confirmed, close.author) for index, close in enumerate(closes)]
 
 
-def _has_too_many_closings(book: Book, version: bytes) -> bool:
-    return len(book.closes(version)) > MAX_CHECKED_CLOSINGS
-
-
-def _list_confirmed_entries(book: Book, version: bytes) -> list[SignedEntry[Entry]]:
+def _list_confirmed_entries(book: Book, closes: Sequence[SignedEntry[Close]]) -> list[SignedEntry[Entry]]:
     """List the entries that a version's closings would count without the usual confirmations, in log order.
 
     If the closings are too many to check, list all that they could count.
     """
-    closes = book.closes(version)
     ids = {id for close in closes for id in close.body.entries or ()}
-    if _has_too_many_closings(book, version):
+    if len(closes) > MAX_CHECKED_CLOSINGS:
         ids.update(entry.id for entry in book.waiting())
     else:
         # A closing is judged by its own past, from which its author can leave out an objection or a revocation.

@@ -83,8 +83,11 @@ def list_adoption_effects(service: CouncilSource, council: Council, version: byt
 
 
 @function_hook("queries")
-def list_riders(council: Council, version: bytes, /) -> Iterable[Rider]:
-    """List what adopting a version puts into effect, the prevailing one first. If it changes, members read it again."""
+def list_riders(council: Council, version: bytes, can_apply: Callable[[bytes], bool], /) -> Iterable[Rider]:
+    """List what adopting a version puts into effect, the prevailing one first. If it changes, members read it again.
+
+    can_apply: given the id of a rider, returns whether to include it.
+    """
 
 
 @list_hook("queries")

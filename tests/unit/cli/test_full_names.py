@@ -9,6 +9,7 @@ from node.support.name_matching import is_named_in_full
 from node.views.schemas import AgreeingAnswer, CouncilLine, MemberAnswer
 from tests.support.nodes.homes import PASSPHRASE
 from tests.support.nodes.shared_computer import WAIT, found_mill
+from tests.support.nodes.two_computers import start_two_computers
 from tests.walkthroughs.terminal import Step, Terminal
 
 ID = "bafyreicafe2x7kq"
@@ -147,3 +148,20 @@ def test_people_and_commands_that_only_read_keep_short_forms(hall, warm_moot):
     assert "only resembles" in terminal.screen
     terminal.run(Step("moot --as cleo ballot cast Roof yes", ["Sign this? [y/N]: y"]))
     assert "Question: Waterproof the cellar?" in terminal.screen
+
+
+@pytest.mark.long
+def test_a_part_names_no_federation_and_no_seat(tmp_path):
+    with start_two_computers(tmp_path) as valley:
+        valley.mandate("ben")
+        for line in (
+            "--as ana propose --up Seeds --text Beans. --to valley -c Mill",
+            "--as ben@Mil propose Bus --text Daily. -c 'The valley'",
+            "--as ana matter hand-up Roads --parent valley",
+            "--as ana mandate recall ben --parent valley",
+            "--as ana federation leave valley",
+        ):
+            refused = valley.mill.moot(*shlex.split(line), passphrase=PASSPHRASE)
+            assert (refused.code, "only resembles" in refused.err) == (1, True), line
+            done = valley.mill.moot(*shlex.split(refused.err.partition(": moot ")[2]), passphrase=PASSPHRASE)
+            assert done.code == 0, done.err

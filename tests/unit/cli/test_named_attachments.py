@@ -7,7 +7,7 @@ from folkmoot import Person
 
 from node.errors import Refused
 from tests.support.harness.typist import type_line
-from tests.support.nodes.homes import PASSPHRASE
+from tests.support.nodes.homes import PASSPHRASE, Home, run_previous_release
 from tests.support.nodes.shared_computer import found_mill
 from tests.support.nodes.two_computers import WAIT, start_two_computers, wait_until
 
@@ -95,6 +95,35 @@ def test_only_a_yes_in_a_vote_needs_the_key(hall):
     assert ben.vote(ballot, "yes", attached=key) in list_signed(ben)
 
 
+def test_a_closing_that_is_attached_during_a_vote_holds_up_no_script(hall):
+    ben = open_program(hall.home, "ben")
+    cleo = open_program(hall.home, "cleo")
+    plain = ben.propose("A porch", "Of oak.")
+    for text, key in ((plain, None), propose_closing(hall, "A stile")):
+        ballot = ben.open_ballot("Build it?", lasts="1d", adopts=text)
+        cleo.sign("book.close", on=text, balances=bytes([2]) * 32)
+        assert ben.get(f"/terms/{text}")["attached"] not in ("", key)
+        assert ben.vote(ballot, "yes", attached=key) in list_signed(ben)
+
+
+@pytest.mark.long
+def test_a_person_agrees_and_votes_before_the_node_is_restarted(tmp_path):
+    with run_previous_release(tmp_path / "home") as old:
+        old.person("ana")
+        size = ("--template", "working-group", "--min", "1", "--reason", "few")
+        old.found("ana", "--name", "Mill", *size, "--notice", "0", "--discussion", "0")
+        home = Home(old.path)
+        ana = open_program(home, "ana")
+        bench = ana.propose("A bench", "Of larch.")
+        ballot = ana.open_ballot("A shed?", lasts="1d", adopts=ana.propose("A shed", "Of oak."))
+        before = list_signed(ana)
+        refused = home.moot("assent", bench, passphrase=PASSPHRASE)
+        assert ("Restart it" in refused.err, list_signed(ana)) == (True, before)
+        for line in (f"moot vote {ballot} yes", f"moot assent {bench}", "moot propose 'A well' --text Deep. --move"):
+            typed = type_line(home, "ana", line, sign=True)
+            assert typed.end == "done", str(typed)
+
+
 @pytest.mark.long
 def test_a_communes_yes_names_the_closing_on_the_federations_text(tmp_path):
     with start_two_computers(tmp_path, "--endorsement", "more_than:1/2") as valley:
@@ -108,7 +137,10 @@ def test_a_communes_yes_names_the_closing_on_the_federations_text(tmp_path):
         wait_until(valley.mill, lambda: ana.get(f"/terms/{ballot}")["attached"] == key)
         with pytest.raises(Refused, match=key):
             ana.instruct(ballot, "yes")
-        follow_refusal(valley.mill, ana, "--as", "ana", "mandate", "instruct", ballot, "yes", "--reason", "Fine.")
+        follow_refusal(
+            valley.mill, ana, "--as", "ana", "mandate", "instruct", ballot, "yes", "--reason", "Fine. Go, then."
+        )
+        assert "Fine. Go, then." in valley.look("show", valley.motions("instruct")[0]["motion"], "-c", "Mill")
         motion = ana.instruct(ballot, "yes", attached=key)
         follow_refusal(valley.mill, ana, "--as", "cleo", "assent", motion, *WAIT)
 

@@ -17,7 +17,7 @@ def test_a_text_and_its_file_go_up_once(tmp_path):
         valley.mandate("ben")
         assert valley.moot("ana", *up, "--move").code == 2
         assert "Our delegate is asked" in valley.sign("ana", *up, "--text", "We share.", "--attach", str(file)).out
-        assert valley.sign("cleo", *up, "--to", "valley", "--json").json["copy"] is None
+        assert valley.sign("cleo", *up, "--to", "the valley", "--json").json["copy"] is None
         assert "moot propose --up" in valley.mill.moot("--as", "ben").out
         assert "Only a delegate" in valley.no("ana", *up, "--matter", "seeds")
         assert "not handed up anything" in valley.no("ben", *up, "--matter", "seeds")

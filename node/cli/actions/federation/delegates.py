@@ -4,6 +4,7 @@ This finds the person's mandate, and derives the separate device key with which 
 """
 
 from node.cli.terminal.formatting import clean_text, format_time
+from node.cli.terminal.full_names import check_named_in_full
 from node.cli.terminal.selection import council_argument, pick_council
 from node.client import Client
 from node.client.ended_mandates import check_old_copy
@@ -45,6 +46,8 @@ def find_delegation(client: Client, line: CouncilLine, name: str, person: str, s
         _check_mandate_received(client, line, name, person)
     if mandates and not active:
         raise Refused("no-mandate", _explain_ended_mandate(name, line.name, mandates[0]))
+    if active and seat is not None:
+        check_named_in_full(seat, [active[0].council_name], [active[0].council])
     return active[0] if active else None
 
 

@@ -20,7 +20,7 @@ from node.errors import Refused
 from node.formats.parsing.durations import format_duration
 from node.support.name_matching import normalized_name
 from node.support.white_space import collapse_spaces
-from node.views.schemas import CouncilLine, MemberAnswer, ProposalAnswer
+from node.views.schemas import CouncilLine, MemberAnswer, ProposalAnswer, Resolved
 from node.views.schemas.reviews import ReviewAnswer, ReviewQuestion, SecondReading
 from node.views.schemas.seats import ParentAnswer
 from protocol.errors import Malformed
@@ -181,6 +181,14 @@ def find_subject(signer: Signer, parent: ParentAnswer, query: str) -> tuple[byte
             f"{_capitalize(match.words)} is already in force in {parent.name}, so it can no longer be reviewed.",
         )
     return parse_operation(version), match
+
+
+def check_text_named(client: Client, review: ReviewAnswer, about: str) -> None:
+    """Raise `Refused` if a script's `--about` is only a part of the reviewed text's title."""
+    titles: list[str | None] = ["charter"]
+    if review.proposal is not None:
+        titles = [one.title for one in client.get("/v1/resolve", list[Resolved], what=review.subject)]
+    check_named_in_full(about, [review.words, *titles])
 
 
 def find_question(

@@ -56,7 +56,7 @@ def pick_seat(answer: SeatsAnswer, query: str) -> SeatAnswer:
 
     answer: the seats of a council.
     """
-    return _pick_member_council(
+    return _pick_council(
         answer.seats, query, "No council called {} has a seat here. To see those that do: moot seat list"
     )
 
@@ -71,7 +71,7 @@ def pick_application(answer: SeatsAnswer, query: str) -> ApplicationAnswer:
     if chosen := [one for one in answer.applications if one.application == query]:
         return chosen[0]
     ready = {one.council for one in answer.applications if one.belongs}
-    return _pick_member_council(
+    return _pick_council(
         [one for one in answer.applications if not (one.ended_at and one.council in ready)],
         query,
         "No council called {} has asked for a seat. To see those that have: moot seat list",
@@ -126,13 +126,8 @@ def _pick_council(councils: Sequence[_T], query: str, not_found: str) -> _T:
         raise Refused(
             "ambiguous", f"{query!r} matches several councils: {choices}. Enter the first characters of its id."
         )
+    check_named_in_full(query, [matches[0].name], [matches[0].council])
     return matches[0]
-
-
-def _pick_member_council(councils: Sequence[_T], query: str, not_found: str) -> _T:
-    council = _pick_council(councils, query, not_found)
-    check_named_in_full(query, [council.name], [council.council])
-    return council
 
 
 def show_seats(name: str, answer: SeatsAnswer, own: str | None = None) -> None:

@@ -14,12 +14,12 @@ from node.cli.terminal.consent import get_consent
 from node.cli.terminal.dry_run import is_dry_run
 from node.cli.terminal.effect_rows import format_title
 from node.cli.terminal.formatting import indent, one_line, print_notes, short_id
+from node.cli.terminal.full_names import find_named
 from node.cli.terminal.selection import PROPOSAL_KINDS, council_argument, list_represented, pick_operation
 from node.client.motions import plan_assent
 from node.client.terms import fetch_terms
 from node.client.upward_proposals import ask_delegate, fetch_upward_plan, goes_further, read_original, take_up
 from node.errors import Refused
-from node.support.name_matching import find_by_name
 from node.views.schemas import ProposalAnswer
 from node.views.schemas.mandates import MandateAnswer
 from node.views.schemas.seats import SeatsAnswer
@@ -37,7 +37,7 @@ def pick_destination(signer: Signer, query: str | None) -> str:
         known = signer.client.get(f"{signer.path}/destinations", list[DestinationAnswer])
         if query is None or len(known) <= len(seats.parents):
             raise
-    named = find_by_name(known, query, lambda one: [one.name], lambda one: [one.council])
+    named = find_named(known, query, lambda one: [one.name], lambda one: [one.council])
     if len(named) == 1:
         return named[0].council
     if re.fullmatch("b[a-z2-7]{58}", query):
@@ -175,7 +175,7 @@ def _carry(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> tuple[str, st
         return suggestion, f"{words} To propose it there: moot amend {label} --take {short_id(suggestion)}"
     _show_taking_up(delegate, title, text, matter, status.destination_name if goes_further(plan) else None)
     if status.copy is not None and status.state != "taken up" and not goes_further(plan):
-        check_named(delegate, fetch_terms(delegate, status.copy))
+        check_named(delegate, partial(fetch_terms, delegate, status.copy))
         if delegate.asks:
             _confirm_earlier_copy(delegate, status.copy)
     check_copy = partial(check_new_text, delegate, matter=matter) if status.copy is None else None

@@ -4,7 +4,7 @@ A script has no reader, so it has to name the riders with `--attached`.
 """
 
 import shlex
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from functools import partial
 from typing import Any, NoReturn
 
@@ -55,18 +55,21 @@ def confirm_code(signer: Signer, plan: MotionPlan) -> None:
             )
 
 
-def check_named(signer: Signer, terms: TermsAnswer | None, own: str | None = None) -> None:
+def check_named(signer: Signer, fetch: Callable[[], TermsAnswer | None], own: str | None = None) -> None:
     """Raise as `check_terms` does, unless a person reads what a yes covers and has not used `--attached`.
 
+    fetch: asks the node what the yes covers.
     own: the key of what the running command has attached itself.
     """
     if signer.caller.attached is not None or not is_typed_by_person():
-        check_terms(terms, own or signer.caller.attached, lambda key: f"type: {repeat_with_option('--attached', key)}")
+        check_terms(
+            fetch(), own or signer.caller.attached, lambda key: f"type: {repeat_with_option('--attached', key)}"
+        )
 
 
 def check_named_change(signer: Signer, effect: Mapping[str, Any], own: str | None = None) -> None:
     """Do what `check_named` does for the support of a change, which is given as plain data."""
-    check_named(signer, fetch_effect_terms(signer, effect), own)
+    check_named(signer, partial(fetch_effect_terms, signer, effect), own)
 
 
 def confirm_riders(signer: Signer, plan: MotionPlan) -> None:

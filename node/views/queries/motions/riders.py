@@ -8,9 +8,16 @@ from protocol.council.council import Council
 from protocol.ids import digest
 
 
-def list_riders(council: Council, version: bytes) -> list[hooks.Rider]:
-    """List a version's riders, from all features."""
-    return [rider for list_own in hooks.list_riders.functions for rider in list_own(council, version)]
+def list_riders(council: Council, version: bytes, ballot: bytes | None = None) -> list[hooks.Rider]:
+    """List a version's riders, from all features.
+
+    ballot: the vote that would adopt it. Riders that were attached after that began cannot apply, and are left out.
+    """
+
+    def can_apply(rider: bytes) -> bool:
+        return ballot is None or council.dag.builds_on(ballot, [rider])
+
+    return [rider for list_own in hooks.list_riders.functions for rider in list_own(council, version, can_apply)]
 
 
 def compute_riders_key(riders: Sequence[hooks.Rider]) -> str:

@@ -25,11 +25,12 @@ def build_terms(service: CouncilSource, home: Council, id: bytes) -> TermsAnswer
     motion = home.motions.get(id)
     subject = _find_approved(motion.body.effect) if motion is not None and isinstance(motion.body, Move) else id
     visited = set[bytes]()
+    ballot: Ballot | None = None
     while subject is not None and subject not in visited:
         visited.add(subject)
         for council in service.councils.values():
             if subject in council.talk.proposal_of:
-                return _build_text_terms(service, council, subject)
+                return _build_text_terms(service, council, subject, ballot)
         ballots = (one.box.ballots[subject] for one in service.councils.values() if subject in one.box.ballots)
         ballot = next(ballots, None)
         if (missing := _describe_missing(service, home, subject, ballot)) is not None:
@@ -63,10 +64,11 @@ def _describe_missing(service: CouncilSource, home: Council, id: bytes, ballot: 
     return build_relay_notes(service, ballot).missing
 
 
-def _build_text_terms(service: CouncilSource, council: Council, version: bytes) -> TermsAnswer:
+def _build_text_terms(service: CouncilSource, council: Council, version: bytes, ballot: Ballot | None) -> TermsAnswer:
     body = council.talk.proposals[council.talk.proposal_of[version]].versions[version].body
     _, is_arriving = load_text(service, council.id, version, body.text)
-    riders = list_riders(council, version)
+    is_adopting = ballot is not None and ballot.council == council.id and not ballot.endorsing
+    riders = list_riders(council, version, ballot.id if ballot is not None and is_adopting else None)
     return TermsAnswer(
         attached=compute_riders_key(riders),
         words=list_effects(service, council, version) if riders else [],
