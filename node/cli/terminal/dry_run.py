@@ -52,6 +52,12 @@ def is_dry_run() -> bool:
     return get_plan() is not None
 
 
+def is_planned(id: str) -> bool:
+    """Return whether `id` stands for an operation of this dry run, which the node does not know."""
+    plan = get_plan()
+    return plan is not None and id in plan.operations
+
+
 def skip_in_dry_run(action: str) -> bool:
     """Return whether this is a dry run. If it is, add `action`, such as `create a key for ana`, to its plan."""
     if (plan := get_plan()) is not None and action not in plan.also:

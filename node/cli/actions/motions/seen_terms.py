@@ -11,7 +11,7 @@ from typing import Any, NoReturn
 from node.cli.actions.discussion.version_output import fetch_changes
 from node.cli.actions.signing import Signer
 from node.cli.terminal.consent import ShownEffect, get_consent, is_typed_by_person
-from node.cli.terminal.dry_run import is_dry_run
+from node.cli.terminal.dry_run import is_dry_run, is_planned
 from node.cli.terminal.formatting import print_notes
 from node.cli.terminal.typed_command import repeat_with_option
 from node.client.motions import MotionPlan, fetch_assent_steps
@@ -69,6 +69,8 @@ def check_named(signer: Signer, fetch: Callable[[], TermsAnswer | None], own: st
 
 def check_named_change(signer: Signer, effect: Mapping[str, Any], own: str | None = None) -> None:
     """Do what `check_named` does for the support of a change, which is given as plain data."""
+    if effect["kind"] == "adopt" and is_planned(format_operation_id(bytes.fromhex(effect["version"]))):
+        return
     check_named(signer, partial(fetch_effect_terms, signer, effect), own)
 
 
@@ -92,6 +94,8 @@ def confirm_riders(signer: Signer, plan: MotionPlan) -> None:
 
 def check_new_text(signer: Signer, version: str, matter: str) -> None:
     """Raise `Refused` if someone else has attached a rider to a text that the command has just made."""
+    if is_planned(version):
+        return
     if not is_typed_by_person():
         terms = fetch_terms(signer, version)
         check_terms(terms, fetch_own_key(signer, version), partial(_advise_adoption, signer, version, matter))
