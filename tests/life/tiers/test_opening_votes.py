@@ -307,9 +307,7 @@ async def test_a_script_can_answer_before_the_tellers_have_asked_and_later_deleg
     assert sorted(later.votes.values()) == ["no", "no", "yes", "yes"]
 
 
-async def test_an_assent_that_only_approves_the_delegates_answer_warns_and_names_a_command_that_gives_it(
-    tmp_path, capsys
-):
+async def test_an_assent_that_approves_the_delegates_answer_also_gives_that_answer(tmp_path):
     async with open_region(tmp_path, sizes=(9, 3, 3, 3)) as region:
         region.service = region.hall.node.service
         region.mill = mill = region.communes[0]
@@ -321,8 +319,6 @@ async def test_an_assent_that_only_approves_the_delegates_answer_warns_and_names
 
         def act(_):
             run_moot("assent", format_operation_id(motion), "-c", mill.id)
-            assert list_own_answers(region, member, vote) == []
-            run_moot(*capsys.readouterr().err.partition("To do both: moot ")[2].split()[:5])
 
         await use_api(region, member, act)
         assert list_own_answers(region, member, vote) == ["no"]
