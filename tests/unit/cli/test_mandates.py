@@ -113,10 +113,10 @@ def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(
     valley.sign("cleo", *advice.replace("yes | no | abstain", "no").split(), "--dry-run")
     for council in (), ("-c", "mill"):
         assert "moot mandate instruct" in valley.no("cleo", "vote", "Buy the bus?", "no", *council)
-    valley.sign("vera", "ballot", "cast", "Buy", "yes", "-c", "valley")
-    valley.sign("ben", "ballot", "cast", "Buy", "no", "-c", "valley")
+    valley.sign("vera", "ballot", "cast", "Buy the bus?", "yes", "-c", "valley")
+    valley.sign("ben", "ballot", "cast", "Buy the bus?", "no", "-c", "valley")
     assert valley.stands("Buy the bus?") == ["ben was free to choose, and voted no"]
-    valley.decide("mandate", "instruct", "Buy", "yes")
+    valley.decide("mandate", "instruct", "Buy the bus?", "yes")
     wait_until(
         valley.mill, lambda: valley.stands("Buy the bus?")[0] == "instructed to vote yes, which counts as its vote"
     )
@@ -135,17 +135,19 @@ def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(
         assert "voted no, which has no effect." in shown
     checked = valley.look("mandate", "check")
     assert "Mill in The valley:  Buy the bus?, over\n    instructed to vote yes, which counts as its vote\n" in checked
-    assert "The valley takes no more answers, so it is too late" in valley.no("ana", "mandate", "instruct", "Buy", "no")
+    assert "The valley takes no more answers, so it is too late" in valley.no(
+        "ana", "mandate", "instruct", "Buy the bus?", "no"
+    )
 
 
 def test_a_delegate_recalled_during_a_ballot_is_replaced_by_the_alternate(valley: TwoComputers) -> None:
     valley.mandate("ben", "cleo")
     valley.asks("Which colour?", "--option", "Red", "--option", "Green", "--rule", "approval")
-    valley.sign("ben", "ballot", "cast", "Which", "Red", "-c", "valley")
+    valley.sign("ben", "ballot", "cast", "Which colour?", "Red", "-c", "valley")
     valley.decide("mandate", "recall", "ben", "--reason", "He did not do as he was told.")
     valley.heard()
     assert "ben no longer represents Mill in The valley" in valley.no(
-        "ben", "ballot", "cast", "Which", "Red", "-c", "valley"
+        "ben", "ballot", "cast", "Which colour?", "Red", "-c", "valley"
     )
     wait_until(
         valley.mill,
@@ -159,7 +161,7 @@ def test_a_delegate_recalled_during_a_ballot_is_replaced_by_the_alternate(valley
     rows = valley.look("ballot", "list", "-c", "mill").splitlines()
     assert all(row.startswith("bafyrei") for row in rows)
     assert any("Which colour?" in row and row.endswith("  in the common council The valley") for row in rows)
-    valley.sign("cleo", "ballot", "cast", "Which", "Green", "-c", "valley")
+    valley.sign("cleo", "ballot", "cast", "Which colour?", "Green", "-c", "valley")
     assert "You have taken over" not in valley.mill.moot().out
     answer = valley.final("Which")
     assert answer["result"]["elected"] == ["Green"]
