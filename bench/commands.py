@@ -37,7 +37,7 @@ _ASKING: Final = (
 _SIGNING: Final = (
     "comment Bench --text 'Comment {n}'",
     "propose 'Idea {n}' --text 'Text {n}'",
-    "ballot cast Paint {vote}",
+    "ballot cast 'Paint the door?' {vote}",
 )
 _ROUNDS: Final = 11
 _MOOT: Final = (sys.executable, "-c", "from _folkmoot_names import main; main()")
