@@ -116,11 +116,15 @@ def test_a_wrong_signature_is_refused_as_a_stranger(hall: RunningHall) -> None:
 
 def test_strangers_page_polls_with_backoff(phones: Phones, hall: RunningHall) -> None:
     phone = phones.new()
-    # This script makes timers fire at once, and records how long the page would have waited.
+    # This script makes timers fire at once, and records how long the page would have waited. A request's time
+    # limit of 60 seconds keeps its length.
     phone.add_init_script("""
         const [later, pauses] = [setTimeout, []];
         self.waited = new Promise((done) => {
-          self.setTimeout = (then, pause) => (pauses.push(pause) < 20 ? later(then) : done(pauses));
+          self.setTimeout = (then, pause) => {
+            if (Math.round(pause / 1000) === 60) return later(then, pause);
+            return pauses.push(pause) < 20 ? later(then) : done(pauses);
+          };
         });
     """)
     phone.goto(f"{hall.url}/open")

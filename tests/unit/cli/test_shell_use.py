@@ -137,7 +137,7 @@ def test_titles_councils_and_people_are_completed(home: Home, tmp_path: Path) ->
     assert complete(home, "moot show --council=o") == ["--council=Old barn"]
     assert complete(home, "moot --as ") == complete(home, "moot remove a") == ["ana"]
     assert complete(home, "moot ballot vote Tea --as a") == ["ana"]
-    assert complete(home, "moot ballot cast Tea --a") == ["--as"]
+    assert complete(home, "moot ballot cast Tea --a") == ["--attached", "--as"]
     assert complete(Home(tmp_path), "moot show ") == []
 
 
