@@ -9,6 +9,7 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
+from protocol.log.operation import decode_envelope
 from tests.support.harness.releases import extract_release
 from tests.support.nodes.node_processes import ROOT
 
@@ -40,7 +41,12 @@ def save_book(folder: Path, seed: int, history: History, co_op: CoOp) -> None:
 
 def check_book(file: Path) -> dict[str, str]:
     """Import a saved year's files again, and return the broken laws."""
+    # Earlier releases also load this module, and lack this name.
+    from tests.support.councils.small_councils import default_rules
+
     book = json.loads(file.read_text())
-    co_op = CoOp({})
+    founding = decode_envelope(bytes.fromhex(book["log"][0])).operation
+    with default_rules(founding.body["charter"]["rules"][-1]):
+        co_op = CoOp({})
     co_op.load_log(book["log"])
     return dict(import_again(invent_history(book["seed"], book["habits"]), co_op))
