@@ -19,6 +19,7 @@ def test_page_script_has_at_most_75_kb(code):
 def test_shrinking_drops_comments_and_indentation():
     source = "// Add `one.\n/** @type {A} */\nif (a) {  // the hall's rule\n  add(1);  // once, for now\n}"
     assert shrink_script(source) == "if (a) {\nadd(1);\n}"
+    assert shrink_script("const a = /** @type {A[]} */ (b);") == "const a = (b);"
     assert shrink_script("/**\n * Run it.\n *\n */\nrun();") == "run();"
 
 
