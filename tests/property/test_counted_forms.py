@@ -18,15 +18,21 @@ from tests.support.harness.repetitions import repetitions
 pytestmark = pytest.mark.slow
 
 
-def count_forms(options: Sequence[str], several: float, forms: int) -> int:
-    """Check the totals of random forms, and return how many were not refused."""
+def count_forms(options: Sequence[str], several: float, forms: int, *, answers: bool = False) -> int:
+    """Check the totals of random forms, and return how many were not refused.
+
+    answers: whether to add `--separator comma` if a refusal names it.
+    """
     counted = 0
     for seed in range(forms):
         text, expected = build_form(Random(seed), options, several)
+        rows = parse_rows(text.splitlines())
         try:
-            file = read_table(parse_rows(text.splitlines()), ballots="approvals")
-        except Malformed:
-            continue
+            file = read_table(rows, ballots="approvals")
+        except Malformed as refusal:
+            if not answers or "--separator comma" not in refusal.message:
+                continue
+            file = read_table(rows, ballots="approvals", separator="comma")
         (election,) = file.elections
         assert isinstance(election, ApprovalElection)
         totals = Counter(election.candidates[number] for _, ticks in election.ballots for number in ticks)
@@ -37,7 +43,7 @@ def count_forms(options: Sequence[str], several: float, forms: int) -> int:
 
 @pytest.mark.parametrize("several", [0.2, 0.4, 0.7])
 def test_nearly_all_forms_without_commas_in_options_are_counted(several: float) -> None:
-    assert count_forms(PLAIN_OPTIONS, several, 300) >= 285
+    assert count_forms(PLAIN_OPTIONS, several, 300, answers=True) >= 285
 
 
 @pytest.mark.parametrize("several", [0, 0.2, 0.7])
@@ -55,9 +61,9 @@ ADVISED_OPTIONS = (
 )
 
 
-def count_cells(cells: list[str]) -> Counter[str]:
+def count_cells(cells: list[str], separator=None) -> Counter[str]:
     rows = [(line, [cell]) for line, cell in enumerate(["Which?", *cells], 1)]
-    (election,) = read_table(rows, question="Which", ballots="approvals").elections
+    (election,) = read_table(rows, question="Which", ballots="approvals", separator=separator).elections
     assert isinstance(election, ApprovalElection)
     return Counter(election.candidates[number] for _, ticks in election.ballots for number in ticks)
 
@@ -69,6 +75,9 @@ def follow_advice(cells: list[str], votes: list[list[str]]) -> Counter[str]:
             return count_cells(cells)
         except Malformed as refusal:
             message = refusal.message
+        if all(";" in cell or len(vote) == 1 for cell, vote in zip(cells, votes, strict=True)):
+            assert "--separator semicolon" in message
+            return count_cells(cells, "semicolon")
         named = re.search("'(.+?)…?' may be one name or two", message)
         assert named, message
         rows = [row for row, cell in enumerate(cells) if named[1] in cell and not cell.endswith(";")]

@@ -32,8 +32,9 @@ _EQUALITY_SIGN = re.compile(r"[/=&+\n]")
 """The signs that people write between two names that share a place."""
 _SEPARATORS = (">", ";", "\n", "|", ",", "/")
 _LIST_SIGN = re.compile(r"[;,\n]")
-_FORM_SEMICOLON = re.compile(r";\S|[A-Z][^;]*; [a-z]")
-"""A semicolon that no one types between two names: without a space after it, or within a sentence."""
+_FORM_SEMICOLON = re.compile(r";\S")
+"""A semicolon that no one types between two names: without a space after it."""
+_SENTENCE_SEMICOLON = re.compile(r"[A-Z][^;]*; [a-z]")
 _OTHER_SEPARATOR = re.compile(r"[;\n|]")
 _SIGNS_IN_NAMES = {">": re.compile(f"{_ARROW.pattern}|>"), "|": re.compile(r"\|"), "/": re.compile("/")}
 """The separators, besides the comma, that also occur within names."""
@@ -289,7 +290,11 @@ def _choose_separator(votes: Sequence[BallotRow], wanted: BallotKind | None, *, 
 def _list_saved_lists(filled: list[tuple[int, str]]) -> list[tuple[int, str]]:
     """Return the cells that end with a semicolon if a form wrote them, and none if the user may have corrected them."""
     closed = [(line, cell) for line, cell in filled if cell.endswith(";")]
-    return closed if any(_FORM_SEMICOLON.search(cell) for _, cell in closed) else []
+    if any(_FORM_SEMICOLON.search(cell) for _, cell in closed):
+        return closed
+    # A form ends every cell in this way, and a user only those that were refused.
+    is_saved = len(closed) == len(filled) and any(_SENTENCE_SEMICOLON.search(cell) for _, cell in closed)
+    return closed if is_saved else []
 
 
 def _check_arrows(filled: list[tuple[int, str]], cells: list[str]) -> None:
