@@ -239,7 +239,7 @@ def test_minutes_are_those_of_the_assembly_that_voted(tmp_path: Path) -> None:
     with run_in_thread(tmp_path):
         done = home.moot("minutes", "assembly", "--json")
         assert "is unconfirmed" in home.moot("minutes", unconfirmed).out
-        assert "not confirmed in time" in json.loads(home.moot("minutes", unconfirmed, "--json").out)["outcome"]
+        assert "is unconfirmed" in json.loads(home.moot("minutes", unconfirmed, "--json").out)["outcome"]
     assert json.loads(done.out)["assembly"]["line"]["assembly"] == format_operation_id(held)
 
 
