@@ -44,9 +44,7 @@ def _repeat(first: Sequence[str], replaced: Sequence[str], last: Sequence[str]) 
 
 def repeat_with_options(*options: str) -> str:
     """Return the running command, quoted for a shell, with more options."""
-    words = get_typed_words()
-    end = words.index("--") if "--" in words else len(words)
-    return format_command([*words[:end], *options, *words[end:]])
+    return _repeat([], [], options)
 
 
 def repeat_with_word(typed: str, exact: str) -> str | None:
