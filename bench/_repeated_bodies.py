@@ -266,6 +266,7 @@ _KINDS: Final[dict[str, _Body]] = {
     "book.receipt": _on("book.entry", files=["Paid."]),
     "book.mark": lambda r: {"marks": [[r.last("book.entry"), seed("mark", r.number)]]},
     "book.close": _on("proposal.open", balances=_ID),
+    "book.until": _fixed(day=_EUROS["day"]),
     "book.even": lambda r: {**_EUROS, "gives": [[r.member, r.other, 5]]},
     "book.gift": _fixed(),
     "rota.task": lambda r: {"task": f"Task {r.number}", "days": [1]},

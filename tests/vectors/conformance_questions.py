@@ -58,6 +58,7 @@ def list_questions() -> list[Question]:
         *_ask_about_bodies(5, _load_vector("shapes-resume")),
         *_ask_about_bodies(5, _load_vector("shapes-pass")),
         *_ask_about_bodies(5, _load_vector("shapes-plan")),
+        *_ask_about_bodies(5, _load_vector("shapes-until")),
         *_ask_about_bodies(18, _load_vector("shapes-assembly")),
         *_ask_about_bodies(18, _load_vector("shapes-convene")),
         *_ask_about_charters(6, _load_vector("charter")),

@@ -92,6 +92,7 @@ from tests.vectors.operation_bodies import (
     pass_bodies_vector,
     plan_bodies_vector,
     resume_bodies_vector,
+    until_bodies_vector,
 )
 from tests.vectors.operations_without_effect import invalid_ballots, invalid_secret_ballots, refused_openings
 from tests.vectors.orders import orders_history
@@ -527,7 +528,7 @@ def build_files() -> dict[str, str]:
         "council": council_vector, "tickets": tickets_vector, "tickets-door": door_tickets_vector, "seats": light_clients_vector, "federation": federation_vector, "federation-ballot": instructions_vector, "federation-endorsement": endorsement_vector, "federation-check": reviews_vector, "counting": counting_vector, "counting-lots": long_lots_vector, "bundles": bundles_vector,
         "traces": traces_vector, "papers": carried_texts_vector, "shapes": bodies_vector, "secret": secret_ballot_vector, "units": currencies_vector, "council-book": accounts_vector, "council-silence": unconfirmed_vector, "council-refused": refusals_vector, "council-programs": programs_vector, "foundings": foundings_vector, "frames": frames_vector,
         "council-ballot-rules": ballot_rules_vector, "council-secret-rules": secret_rules_vector, "council-epoch-rules": epoch_rules_vector, "council-order-rules": order_rules_vector, "council-group": group_rules_vector,
-        "shapes-draft": draft_bodies_vector, "shapes-resume": resume_bodies_vector, "shapes-pass": pass_bodies_vector, "shapes-plan": plan_bodies_vector, "federation-passes": passes_vector, "shapes-convene": convene_bodies_vector, "shapes-assembly": assembly_bodies_vector, "charter-assembly": assembly_charters, "certificates-assembly": assembly_certificates,
+        "shapes-draft": draft_bodies_vector, "shapes-resume": resume_bodies_vector, "shapes-pass": pass_bodies_vector, "shapes-plan": plan_bodies_vector, "shapes-until": until_bodies_vector, "federation-passes": passes_vector, "shapes-convene": convene_bodies_vector, "shapes-assembly": assembly_bodies_vector, "charter-assembly": assembly_charters, "certificates-assembly": assembly_certificates,
         "certificates-door": door_certificates_vector, "certificates-door-forged": forged_certificates_vector, "traces-door": door_traces_vector, "traces-door-forged": forged_traces_vector,
         "certificates-door-assembly": door_assemblies_vector, "certificates-door-edges": recount_edges_vector, "traces-door-edges": trace_edges_vector, "traces-answers": answer_traces_vector, "traces-leads": lead_traces_vector,
     }  # fmt: skip
@@ -552,6 +553,7 @@ def _build_selected_files(prefixes: tuple[str, ...]) -> dict[str, str]:
         "shapes-resume": resume_bodies_vector,
         "shapes-pass": pass_bodies_vector,
         "shapes-plan": plan_bodies_vector,
+        "shapes-until": until_bodies_vector,
         "federation-passes": passes_vector,
         "tickets-door": door_tickets_vector,
         "certificates-door": door_certificates_vector,

@@ -24,6 +24,7 @@ __all__ = [
     "pass_bodies_vector",
     "plan_bodies_vector",
     "resume_bodies_vector",
+    "until_bodies_vector",
 ]
 
 _MAX_LENGTH: Final = 300
@@ -82,10 +83,18 @@ def resume_bodies_vector() -> dict[str, Any]:
     }
 
 
+def until_bodies_vector() -> dict[str, Any]:
+    """Return the vector of bodies, as `bodies_vector` does, for `book.until`."""
+    return {
+        "what": "Bodies of `book.until` (chapter 5), as in `shapes.json`.",
+        "kinds": {"book.until": _build_cases(OPERATION_KINDS["book.until"])},
+    }
+
+
 def bodies_vector() -> dict[str, Any]:
     """Return a valid body for each kind of operation and effect, and which other field values it accepts.
 
-    The kinds of chapter 18, anchors, passes, plans, `resume` and `talk.draft` have files of their own.
+    The kinds of chapter 18, anchors, passes, plans, `resume`, `talk.draft` and `book.until` have files of their own.
     """
     effects = {
         f"effect {struct.__struct_config__.tag}": struct
@@ -95,7 +104,7 @@ def bodies_vector() -> dict[str, Any]:
     kinds = {
         kind: struct
         for kind, struct in OPERATION_KINDS.items()
-        if kind not in (*ASSEMBLY_KINDS, *PLAN_KINDS, "talk.draft", "talk.about", "talk.pass")
+        if kind not in (*ASSEMBLY_KINDS, *PLAN_KINDS, "talk.draft", "talk.about", "talk.pass", "book.until")
     }
     return {
         "what": "Bodies (chapters 5, 10, 15, 17): for each kind one that fits, and fields with another value, which then fits or not; without a value the field is left out. `effect KIND` is what a motion can ask for. `{times, of}` is a byte string, a text or a list of so many times the same.",

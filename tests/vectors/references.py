@@ -13,7 +13,7 @@ from tests.support.councils.small_councils import small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, FOUR_TELLERS, Signer, adoption_effect, office_effect
 from tests.vectors.secret_ballot_rules import SecretCases
 
-__all__ = ["draft_references_vector", "references_vector", "suggestion_references_vector"]
+__all__ = ["draft_references_vector", "last_days_vector", "references_vector", "suggestion_references_vector"]
 
 _ONE, _TWO, _THREE, _FOUR = FOUR_TELLERS
 _SEEDS = {who.device(): who.device_seed() for who in (ADA, BEN, CYD, DAN)} | {one.key: one.seed for one in FOUR_TELLERS}
@@ -143,6 +143,22 @@ def draft_references_vector() -> dict[str, Any]:
     cases.start()
     cases.refer(BEN, "talk.draft", {"draft": True}, on=cases.proposal(BEN))
     return cases.vector("The same as `rules-references.json`, for drafts (chapter 5).")
+
+
+def last_days_vector() -> dict[str, Any]:
+    """Return the vector of `book.until`, which has an effect only if a member signs a day that exists."""
+    charter = small_charter(tellers="4", rules=["folkmoot/5", "folkmoot/secret/1"])
+    cases = _ReferenceCases(charter=charter, tellers=FOUR_TELLERS)
+    cases.start()
+    until = cases.write(BEN, "book.until", {"day": "2026-12-31"})
+    cases.copy(until, "5: the day of book.until is a leap day", [until], valid=True, day="2024-02-29")
+    cases.copy(until, "5: the day of book.until is in the future", [until], valid=True, day="9999-12-31")
+    cases.copy(until, "5: the day of book.until does not exist", [until], day="2026-02-29")
+    cases.copy(until, "5: book.until with an unknown field", [until], more=1)
+    by_teller = cases.draft(_ONE.seed, "book.until", {"day": "2026-12-31"}, deps=(until,))
+    cases.insert(by_teller)
+    cases.broken[by_teller.operation.id] = "5: book.until by a teller"
+    return cases.vector("The last day of a report (chapter 5): operations with and without an effect.")
 
 
 def _add_motion_cases(cases: _ReferenceCases) -> None:

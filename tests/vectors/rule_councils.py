@@ -55,7 +55,12 @@ from tests.vectors.limits import (
 from tests.vectors.newer_rules import newer_rules_vector
 from tests.vectors.opening_rules import opening_rules_vector
 from tests.vectors.record_rules import record_rules_vector
-from tests.vectors.references import draft_references_vector, references_vector, suggestion_references_vector
+from tests.vectors.references import (
+    draft_references_vector,
+    last_days_vector,
+    references_vector,
+    suggestion_references_vector,
+)
 from tests.vectors.resumed_seats import resume_older_vector, resume_vector, resume_votes_vector
 from tests.vectors.rider_rules import riders_assembly_vector, riders_vector
 from tests.vectors.sealed_vote_rules import sealed_vote_rules_vector
@@ -150,6 +155,7 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-terms-older": terms_older_vector,
     "rules-book-twins": twin_entries_vector,
     "rules-book-older": older_book_vector,
+    "rules-book-until": last_days_vector,
     "limits-members": large_council_vector,
     "limits-promise": uncounted_ballot_vector,
     "limits-room": full_epoch_v1_vector,

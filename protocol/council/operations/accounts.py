@@ -21,6 +21,7 @@ __all__ = [
     "Payment",
     "Receipt",
     "Sign",
+    "Until",
 ]
 
 _MAX_AMOUNT: Final = (1 << 53) - 1
@@ -125,6 +126,15 @@ class Close(Body, frozen=True, gc=False):
     entries: Annotated[list[Bytes32], msgspec.Meta(min_length=1, max_length=60)] | None = None
 
 
+class Until(Body, frozen=True, gc=False):
+    """`book.until`: the last day of a financial report. It changes no balance, and no closed period.
+
+    The report is the version of a proposal that the same device builds directly on this operation.
+    """
+
+    day: Day
+
+
 class Even(Body, frozen=True, gc=False):
     """`book.even`: a settlement plan that a member saved: the few payments that would settle all debts between members.
 
@@ -156,7 +166,7 @@ class EntriesSeen(Body, frozen=True, gc=False):
     at: Time
 
 
-AccountingBody = Entry | Sign | Bill | Receipt | Mark | Close | Even | Gift | EntriesSeen
+AccountingBody = Entry | Sign | Bill | Receipt | Mark | Close | Until | Even | Gift | EntriesSeen
 
 ACCOUNTING_KINDS: Final[dict[str, type[AccountingBody]]] = {
     "book.entry": Entry,
@@ -165,6 +175,7 @@ ACCOUNTING_KINDS: Final[dict[str, type[AccountingBody]]] = {
     "book.receipt": Receipt,
     "book.mark": Mark,
     "book.close": Close,
+    "book.until": Until,
     "book.even": Even,
     "book.gift": Gift,
     "teller.entries": EntriesSeen,

@@ -19,7 +19,7 @@ export class Book {
   }
 
   static judges(kind) {
-    return /^book\.(entry|sign|bill|receipt|mark|close|even|gift)$|^teller\.entries$/.test(kind);
+    return /^book\.(entry|sign|bill|receipt|mark|close|until|even|gift)$|^teller\.entries$/.test(kind);
   }
 
   /** Record an operation. Return the name of the rule that denies it an effect, or null. */

@@ -131,6 +131,7 @@ BODIES: list[tuple[str, dict[str, Any]]] = [
     ("book.receipt", {"on": ID, "files": [0]}),
     ("book.mark", {"marks": [[ID, ID]]}),
     ("book.close", {"on": ID, "balances": ID, "after": ID, "entries": [ID]}),
+    ("book.until", {"day": "2027-12-31"}),
     ("book.gift", {}),
     ("teller.entries", {"entries": [ID], "at": 1}),
     ("book.even", {"day": "2027-03-01", "unit": "EUR", "gives": [[ID, ID, 1]]}),
