@@ -1,6 +1,7 @@
 """Bank statements in simulated communes: the treasurer assigns payments, corrects them, and closes the year."""
 
 from collections.abc import Iterator, Mapping
+from datetime import timedelta
 from typing import ClassVar
 
 from node.errors import Refused
@@ -66,7 +67,14 @@ def undo(c: Commune, who: str, on: bytes, how: int) -> None:
 
 def close_year(c: Commune, who: str, _: bytes, how: int) -> bytes:
     """proposes the yearly report, which closes the accounts"""
-    proposal = c.say(who, "proposal.open", {"title": 0, "text": 1}, texts=("Our year", "It was good."))
+    # Older programs name no last day. Yesterday leaves today's entries to the next report.
+    last_day = (None, str(c.day), str(c.day - timedelta(days=1)))[how % 3]
+    try:
+        build_closing(c.shelf, c.council, last_day, c.day)
+    except Refused as why:
+        raise ImpossibleAction(str(why)) from why
+    dated = [] if last_day is None else [c.say(who, "book.until", {"day": last_day})]
+    proposal = c.say(who, "proposal.open", {"title": 0, "text": 1}, *dated, texts=("Our year", "It was good."))
     closing = build_closing(c.shelf, c.council)
     after = {} if closing.after is None else {"after": parse_operation_id(closing.after)}
     c.say(who, "book.close", {"on": proposal, "balances": bytes.fromhex(closing.balances), **after}, proposal)
@@ -81,6 +89,7 @@ class BankFeature(Feature):
     usual = (
         "Ada office Ben; Cyd agree 1; Ben agree 1; Ben read_file - 0; Ben read_file - 0; Ben put_right 4; Ben read_file - 1",
         "Ada pay; Ben yes 1; Ada close_year; Ben agree 3; Cyd agree 3; Cyd yes 1",
+        "Ada read_file - 0; Ada a_day; Ada close_year - 2; Ben agree 3; Cyd agree 3; Ada put_right 1; Ada read_file - 0; Ada close_year - 1; Ben agree 8; Cyd agree 8",
     )
     back: ClassVar[Mapping[Deed, Deed]] = {read_file: undo, close_year: take_back}
 

@@ -10,6 +10,7 @@ from node.features.money.queries import build_money
 from node.features.order.queries import list_orders
 from node.features.rota.queries import build_rota, find_next_start, list_own_shifts
 from node.features.till.queries import build_common_fund
+from node.features.year.last_days_queries import list_adopted_reports
 from node.features.year.queries import get_period_sums, list_months
 from node.views.messages.people import PeopleNames
 from protocol.council.household.rota_draft import prepare_rota_draft
@@ -28,6 +29,7 @@ def find_unequal_sums(c: Commune) -> Iterator[str]:
     yield from _check_year(c, names)
     yield from find_wrong_money(c, names)
     yield from _check_months(c, names)
+    yield from _check_last_day(c, names)
     yield from _check_orders(c)
     yield from _check_shifts(c, names)
     yield from _check_settlement_plan(c)
@@ -84,6 +86,18 @@ def _check_months(c: Commune, names: PeopleNames) -> Iterator[str]:
                 if previous_end is not None and sums.start != previous_end:
                     yield f"a month begins with {sums.start}, and the one before ended with {previous_end}"
                 previous_end = sums.end
+
+
+def _check_last_day(c: Commune, names: PeopleNames) -> Iterator[str]:
+    """Check that the next report begins with the balance of the previous one's last day, unless cash was counted."""
+    last_day = list_adopted_reports(c.council).last_day
+    if last_day is None or any(one.body.heading == "count" for one in c.council.book.entries()):
+        return
+    for unit in filter(is_money, c.council.book.units()):
+        end = get_period_sums(c.shelf, c.council, names, unit, "1000-01-01", last_day).end
+        start = get_period_sums(c.shelf, c.council, names, unit, None).start
+        if start != end:
+            yield f"a report begins with {start}, and the one before ended with {end}"
 
 
 def _check_orders(c: Commune) -> Iterator[str]:

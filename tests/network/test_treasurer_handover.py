@@ -5,7 +5,9 @@ from typing import TypeVar
 
 import pytest
 
+from node.cli.terminal.formatting import now_ms
 from node.features.accounts.schemas import ClosingAnswer, YearAnswer
+from node.formats.parsing.dates import today
 from node.views.schemas import CouncilLine
 from node.views.schemas.maintenance import HeadsAnswer
 from tests.support.nodes.homes import PATIENCE, Home, two_members
@@ -22,8 +24,8 @@ def build_bank_file(month: int) -> str:
     rows = []
     for number in (month - 1, month):
         if number:
-            rows += [f"03.{number:02}.2027;P. {home[-1]};{home} month {number};50,00;EUR" for home in HOMES]
-            rows.append(f"14.{number:02}.2027;Sure Insurance;policy;-{30 + number},00;EUR")
+            rows += [f"03.{number:02}.2026;P. {home[-1]};{home} month {number};50,00;EUR" for home in HOMES]
+            rows.append(f"14.{number:02}.2026;Sure Insurance;policy;-{30 + number},00;EUR")
     return HEAD + "\n".join(rows) + "\n"
 
 
@@ -46,7 +48,7 @@ def test_treasurer_imports_payments_closes_the_year_and_hands_over(tmp_path: Pat
         sums = query_council(ana, YearAnswer, "year")
         assert (sums.start, sums.end, sums.owed, sums.owing) == (0, 4 * 15000 - 13000, 0, 0)
 
-        closed = ana.sign("year", "close", "Spring 2027", "--json").json
+        closed = ana.sign("year", "close", "Spring 2027", "--until", today(now_ms()).isoformat(), "--json").json
         assert closed["entries"] == 4 + 4 * 4
         ana.sign("assent", closed["proposal"], "--attached", closed["attached"])
         assert ben.moot("show", closed["proposal"], "--wait", "moved", "--seconds", PATIENCE).code == 0

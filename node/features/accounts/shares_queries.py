@@ -4,7 +4,7 @@ In the log, a payment for shares is a loan to the fund with the heading `SHARES_
 """
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from typing import Final
 
 from node.features.accounts.corrected_entries_queries import find_reversed_entry, is_in_transit
@@ -46,17 +46,17 @@ def map_holders(council: Council) -> Mapping[bytes, bytes]:
     return {id: latest[person] for id, person in people.items()}
 
 
-def sum_stakes(council: Council, unit: str, until: str | None = None) -> Counter[bytes]:
+def sum_stakes(council: Council, unit: str, among: Container[bytes] | None = None) -> Counter[bytes]:
     """Map present and former members to what they paid for shares in a currency, minus what they got back.
 
     A repayment is deducted once the money has left the fund, even if its recipient has not confirmed it.
 
-    until: the last day, or None for no limit.
+    among: the ids of the entries to consider, or None for all.
     """
     book = council.book
     stakes = Counter[bytes]()
     for entry in _list_share_entries(council):
-        if entry.body.unit != unit or (until is not None and entry.body.day > until):
+        if entry.body.unit != unit or (among is not None and entry.id not in among):
             continue
         if book.counts(entry.id) or is_in_transit(book, entry):
             _, member, amount = entry.body.lines[0]

@@ -5,17 +5,33 @@ from collections.abc import Callable, Sequence
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.account_exports_queries import build_export_items
 from node.features.accounts.amounts_messages import format_duration
-from node.features.accounts.queries import MAX_CHECKED_CLOSINGS
+from node.features.accounts.queries import MAX_CHECKED_CLOSINGS, cached_by_book
+from node.features.accounts.schemas import YearAnswer
 from node.features.till.payments_queries import build_payment
+from node.features.year.last_days_queries import (
+    collect_final_entries,
+    find_last_day,
+    list_adopted_reports,
+    map_report_days,
+)
+from node.features.year.messages import format_full_day
+from node.features.year.queries import sum_closing
 from node.formats.i18n.languages import Language
 from node.views.messages.people import PeopleNames
 from node.views.queries import hooks
-from protocol.council.accounting.accounts import is_between_members
+from protocol.council.accounting.accounts import MEMBER_ACCOUNT, is_between_members
 from protocol.council.accounting.book import Book
+from protocol.council.accounting.closed_periods import ClosedPeriod
 from protocol.council.accounting.signed_entry import SignedEntry, get_log_position
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Close, Entry
 from protocol.council.units import MINUTES
+
+
+@hooks.list_adoption_effects.implement
+def list_adoption_effects(service: CouncilSource, council: Council, version: bytes) -> list[str]:
+    """Say so if a version would close the accounts, and name each entry that it would confirm."""
+    return describe_closings(service, council, version)
 
 
 def describe_closings(service: CouncilSource, council: Council, version: bytes) -> list[str]:
@@ -25,14 +41,85 @@ def describe_closings(service: CouncilSource, council: Council, version: bytes) 
         return []
     names = PeopleNames(service, council)
     entries = _list_confirmed_entries(council.book, closes)
-    lines = [names.language.gettext("Deciding this closes our accounts for a period.")]
+    lines = [_describe_period(find_last_day(council, version), names.language)]
     if len(closes) > MAX_CHECKED_CLOSINGS:
         lines.append(
             names.language.gettext(
                 "Too much is attached to this text to check it. Assume that it confirms every unconfirmed entry. Do not agree; ask for a new proposal."
             )
         )
+    else:
+        lines += _describe_totals(service, council, names, version)
     return [*lines, *(_describe_entry(service, council, names, entry) for entry in entries)]
+
+
+def _describe_period(last_day: str | None, language: Language) -> str:
+    if last_day is None:
+        return language.gettext("Deciding this closes our accounts for a period.")
+    day = format_full_day(last_day, language)
+    return language.gettext("Deciding this closes our accounts up to and including %(day)s.", day=day)
+
+
+def _describe_totals(service: CouncilSource, council: Council, names: PeopleNames, version: bytes) -> list[str]:
+    """Give this node's own totals for a report that can still close its period, and say what it misses."""
+    language = names.language
+    cache = _get_check_cache(council)
+    if version not in cache:
+        cache[version] = _check_report(service, council, names, version)
+    totals, missed = cache[version]
+    lines = [
+        language.gettext(
+            "By our accounts, it begins with %(start)s, %(came)s came in, %(went)s went out, and it ends with %(end)s. Do not agree if the text says otherwise.",
+            start=language.money(sums.start, sums.unit),
+            came=language.money(sum(row.amount for row in sums.came), sums.unit),
+            went=language.money(sum(row.amount for row in sums.went), sums.unit),
+            end=language.money(sums.end, sums.unit),
+        )
+        for sums in totals
+    ]
+    if missed:
+        lines.append(
+            language.ngettext(
+                "%(number)s entry of that time is left out, because it came later or is not confirmed. Once it counts, it goes into the next report.",
+                "%(number)s entries of that time are left out, because they came later or are not confirmed. Once they count, they go into the next report.",
+                missed,
+                number=language.number(missed),
+            )
+        )
+    return lines
+
+
+def _check_report(
+    service: CouncilSource, council: Council, names: PeopleNames, version: bytes
+) -> tuple[list[YearAnswer], int]:
+    """Return the totals of the first of a version's closings that can apply, and how many entries it misses."""
+    for close in council.book.closes(version):
+        period = council.book.would_close(close.id)
+        if period is not None:
+            return sum_closing(service, council, names, period), _count_missed_entries(council, period)
+    return [], 0
+
+
+@cached_by_book
+def _get_check_cache(_: Council) -> dict[bytes, tuple[list[YearAnswer], int]]:
+    return {}
+
+
+def _count_missed_entries(council: Council, period: ClosedPeriod) -> int:
+    """Count the fund's entries up to a closing's last day that it lacks, except those that were rejected."""
+    book = council.book
+    final = collect_final_entries(council, period)
+    missed = {
+        entry.id
+        for entry in book.entries()
+        if entry.id not in final
+        and entry.body.unit != MINUTES
+        and any(kind != MEMBER_ACCOUNT for kind, _, _ in entry.body.lines)
+        and (book.counts(entry.id) or not book.said(entry.id, no=True))
+    }
+    days = map_report_days(council, missed, final | missed, list_adopted_reports(council).numbers)
+    last_day = find_last_day(council, period.version)
+    return sum(last_day is None or day <= last_day for day in days.values())
 
 
 @hooks.list_riders.implement

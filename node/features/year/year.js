@@ -82,13 +82,21 @@ export async function putRight({ path, say }, { entries, mine, day, waits }) {
   return {};
 }
 
-// The report is a text like any other. `book.close` contains its balances.
-export async function closeYear(context, _data, formData, form) {
-  const shown = form.querySelector("[data-balances]").dataset.balances;
-  const texts = [formData.get("title").trim(), formData.get("text").trim()];
+// The report is a text like any other. `book.until` has its last day, and `book.close` its balances.
+export async function closeYear(context, { suggested }, formData, form, button) {
+  const until = formData.get("until");
+  const title = formData.get("title").trim();
+  const shown = form.querySelector("#report-text")?.dataset;
+  // The text is for one day. For any other, show its totals and sign nothing. A suggested title follows the day.
+  if (until !== shown?.until || button.value === "show") {
+    const typed = title && title !== suggested && { title };
+    return { go: `${context.path}/year?${new URLSearchParams({ until, ...typed })}` };
+  }
+  const texts = [title, formData.get("text").trim()];
   const closing = await call(`${context.path}/year/closing`, {});
-  if (closing.balances !== shown) throw new Error("meanwhile");
-  const proposal = await context.say("proposal.open", { title: 0, text: 1 }, { texts });
+  if (closing.balances !== shown.balances) throw new Error("meanwhile");
+  const dated = await context.say("book.until", { day: until });
+  const proposal = await context.say("proposal.open", { title: 0, text: 1 }, { texts, needs: [dated] });
   const after = closing.after && { after: parseOperation(closing.after) };
   await context.say("book.close", { on: parseOperation(proposal), balances: unhex(closing.balances), ...after }, { needs: [proposal] });
   if ((await call(`${context.path}/year/closing`, {})).balances !== closing.balances) throw new Error("meanwhile");

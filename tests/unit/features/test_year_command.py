@@ -4,6 +4,8 @@ from pathlib import Path
 
 import pytest
 
+from node.cli.terminal.formatting import now_ms
+from node.formats.parsing.dates import today
 from node.views.schemas import CouncilLine
 from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 
@@ -161,3 +163,31 @@ def test_the_banks_balance_is_shown_beside_the_books_and_a_line_can_be_split(tmp
             "Choose the line that is right, such as --read-as"
             in ana.moot("year", "bank", str(file), "--unit", "EUR", "--ask").out
         )
+
+
+@pytest.mark.slow
+def test_closing_asks_for_its_last_day_and_reports_every_currency(tmp_path: Path) -> None:
+    year = today(now_ms()).year - 1
+    last_day = f"{year}-12-31"
+    file = tmp_path / "statement.csv"
+    with run_in_thread(tmp_path / "ana") as node:
+        ana = node.home
+        ana.person("ana")
+        ana.sign("council", "found", "--name", "Mill", "--reason", "few")
+        for unit in ("EUR", "GBP"):
+            rows = f"{year}-12-20,Novak,rent,50.00,{unit}\n{year + 1}-01-01,Novak,rent,7.00,{unit}\n"
+            file.write_text("Date,Name,Description,Amount,Currency\n" + rows)
+            ana.sign("year", "bank", str(file), "--place", unit, "--is", "Novak=ours:house", "--write")
+        for options, advice in (
+            ((), f"--until {last_day}"),
+            (("--until", f"{year}-11-30"), "Nothing up to"),
+            (("--until", f"{year + 2}-12-31"), "today or earlier"),
+        ):
+            refused = ana.moot("year", "close", "Our year", *options, passphrase=PASSPHRASE)
+            assert refused.code == 1
+            assert advice in refused.err
+        closed = ana.sign("year", "close", "Our year", "--until", last_day, "--unit", "gbp", "--json").json
+        assert (closed["until"], closed["entries"]) == (last_day, 2)
+        shown = " ".join(ana.moot("show", closed["proposal"]).out.split())
+        assert f"This report ends on 31 December {year}." in shown
+        assert shown.index("There was £50.00 at the end.") < shown.index("There was €50.00 at the end.")

@@ -99,7 +99,7 @@ async def test_opening_balance_is_not_counted_as_income(house: PageClient) -> No
 
 async def test_report_separates_sentences_from_lists(house: PageClient) -> None:
     page = unescape(await house.page(ADA, "/year"))
-    assert "- contributions: €50.00\n\n€19.00 went out.\n- food: €19.00\n\nThere is €31.00 now." in page
+    assert "- contributions: €50.00\n\n€19.00 went out.\n- food: €19.00\n\nThere was €31.00 at the end." in page
 
 
 async def test_separately_billed_households_are_billed_together_next_month(house: PageClient) -> None:

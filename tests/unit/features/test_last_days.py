@@ -1,0 +1,254 @@
+"""A report ends on its last day whenever it is proposed, and each payment is in exactly one report."""
+
+from datetime import date, timedelta
+from random import Random
+
+import pytest
+
+from node.errors import Refused
+from node.features.year.closing_queries import describe_closings
+from node.features.year.messages import format_proposal_text
+from node.features.year.queries import build_closing, draw_sample, get_period_sums, list_months, sum_closing
+from node.formats.i18n.languages import load_language
+from node.formats.parsing.dates import day_start
+from node.views.messages.people import PeopleNames
+from protocol.ids import format_operation_id
+from tests.life.commune import MemoryService
+from tests.support.assemblies.small_assemblies import MINUTE, AssemblyCouncil
+from tests.support.councils.account_entries import confirm_entries
+from tests.support.councils.restored_accounts import (
+    ADA,
+    BANK,
+    BEN,
+    FUND,
+    PEOPLE,
+    adopt,
+    attach_closing,
+    bring_back,
+    close_year,
+    found_council,
+    lose_a_day,
+    record,
+    sign_again,
+    write_merges,
+)
+from tests.vectors.council_histories import cast_in_ballot
+
+NEW_YEARS_EVE = "2026-12-31"
+OLD_YEAR = ("2026-01-01", NEW_YEARS_EVE)
+NEW_YEAR = ("2027-01-01", "2027-12-31")
+TODAY = date(2027, 2, 10)
+
+
+def summarize(report):
+    return report.start, sum(row.amount for row in report.came), sum(row.amount for row in report.went), report.end
+
+
+class Books:
+    """The accounts that Ada keeps."""
+
+    def __init__(self, world=None):
+        self.world = world or found_council()
+        self.world.clock = max(self.world.clock, day_start(TODAY.isoformat()))
+        self.service = MemoryService(self.world)
+
+    def read(self, query, *args):
+        council = self.world.council
+        return query(self.service, council, PeopleNames(self.service, council), *args)
+
+    def pay_in(self, day, amount, **fields):
+        return record(self.world, ADA, (FUND, amount), (BANK, -amount), day=day, **fields)
+
+    def undo(self, entry, day="2027-02-01"):
+        body = self.world.council.book.entry(entry).body
+        return self.pay_in(day, -body.lines[0][2], on=entry, unit=body.unit)
+
+    def propose(self, last_day, dated_by=ADA):
+        dated = self.world.say(dated_by, "book.until", {"day": last_day})
+        version = self.world.say(ADA, "proposal.open", {"title": 0, "text": 1}, (dated,), texts=("Our year", "Good."))
+        attach_closing(self.world, ADA, version)
+        return version
+
+    def close(self, last_day):
+        adopt(self.world, self.propose(last_day))
+
+    def totals(self, since=None, until=None, unit="EUR"):
+        return summarize(self.read(get_period_sums, unit, since, until))
+
+    def describe(self, version):
+        return " ".join(describe_closings(self.service, self.world.council, version))
+
+    def closing(self, until=None):
+        return build_closing(self.service, self.world.council, until, TODAY)
+
+    def sample(self, since, until):
+        return {payment.entry for payment in self.read(draw_sample, "EUR", since, 100_000, "lot", until)}
+
+
+@pytest.fixture
+def books():
+    return Books()
+
+
+@pytest.mark.parametrize("rules", ["folkmoot/8", "folkmoot/9"])
+def test_january_goes_into_the_next_report_and_can_still_be_undone(rules):
+    books = Books(found_council(rules))
+    january = books.pay_in("2027-01-01", 700)
+    books.pay_in("2026-12-20", 5000)
+    assert books.closing().year_end == NEW_YEARS_EVE
+    assert (books.closing(NEW_YEARS_EVE).entries, books.closing(NEW_YEARS_EVE).later) == (1, 1)
+    books.close(NEW_YEARS_EVE)
+    assert [(period.until, period.entries) for period in books.closing().closed] == [(NEW_YEARS_EVE, 1)]
+    assert books.totals() == (5000, 700, 0, 5700)
+    books.undo(january)
+    assert books.totals() == (5000, 0, 0, 5000)
+
+
+def test_a_december_payment_that_is_corrected_in_the_new_year_counts_once(books):
+    wrong = books.pay_in("2026-12-20", 5000)
+    entries = [wrong, books.undo(wrong), books.pay_in("2026-12-20", 5000, heading="garden")]
+    assert books.totals(None, NEW_YEARS_EVE) == books.totals(*OLD_YEAR) == (0, 5000, 0, 5000)
+    assert books.sample(*OLD_YEAR) == set(map(format_operation_id, entries))
+    assert books.sample(*NEW_YEAR) == set()
+
+
+def test_what_comes_too_late_changes_neither_the_closed_year_nor_its_sample(books):
+    wrong = books.pay_in("2026-12-20", 5000)
+    books.close(NEW_YEARS_EVE)
+    books.undo(wrong)
+    books.pay_in("2026-12-20", 4000)
+    assert books.totals(*OLD_YEAR) == (0, 5000, 0, 5000)
+    assert books.sample(*OLD_YEAR) == {format_operation_id(wrong)}
+    assert books.totals() == books.totals(*NEW_YEAR) == (5000, 4000, 5000, 4000)
+    assert "2027-01" in list_months(books.world.council)
+    text = format_proposal_text([books.read(get_period_sums, "EUR", None, "2027-02-10")], load_language())
+    assert "The previous report ended on 31 December 2026.\n2 entries came too late for it" in text
+
+
+def test_a_year_that_was_closed_without_a_last_day_keeps_its_totals(books):
+    books.undo(books.pay_in("2026-12-20", 5000), "2027-01-02")
+    books.pay_in("2027-01-03", 700)
+    close_year(books.world)
+    assert books.totals(*OLD_YEAR) == (0, 5000, 0, 5000)
+    assert books.totals() == (700, 0, 0, 700)
+    with pytest.raises(Refused, match="closed up to 2027-01-03"):
+        books.closing(NEW_YEARS_EVE)
+
+
+def test_a_report_ends_neither_in_the_future_nor_before_the_previous_one(books):
+    books.pay_in("2025-06-30", 100)
+    books.pay_in("2025-07-01", 20)
+    books.close("2025-06-30")
+    assert books.closing().year_end == "2026-06-30"
+    for day in ("2027-02-11", "2025-06-29", "2026-02-30", "soon"):
+        with pytest.raises(Refused):
+            books.closing(day)
+
+
+@pytest.mark.parametrize(("lie", "start"), [("1000-01-01", 0), ("9999-12-31", 5000)])
+def test_an_absurd_last_day_does_not_block_the_next_report(books, lie, start):
+    books.pay_in("2026-12-20", 5000)
+    books.close(lie)
+    books.pay_in("2026-12-21", 300)
+    assert books.closing().year_end == NEW_YEARS_EVE
+    assert books.totals(None, NEW_YEARS_EVE) == (start, 5300 - start, 0, 5300)
+    assert books.totals(*OLD_YEAR) == (0, 5300, 0, 5300)
+
+
+def test_only_the_author_names_the_last_day_and_only_beforehand(books):
+    books.pay_in("2026-12-20", 5000)
+    assert "for a period." in books.describe(books.propose("2026-06-30", dated_by=BEN))
+    version = books.propose(NEW_YEARS_EVE)
+    books.world.say(ADA, "book.until", {"day": "2026-06-30"}, (version,))
+    assert "up to and including 31 December 2026." in books.describe(version)
+
+
+def test_members_read_each_currency_and_what_is_left_out(books):
+    books.pay_in("2026-12-20", 5000)
+    books.pay_in("2026-12-21", 900, unit="JPY")
+    books.pay_in("2027-01-02", 40, unit="JPY")
+    version = books.propose(NEW_YEARS_EVE)
+    books.pay_in("2026-12-28", -2000)
+    books.pay_in("2027-01-03", 1)
+    words = books.describe(version)
+    assert "€50.00 came in, €0.00 went out, and it ends with €50.00" in words
+    assert "900 came in" in words
+    assert "1 entry of that time is left out" in words
+    adopt(books.world, version)
+    assert (books.totals(), books.totals(unit="JPY")) == ((5000, 1, 2000, 3001), (900, 40, 0, 940))
+
+
+def test_a_disputed_payment_that_left_the_bank_stays_in_its_year(books):
+    books.pay_in("2026-12-01", 5000)
+    refund = record(books.world, ADA, (BANK, 2000), (BEN, -2000), day="2026-12-20")
+    confirm_entries(books.world, BEN, refund, no=True)
+    version = books.propose(NEW_YEARS_EVE)
+    confirm_entries(books.world, BEN, refund)
+    assert "€20.00 went out" in books.describe(version)
+    adopt(books.world, version)
+    assert books.totals() == (3000, 0, 0, 3000)
+    assert books.closing().entries == 0
+
+
+def test_a_twin_that_arrives_after_the_proposal_changes_no_total(books):
+    world = books.world
+    lost = lose_a_day(world)
+    original = record(lost, ADA, (FUND, 5000), (BANK, -5000), day="2026-12-20")
+    write_merges(world)
+    sign_again(world, lost, original, ADA)
+    version = books.propose(NEW_YEARS_EVE)
+    before = books.describe(version)
+    bring_back(world, lost)
+    assert "€50.00 came in" in before
+    assert books.describe(version) == before
+    adopt(world, version)
+    assert books.totals() == (5000, 0, 0, 5000)
+
+
+def test_an_assembly_adopts_a_report_weeks_after_its_last_day():
+    us = AssemblyCouncil()
+    books = Books(us.world)
+    books.pay_in("2026-12-20", 5000)
+    books.pay_in("2027-01-02", 700)
+    call = us.call(("The accounts", "ordinary", books.propose(NEW_YEARS_EVE), None, False))
+    books.pay_in("2027-02-10", 30)
+    us.reach(call)
+    vote = us.open(call, 0)
+    for who in PEOPLE:
+        cast_in_ballot(us.world, vote, who, "yes")
+    us.wait(3 * MINUTE)
+    assert [period.until for period in books.closing().closed] == [NEW_YEARS_EVE]
+    assert books.totals() == (5000, 730, 0, 5730)
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_each_report_begins_where_the_last_one_ended_and_never_changes(books, seed):
+    chance = Random(seed)
+    first = date(2026, 1, 1)
+    standing = {}
+    unreported = []  # the day on which each amount belongs, and the amount
+    adopted = {}
+    balance = 0
+    for last in (date(2026, 3, 31), date(2026, 6, 30), date(2026, 12, 31)):
+        for _ in range(10):
+            day = str(date(2026, 1, 1) + timedelta(days=chance.randrange(400)))
+            if standing and chance.random() < 0.3:
+                entry = chance.choice(list(standing))
+                books.undo(entry, day)
+                unreported.append(standing.pop(entry))
+            else:
+                amount = chance.choice([-1, 1]) * chance.randrange(1, 1000)
+                standing[books.pay_in(day, amount)] = (day, -amount)
+                unreported.append((day, amount))
+        span = (str(first), str(last))
+        shown = books.totals(None, span[1])
+        assert (shown[0], shown[3]) == (balance, balance + sum(part for day, part in unreported if day <= span[1]))
+        version = books.propose(span[1])
+        (close,) = books.world.council.book.closes(version)
+        assert list(map(summarize, books.read(sum_closing, books.world.council.book.would_close(close.id)))) == [shown]
+        adopt(books.world, version)
+        adopted[span] = shown
+        assert {span: books.totals(*span) for span in adopted} == adopted
+        unreported = [(day, part) for day, part in unreported if day > span[1]]
+        balance = shown[3]
+        first = last + timedelta(days=1)
