@@ -141,13 +141,38 @@ function showChoices(choiceForm) {
   });
 }
 
+// Offer the bank accounts of a file that holds several. An empty list removes the question.
+function offerAccounts(fileForm, accounts) {
+  const select = fileForm.elements.account;
+  select.replaceChildren(...["", ...accounts].map((one) => new Option(one, one)));
+  select.disabled = !accounts.length;
+  document.getElementById("several").hidden = select.disabled;
+}
+
+// Each account of a file needs a name of its own, so the previous one's name and preview must not stay.
+function askForName(fileForm) {
+  const { place } = fileForm.elements;
+  place.value = "";
+  place.closest("details").open = true;
+  for (const id of ["lines", "means"]) document.getElementById(id).hidden = true;
+}
+
+document.addEventListener("change", ({ target }) => {
+  if (target.matches("#file #from")) offerAccounts(target.form, []);
+  if (target.matches("#file #account") && target.form.elements.place.value.trim() === previewedPlace) askForName(target.form);
+});
+
 async function loadPreview({ path }, fileForm, { isRecorded = false, asksAgain = false } = {}) {
-  const { unit, place } = fileForm.elements, choiceForm = document.getElementById("means");
+  const { unit, place, account: chosen } = fileForm.elements, choiceForm = document.getElementById("means");
   const name = place.value.trim();
   const data = await bytesOf(fileForm);
-  const upload = (encodings) => callPatiently(`${path}/year/bank`, encode([data, unit.value, name, columnChoice, asksAgain ? "" : (encodings[0] ?? null)]), "application/cbor");
+  const upload = (encodings) => callPatiently(`${path}/year/bank`, encode([data, unit.value, name, columnChoice, asksAgain ? "" : (encodings[0] ?? null), true, chosen.value || null]), "application/cbor");
   preview = await uploadWithEncodings(fileForm, upload).catch((error) => {
     if (error.rule === "file.encoding") document.getElementById("lines").hidden = true;  // its letters are in doubt
+    if (error.rule === "bank.accounts") {
+      offerAccounts(fileForm, error.reply.accounts);
+      askForName(fileForm);
+    }
     throw error;
   });
   forgetEncodings(fileForm);  // the hall remembers it for this account

@@ -1,16 +1,19 @@
 """Remember users' answers about bank statement files, on this computer only.
 
-This covers how each bank's files are parsed, and the accounts of payers whose names are kept out of the council's
-books.
+This covers how each bank's files are parsed, the numbers of bank accounts, and the accounts of payers whose names are
+kept out of the council's books.
 """
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from hashlib import sha256
 from typing import Final
 
+import msgspec
+
 from node.engine.home.config import Config
 from node.engine.home.payers_file import MAX_PAYERS, PAYERS_FILE
+from node.features.year.bank_numbers_queries import KnownNumber
 from node.support import private_files
 from node.support.text_decoding import split_encodings
 from protocol.council.accounting.accounts import PLACE_ACCOUNT, Account
@@ -18,6 +21,7 @@ from protocol.council.council import Council
 from protocol.ids import format_operation_id
 
 _LAYOUTS_FILE: Final = "banks.json"
+_NUMBERS: Final = "account numbers"
 _MAX_LAYOUTS: Final = 200
 """The maximum number of banks' file formats to remember, for all councils together.
 
@@ -66,6 +70,21 @@ def forget_encoding(config: Config, council: Council, place: str) -> None:
 
 def _build_encoding_key(council: Council, place: str) -> str:
     return _build_key(council, f"encoding of {Account.of(PLACE_ACCOUNT, place.encode()).name.hex()}")
+
+
+def load_numbers(config: Config, council: Council) -> list[KnownNumber]:
+    """Return the numbers that this computer knows for the council's bank accounts. Empty if they are damaged."""
+    saved = _load_answers(config, _LAYOUTS_FILE).get(_build_key(council, _NUMBERS), "[]")
+    try:
+        return msgspec.json.decode(saved, type=list[KnownNumber])
+    except msgspec.DecodeError:
+        return []
+
+
+def save_numbers(config: Config, council: Council, numbers: Sequence[KnownNumber]) -> None:
+    """Replace the numbers of the council's bank accounts."""
+    saved = msgspec.json.encode(numbers).decode()
+    _save_answers(config, _LAYOUTS_FILE, {_build_key(council, _NUMBERS): saved}, _MAX_LAYOUTS)
 
 
 def load_payers(config: Config, council: Council, names: Iterable[str]) -> Mapping[str, str]:

@@ -17,6 +17,7 @@ from node.features.accounts.shares_queries import sum_stakes
 from node.features.year import bank_messages as words
 from node.features.year.bank_queries import list_account_names, list_bank_accounts
 from node.features.year.routes import compare_bank_file
+from node.formats.file_formats.accounts.file_accounts import UnclearAccount
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.parsing.dates import today
 from node.web import hooks
@@ -152,7 +153,10 @@ async def read_file(visit: VisitDependency, body: RawBody) -> Response[Any]:
             )
         except Malformed as error:
             language = get_reader(visit).language
-            return refuse_file(error, describe_file_error(error, language), language)
+            message = describe_file_error(error, language)
+            if isinstance(error, UnclearAccount):
+                return Response({"rule": error.rule, "message": message, "accounts": error.accounts}, status_code=400)
+            return refuse_file(error, message, language)
     return Response(_build_statement(visit, comparison))
 
 

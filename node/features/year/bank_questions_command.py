@@ -20,13 +20,16 @@ _SHORT_MARK: Final = slice(8)
 
 
 def check_place(statement: BankAnswer, *, is_named: bool, write: bool, is_script: bool) -> None:
-    """Warn before a file starts a further bank account. Raise `Refused` if recording it looks like a slip.
+    """Warn if a file starts a further bank account, or seems another's. Raise `Refused` if that looks like a slip.
 
     is_named: whether the user gave `--place`.
     """
     warnings = [clean_text(sentence) for sentence in words.describe_place(statement, terminal_language())]
     if not warnings:
         return
+    if write and statement.foreign is not None:
+        advice = "Name the file's account with --place. If this account really has that number, add --new-number."
+        raise Refused("bank-place", " ".join([*warnings, advice]))
     # A script repeats names that someone chose, such as `fund A` and `fund B`, so a similar name is no slip there.
     is_suspect = statement.resembles is not None and not (is_script and statement.name_only)
     if write and (not is_named or (statement.others and is_suspect)):
@@ -35,11 +38,16 @@ def check_place(statement: BankAnswer, *, is_named: bool, write: bool, is_script
     confirm(warnings, "Is this the right account?" if write and not is_script else None)
 
 
-def check_default_place(statement: BankAnswer, place: str, *, can_ask: bool) -> None:
-    """Say which of several bank accounts a file goes to without `--place`. Raise `Refused` if the user rejects it."""
+def check_default_place(statement: BankAnswer, place: str, *, can_ask: bool, is_unattended: bool) -> None:
+    """Say which of several bank accounts a file goes to without `--place`. Raise `Refused` if the user rejects it.
+
+    is_unattended: whether a script records the file. That is refused unless the bank's balance proves the account.
+    """
     if not statement.banks:
         return
     names = clean_text(", ".join(statement.banks))
+    if is_unattended and not statement.is_proved:
+        raise Refused("bank-place", f"We have several bank accounts: {names}. Name the file's account with --place.")
     confirm(
         [f"We have several bank accounts: {names}. Without --place, this file goes to '{place}'."],
         f"Is this the account '{place}'?" if can_ask else None,

@@ -12,6 +12,7 @@ from node.cli.terminal.context import CommandContext
 from node.errors import Refused
 from node.features.accounts.schemas import BankAnswer
 from node.features.year import bank_command
+from node.features.year.bank_numbers_queries import KnownNumber, check_number
 from node.features.year.bank_queries import compare_statement
 from node.features.year.queries import build_reversal
 from node.formats.file_formats.accounts.bank_file import read_bank_file
@@ -41,21 +42,24 @@ class Desk:
         self.client = self
         self.service = MemoryService(world)
         self.answers: list[BankAnswer] = []
-        self._statements: dict[bytes, Any] = {}
+        self._statements: dict[tuple[bytes, str | None], Any] = {}
+        self._numbers: list[KnownNumber] = []
 
-    def compare(self, data: bytes, place: str) -> BankAnswer:
-        if data not in self._statements:
-            statement = read_bank_file(data, "EUR")
-            layout = statement.choices[0].layout_text if statement.choices else None
-            self._statements[data] = read_bank_file(data, "EUR", layout) if layout else statement
+    def compare(self, data: bytes, place: str, account: str | None = None) -> BankAnswer:
+        if (data, account) not in self._statements:
+            statement = read_bank_file(data, "EUR", account=account)
+            if statement.choices:
+                statement = read_bank_file(data, "EUR", statement.choices[0].layout_text, account=account)
+            self._statements[data, account] = statement
+        statement = self._statements[data, account]
         council = self.world.council
-        return compare_statement(
-            self.service, council, PeopleNames(self.service, council), self._statements[data], place
-        )
+        answer = compare_statement(self.service, council, PeopleNames(self.service, council), statement, place)
+        answer, self._numbers = check_number(council, statement, place, answer, self._numbers)
+        return answer
 
     def send(self, _path: str, body: bytes, _type: type) -> BankAnswer:
-        data, _, place = decode(body, 1 << 22)
-        self.answers.append(self.compare(data, place))
+        data, _, place, *options = decode(body, 1 << 22)
+        self.answers.append(self.compare(data, place, *options[3:]))
         return self.answers[-1]
 
     def sign(self, kind: str, needs: Any = (), text: str | None = None, **fields: Any) -> str:

@@ -5,11 +5,12 @@ It supports the tables of banks in many countries, and the formats CAMT.053, MT9
 
 import re
 import unicodedata
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Sequence
 from datetime import date
 from hashlib import sha256
 from io import BytesIO
+from itertools import chain
 from typing import Final, Literal
 from zipfile import ZipFile
 
@@ -19,9 +20,11 @@ from node.formats.file_formats.accounts.bank_statement import (
     Statement,
     add_closing_balance,
     join_notices,
+    note_accounts,
 )
 from node.formats.file_formats.accounts.cut_files import COMPARED_ROWS, check_last_row
-from node.formats.file_formats.accounts.qif import is_qif, qif_rows
+from node.formats.file_formats.accounts.file_accounts import choose_account, list_choices
+from node.formats.file_formats.accounts.qif import is_qif, map_qif_tables
 from node.formats.file_formats.accounts.unknown_tables import read_tables, split_by_delimiter
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 from node.formats.file_formats.spreadsheets.zip_files import read_parts
@@ -48,9 +51,14 @@ _TEXT_FORMATS: Final = ("ofx", "html", "mt940", "table")
 
 
 def read_bank_file(
-    data: bytes, unit: str | None = None, layout_text: str | None = None, now: date = date.max, encoding: str = UTF8
+    data: bytes,
+    unit: str | None = None,
+    layout_text: str | None = None,
+    now: date = date.max,
+    encoding: str = UTF8,
+    account: str | None = None,
 ) -> Statement:
-    """Parse a bank statement file, and return the payments that the bank has booked, in the order of the file.
+    """Parse a bank statement file, and return the booked payments of one bank account, in the order of the file.
 
     Raises `Malformed`, with the line and what to do about it.
 
@@ -58,24 +66,38 @@ def read_bank_file(
     layout_text: for an ambiguous file, the `layout_text` of the reading that the user picked from `Statement.choices`.
     now: the latest date that a payment can have.
     encoding: that of `decode_text`.
+    account: if the file has several, one of `UnclearAccount.accounts`.
     """
-    files = unpack_zip(data) if data.startswith(b"PK\x03\x04") else None
-    if files is None:
-        return _read_one_file(data, unit, layout_text, now, encoding)
-    check_shared_encoding((file for file in files if _find_format(file) in _TEXT_FORMATS), encoding)
+    packed = unpack_zip(data) if data.startswith(b"PK\x03\x04") else None
+    if packed is not None:
+        check_shared_encoding((file for file in packed if _find_format(file) in _TEXT_FORMATS), encoding)
+    files = [data] if packed is None else packed
     statements = [_read_one_file(file, unit, layout_text, now, encoding) for file in files]
-    if not statements or any(statement.choices for statement in statements):
+    covered = [statement.notices.accounts or ("",) for statement in statements]
+    accounts = note_accounts(chain.from_iterable(covered)).accounts
+    only = choose_account(accounts, account)
+    if only is not None:
+        statements = [
+            statement if len(own) == 1 else _read_one_file(file, unit, layout_text, now, encoding, only)
+            for file, statement, own in zip(files, statements, covered, strict=True)
+            if only in own
+        ]
+    if packed is not None and (not statements or any(statement.choices for statement in statements)):
         raise Malformed(
             "bank.zip", "Unpack this ZIP file, and import the files in it one by one. You have to check each of them."
         )
-    return join_statements(statements)
+    statement = statements[0] if packed is None else join_statements(statements)
+    choices = list_choices(accounts)
+    return statement._replace(
+        account="".join(choices) if only is None else only, notices=statement.notices._replace(accounts=choices)
+    )
 
 
 def read_bank_upload(
-    data: bytes, unit: str | None, layout_text: str | None, now: date, encoding: str = UTF8
+    data: bytes, unit: str | None, layout_text: str | None, now: date, encoding: str = UTF8, account: str | None = None
 ) -> Statement:
     """Parse a file as `read_bank_file` does, but refuse more than a node can compare with its accounts at once."""
-    statement = read_bank_file(data, unit, layout_text, now, encoding)
+    statement = read_bank_file(data, unit, layout_text, now, encoding, account)
     for payments in (statement.payments, *(choice.payments for choice in statement.choices)):
         if len(payments) > _MAX_PAYMENTS or sum(len(one.who) + len(one.text) for one in payments) > _MAX_TEXT:
             raise Malformed("file.size", "This file has too many payments. Download fewer months at once.")
@@ -97,7 +119,9 @@ def _find_format(data: bytes) -> Literal["workbook", "pdf", "camt", "ofx", "html
     return "mt940" if text.startswith(":61:") or "\n:61:" in text or "\r:61:" in text else "table"
 
 
-def _read_one_file(data: bytes, unit: str | None, layout_text: str | None, now: date, encoding: str) -> Statement:
+def _read_one_file(
+    data: bytes, unit: str | None, layout_text: str | None, now: date, encoding: str, account: str | None = None
+) -> Statement:
     match _find_format(data):
         case "pdf":
             raise Malformed(
@@ -107,23 +131,23 @@ def _read_one_file(data: bytes, unit: str | None, layout_text: str | None, now: 
         case "camt":
             from node.formats.file_formats.accounts.camt import read_camt
 
-            return read_camt(data)
+            return read_camt(data, account)
         case "ofx":
             from node.formats.file_formats.accounts.ofx import read_ofx
 
-            return read_ofx(split_lines(data, encoding), unit)
+            return read_ofx(split_lines(data, encoding), unit, account)
         case "mt940":
             from node.formats.file_formats.accounts.mt940 import read_mt940
 
-            return read_mt940(split_lines(data, encoding), unit)
+            return read_mt940(split_lines(data, encoding), unit, account)
         case "html":
-            return _read_html(split_lines(data, encoding), unit, layout_text, now)
+            return _read_html(split_lines(data, encoding), unit, layout_text, now, account)
         case "workbook":
             from node.formats.file_formats.spreadsheets.workbook import read_sheets
 
-            statement = read_tables([rows for _, rows in read_sheets(data)], unit, layout_text, now)
+            statement = read_tables([rows for _, rows in read_sheets(data)], unit, layout_text, now, account)
         case _:
-            statement = _read_text_table(split_lines(data, encoding), unit, layout_text, now)
+            statement = _read_text_table(split_lines(data, encoding), unit, layout_text, now, account)
     if statement is None:
         raise Malformed(
             "bank.headings",
@@ -132,20 +156,36 @@ def _read_one_file(data: bytes, unit: str | None, layout_text: str | None, now: 
     return statement
 
 
-def _read_text_table(lines: list[str], unit: str | None, layout_text: str | None, now: date) -> Statement | None:
+def _read_text_table(
+    lines: list[str], unit: str | None, layout_text: str | None, now: date, account: str | None
+) -> Statement | None:
     if not any(map(str.strip, lines)):
         raise Malformed("file.empty", "The file is empty. Download it from your bank again.")
-    if lines[-1] and not lines[-1].endswith('"') and not is_qif(lines):
+    if is_qif(lines):
+        return _read_qif(lines, unit, layout_text, now, account)
+    if lines[-1] and not lines[-1].endswith('"'):
         for last_rows in split_by_delimiter(lines[-COMPARED_ROWS:]):
             check_last_row(last_rows)
-    return read_tables([qif_rows(lines)] if is_qif(lines) else split_by_delimiter(lines), unit, layout_text, now)
+    return read_tables(split_by_delimiter(lines), unit, layout_text, now, account)
 
 
-def _read_html(lines: list[str], unit: str | None, layout_text: str | None, now: date) -> Statement:
+def _read_qif(
+    lines: list[str], unit: str | None, layout_text: str | None, now: date, account: str | None
+) -> Statement | None:
+    tables = map_qif_tables(lines)
+    if account is None and len(tables) > 1:
+        return Statement([], notices=note_accounts(tables))
+    statement = read_tables([rows for name, rows in tables.items() if account in (None, name)], unit, layout_text, now)
+    return statement and statement._replace(notices=statement.notices._replace(accounts=tuple(tables)))
+
+
+def _read_html(
+    lines: list[str], unit: str | None, layout_text: str | None, now: date, account: str | None
+) -> Statement:
     from node.formats.file_formats.spreadsheets.html_tables import read_html_rows
 
     rows = read_html_rows(lines)
-    statement = None if rows is None else read_tables([rows], unit, layout_text, now)
+    statement = None if rows is None else read_tables([rows], unit, layout_text, now, account)
     if statement is None:
         raise Malformed(
             "bank.camt",
@@ -213,16 +253,14 @@ def unpack_zip(data: bytes) -> list[bytes] | None:
 
 
 def join_statements(statements: Sequence[Statement]) -> Statement:
-    """Join several statements in the order of their days. Payments that two of them contain are included once."""
+    """Join statements of one account in the order of their days. Payments that two contain are included once."""
     statements = sorted(
         statements, key=lambda statement: min((payment.day for payment in statement.payments), default="")
     )
     payments = list[Payment]()
     batches = list[PaymentBatch]()
-    seen = defaultdict[frozenset[str], set[bytes]](set)
+    known = set[bytes]()
     for statement in statements:
-        # Duplicates are found for each account separately, because two accounts can be charged the same fee.
-        known = seen[frozenset(balance.account for balance in statement.stated_balances)]
         new_indices = dict[int, int]()
         marked = list(mark_payments(statement.payments))
         for index, (payment, mark) in enumerate(marked):

@@ -30,13 +30,20 @@ Some banks state both the opening balance and the previous closing one.
 """
 
 
-def read_camt(data: bytes) -> Statement:
+def read_camt(data: bytes, account: str | None = None) -> Statement:
     """Parse a CAMT.053 bank statement, and return its payments and its closing balance.
 
     Entries that are still pending at the bank are only counted. A batch entry is split into its payments. Raises
     `Malformed` if the file is not a bank statement.
+
+    account: the only one to read, if the file has several.
     """
     root = _parse_xml(data)
+    sections = [section for tag in ("Stmt", "Rpt", "Ntfctn") for section in root.iter(tag)]
+    notices = note_accounts(map(_read_account, sections))
+    for section in sections:
+        if account not in (None, _read_account(section)):
+            section.clear()
     entries = list(root.iter("Ntry"))
     if not entries and not root.findall(".//Stmt") and not root.findall(".//Rpt"):
         raise Malformed(
@@ -54,7 +61,6 @@ def read_camt(data: bytes) -> Statement:
                 PaymentBatch(sum(payment.amount for payment in parts), range(len(payments), len(payments) + len(parts)))
             )
         payments += parts
-    notices = note_accounts(_read_account(part) for tag in ("Stmt", "Rpt", "Ntfctn") for part in root.iter(tag))
     return add_closing_balance(
         Statement(payments, len(entries) - len(booked), notices=notices, batches=batches), list(_list_balances(root))
     )
@@ -66,12 +72,11 @@ def _read_account(statement: Element) -> str:
 
 def _list_balances(root: Element) -> Iterator[StatedBalance]:
     for statement in (*root.iter("Stmt"), *root.iter("Rpt")):
-        account = _read_account(statement)
         for element in statement.iter("Bal"):
             is_closing = _IS_CLOSING_BALANCE.get(_read_text(element, "Tp/CdOrPrtry/Cd"))
             balance = _read_balance(element)
             if is_closing is not None and balance is not None:
-                yield StatedBalance(account, is_closing, balance)
+                yield StatedBalance(is_closing, balance)
 
 
 def _read_balance(element: Element) -> Balance | None:

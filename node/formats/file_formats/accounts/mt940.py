@@ -45,10 +45,11 @@ _GERMAN_TAGS: Final = re.compile(r"(EREF|KREF|MREF|CRED|DEBT|COAM|OAMT|SVWZ|ABWA
 _BALANCE: Final = re.compile(r"([CD])(\d\d)(\d\d)(\d\d)([A-Z]{3})(\d{1,15}(?:[,.]\d{0,3})?)\s*", re.ASCII)
 
 
-def read_mt940(lines: Sequence[str], default_currency: str | None = None) -> Statement:
+def read_mt940(lines: Sequence[str], default_currency: str | None = None, account: str | None = None) -> Statement:
     """Parse an MT940 bank statement, and return its payments and its closing balance.
 
     default_currency: the currency to assume if the file names none before the payments.
+    account: the only one to read, if the file has several.
     """
     fields = list(_list_fields(lines))
     if _is_cut(fields, lines):
@@ -56,22 +57,27 @@ def read_mt940(lines: Sequence[str], default_currency: str | None = None) -> Sta
     payments = list[Payment]()
     unit = default_currency or ""
     expects_details = False
-    account = ""
+    current = ""
+    accounts = list[str]()
     balances = list[StatedBalance]()
     for number, field, text in fields:
         if field == "25":
-            account = "".join(text.split())
+            current = "".join(text.split())
+            accounts.append(current)
+        elif account not in (None, current):
+            expects_details = False
         elif field in ("60F", "60M", "62F", "62M") and (match := _BALANCE.fullmatch(text)):
             unit = match[5]
             amount = to_smallest_unit(Fraction(match[6].replace(",", ".")), unit, number) * (
                 1 if match[1] == "C" else -1
             )
             balance = Balance(f"20{match[2]}-{match[3]}-{match[4]}", unit, amount)
-            balances.append(StatedBalance(account, field[:2] == "62", balance))
+            balances.append(StatedBalance(field[:2] == "62", balance))
         elif field == "34F":  # An interim report has no balance, but its minimum amount names the currency.
             unit = text[:3]
         elif field == "61":
             payments.append(_parse_payment(number, text, unit))
+            accounts.append(current)
             expects_details = True
         elif field == "86" and expects_details:
             name, purpose = _split_details(text)
@@ -81,9 +87,10 @@ def read_mt940(lines: Sequence[str], default_currency: str | None = None) -> Sta
                 payments[-1] = payments[-1]._replace(who=name or purpose, text=purpose if name else "")
             expects_details = False
     statement = add_closing_balance(Statement([payment for payment in payments if payment.amount]), balances)
-    if statement.missing and lines[-1].startswith(":62") and not share_cents_format(lines[-1:]):
+    is_last_account = set(accounts) <= {current, ""} if account is None else account == current
+    if is_last_account and statement.missing and lines[-1].startswith(":62") and not share_cents_format(lines[-1:]):
         raise_cut_file()  # The closing balance has lost digits.
-    return statement._replace(notices=note_accounts("".join(text.split()) for _, tag, text in fields if tag == "25"))
+    return statement._replace(notices=note_accounts(accounts))
 
 
 def _is_cut(fields: Sequence[tuple[int, str, str]], lines: Sequence[str]) -> bool:

@@ -46,16 +46,17 @@ class _Record(NamedTuple):
     values: Mapping[str, str]
 
 
-def read_ofx(lines: Sequence[str], default_currency: str | None) -> Statement:
+def read_ofx(lines: Sequence[str], default_currency: str | None, account: str | None = None) -> Statement:
     """Parse the lines of an OFX bank statement, and return the payments that the bank has booked.
 
     default_currency: the currency, if the file names none.
+    account: the only one to read, if the file has several.
     """
     if not any("</OFX" in line.upper() for line in reversed(lines)):
         raise_cut_file()
-    records = list(_list_records(lines, default_currency))
+    records = [record for record in _list_records(lines, default_currency) if account in (None, record.account)]
     booked = [record for record in records if record.name == "STMTTRN"]
-    if not booked and all(record.name != "BANKTRANLIST" for record in records):
+    if account is None and not booked and all(record.name != "BANKTRANLIST" for record in records):
         raise Malformed("bank.camt", "The file is not a bank statement. Download the payments from your bank again.")
     reader = AmountReader(record.values.get("TRNAMT", "") for record in booked)
     payments = [payment for record in booked if (payment := _parse_payment(record, reader)).amount]
@@ -94,7 +95,7 @@ def _list_records(lines: Sequence[str], default_currency: str | None) -> Iterato
             if text and not closing:
                 if tag == "CURDEF":
                     unit = text.upper()
-                elif tag == "ACCTID" and name != "STMTTRN":  # Inside a payment, it is the counterparty's account.
+                elif tag == "ACCTID" and name not in ("STMTTRN", "STMTTRNP"):  # In a payment, it is the other side's.
                     account = text
                 values.setdefault("UNIT" if is_foreign and tag == "CURSYM" else tag, text)
                 continue
@@ -127,7 +128,7 @@ def _parse_payment(record: _Record, reader: AmountReader) -> Payment:
 
 
 def _list_balances(records: Sequence[_Record]) -> list[StatedBalance]:
-    """Return the closing balance of each account in the records of an OFX file.
+    """Return the closing balances in the records of an OFX file.
 
     The list is empty if any balance is incomplete, or is dated after the period that the payments cover.
     """
@@ -135,16 +136,14 @@ def _list_balances(records: Sequence[_Record]) -> list[StatedBalance]:
         (record.values.get("DTEND", "")[:8] for record in records if record.name == "BANKTRANLIST"), default=""
     )
     balances = list[StatedBalance]()
-    for line, _, account, unit, values in (record for record in records if record.name == "LEDGERBAL"):
+    for line, _, _, unit, values in (record for record in records if record.name == "LEDGERBAL"):
         raw_amount = values.get("BALAMT", "")
         raw_date = values.get("DTASOF", "")
         amount = AmountReader([raw_amount]).read(raw_amount, line)
         day = _parse_day(raw_date)
         if unit is None or amount is None or day is None or (period_end and raw_date[:8] > period_end):
             return []
-        balances.append(
-            StatedBalance(account, True, Balance(day, unit, to_smallest_unit(Fraction(amount), unit, line)))
-        )
+        balances.append(StatedBalance(True, Balance(day, unit, to_smallest_unit(Fraction(amount), unit, line))))
     return balances
 
 

@@ -1,6 +1,7 @@
 """Read QIF (Quicken Interchange Format): the first letter of a line names its field, and `^` ends a payment."""
 
 import re
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Final
 
@@ -23,26 +24,33 @@ def is_qif(lines: Sequence[str]) -> bool:
     return first.strip().casefold().startswith(_FILE_STARTS)
 
 
-def qif_rows(lines: Sequence[str]) -> list[Row]:
-    """Convert the lines of a QIF file to a table with a row of headings and one row for each payment.
+def map_qif_tables(lines: Sequence[str]) -> dict[str, list[Row]]:
+    """Convert the lines of a QIF file to a table for each account, with headings and one row for each payment.
+
+    An account without a name of its own is called by its type, such as `ccard`. If it is the only one, it has no name.
 
     Dates and amounts stay text, because QIF does not define the date order or the decimal separator. Raises
     `Malformed` if the file ends before the date and the amount of its last payment do.
     """
-    rows = [(0, _HEADINGS)]
+    rows = list[Row]()
+    tables = dict[tuple[str, str], list[Row]]()
+    name = ""
     kind = ""
     start = 1
     fields = dict[str, str]()
     for number, line in enumerate([*lines, "!"], 1):
         line = line.strip()
-        if number > len(lines) and kind in _PAYMENT_SECTIONS and _is_cut(fields, lines[-1], rows[1:]):
+        if number > len(lines) and kind in _PAYMENT_SECTIONS and _is_cut(fields, lines[-1], rows):
             raise_cut_file()
         if line.startswith(("^", "!")):
             is_payment = line.startswith("^") or _has_date_and_amount(fields)  # The last one may lack its `^`.
+            if kind == "!account":
+                name = fields.get("N", name)
             if kind in _PAYMENT_SECTIONS and fields and is_payment:
                 if fields.get("M") == fields.get("P"):  # Some banks repeat the payee as the memo.
                     fields.pop("M", None)
                 rows.append((start, [fields.get(letter, "") for letter in _FIELD_LETTERS]))
+                tables.setdefault((name, kind), [(0, _HEADINGS)]).append(rows[-1])
             if line.startswith("!"):
                 kind = line.casefold().removeprefix("!type:").strip()
             start = number + 1
@@ -51,7 +59,10 @@ def qif_rows(lines: Sequence[str]) -> list[Row]:
             code = line[0].upper()
             text = line[1:].strip()
             fields.setdefault("T" if code == "U" else code, _YEAR_SEPARATOR.sub("/", text) if code == "D" else text)
-    return rows
+    if len(tables) < 2:
+        return {next((name for name, _ in tables), ""): [(0, _HEADINGS), *rows]}
+    uses = Counter(name for name, _ in tables)
+    return {name if name and uses[name] == 1 else f"{name} {kind}".strip(): one for (name, kind), one in tables.items()}
 
 
 def _is_cut(fields: Mapping[str, str], last_line: str, earlier: Sequence[Row]) -> bool:

@@ -1,11 +1,13 @@
 """Find what a treasurer has to be told about a bank's table: the accounts in it, and payments without a date."""
 
+from collections import Counter
 from collections.abc import Sequence
 from typing import Final
 
 from node.formats.file_formats.accounts.bank_headings import AMBIGUOUS_TOTAL_WORDS, NON_PAYMENT_WORDS, is_balance
-from node.formats.file_formats.accounts.payment_grid import PaymentGrid, is_amount
+from node.formats.file_formats.accounts.payment_grid import PaymentGrid, is_amount, is_day
 from node.formats.file_formats.accounts.table_readings import AmountLayout
+from node.formats.file_formats.spreadsheets.text_tables import Row
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words, parse_phrases
 from protocol.council.units import is_money
 
@@ -24,8 +26,28 @@ def list_own_accounts(grid: PaymentGrid, proven: Sequence[str]) -> tuple[str, ..
     cells = [cell for cell in proven if not is_money(cell)]
     for column, heading in enumerate(grid.header):
         if not cells and normalize_words(heading) in _OWN_ACCOUNT_HEADINGS:
-            cells = [row[column] for _, row in grid.rows if column < len(row) and row[column]]
+            cells = [row[column] for _, row in grid.rows if column < len(row)]
     return tuple(dict.fromkeys(cells))
+
+
+def select_account_rows(rows: Sequence[Row], accounts: Sequence[str], account: str) -> list[Row]:
+    """Return a table without the rows of its other `accounts`. Empty if it has no row of `account`."""
+    named = set(filter(None, accounts))
+    # A transfer between the accounts names both, but only one column names an account in every payment.
+    counts = Counter(column for _, row in rows for column, cell in enumerate(row) if cell in named)
+    headed = {column for _, row in rows for column in counts if _get_words(row, column) in _OWN_ACCOUNT_HEADINGS}
+    own = max(sorted(counts), key=lambda column: (counts[column], column in headed), default=0)
+
+    def find_account(row: Sequence[str]) -> str | None:
+        cell = row[own] if own < len(row) else ""
+        return cell if cell in accounts and (cell or any(map(is_day, row))) else None
+
+    found = [find_account(row) for _, row in rows]
+    return [row for row, one in zip(rows, found, strict=True) if one in (None, account)] if account in found else []
+
+
+def _get_words(row: Sequence[str], column: int) -> str:
+    return normalize_words(row[column]) if column < len(row) else ""
 
 
 def list_undated_rows(grid: PaymentGrid, layout: AmountLayout) -> tuple[tuple[int, str], ...]:

@@ -18,7 +18,6 @@ from node.formats.file_formats.accounts.bank_headings import (
 )
 from node.formats.file_formats.accounts.payment_grid import PaymentGrid
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
-from protocol.council.units import is_money
 
 _MIN_DIGITS: Final = 4
 """The number of matching digits that cannot be a coincidence. A column with the heading of a balance counts as two."""
@@ -54,7 +53,7 @@ class ConfirmedLayout(NamedTuple):
 
     rows: the indexes of the rows with payments.
     values: the amount of each, negative if outgoing.
-    closing: the balance after the last payment.
+    closing: the balance after the last payment, of the first of `accounts` if there are several.
     pending: the number of rows without a balance.
     is_weak: whether the match may be a coincidence, or leaves some rows unexplained. The layout is then only suggested
         to the user as the first choice.
@@ -278,10 +277,9 @@ def _prove_by_running_balance(
     closing = None
     accounts: tuple[str, ...] = ()
     for groups in ({"": rows}, *_group_by_account(grid, rows)):
-        parts = list(groups.values())
-        ends = [_find_last_balance(grid, part, values, balances) for part in parts]
+        ends = [_find_last_balance(grid, part, values, balances) for part in groups.values()]
         if all(end is not None for end in ends):
-            closing = _add_closing_balances(grid, parts, [end for end in ends if end is not None])
+            closing = ends[0]
             accounts = tuple(filter(None, groups))
             break
     others = [
@@ -382,18 +380,6 @@ def list_accounts_by_balances(grid: PaymentGrid, layout: AmountLayout) -> tuple[
     return ()
 
 
-def _add_closing_balances(grid: PaymentGrid, groups: Sequence[Sequence[int]], balances: Sequence[int]) -> int:
-    """Return the total closing balance of a statement that covers one or more bank accounts.
-
-    Accounts whose currency differs from that of the first are left out.
-
-    groups: the row indexes of each account.
-    balances: the closing balance of each account.
-    """
-    currencies = [{cell for cell in grid.rows[rows[0]][1] if is_money(cell)} for rows in groups]
-    return sum(balance for balance, currency in zip(balances, currencies, strict=True) if currency == currencies[0])
-
-
 def contradicts_headings(grid: PaymentGrid, layout: AmountLayout) -> bool:
     """Return whether the headings of a table contradict a guess about which amounts are incoming and which outgoing.
 
@@ -435,14 +421,13 @@ def _prove_by_edge_rows(grid: PaymentGrid, layout: AmountLayout) -> ConfirmedLay
     values = compute_amounts(grid, layout)
     all_rows = list(range(len(values)))
     for groups in ({"": all_rows}, *_group_by_account(grid, all_rows)):
-        parts = list(groups.values())
-        ends = [_split_edge_rows(grid, part, values) for part in parts]
+        ends = [_split_edge_rows(grid, part, values) for part in groups.values()]
         if all(end is not None for end in ends):
             payment_rows = sorted(index for end in ends if end is not None for index in end[0] if values[index])
             outer = [row for index, (_, row) in enumerate(grid.rows) if index not in payment_rows and values[index]]
             is_labeled = all(not NON_PAYMENT_WORDS.isdisjoint(map(normalize_words, row)) for row in outer)
             if payment_rows and (is_labeled or _count_digits(values[index] for index in payment_rows) >= _MIN_DIGITS):
-                closing = _add_closing_balances(grid, parts, [end[1] for end in ends if end is not None])
+                _, closing = next(filter(None, ends))
                 return ConfirmedLayout(
                     layout,
                     tuple(payment_rows),

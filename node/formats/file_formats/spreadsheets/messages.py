@@ -22,6 +22,9 @@ _NOT_A_TABLE: Final = gettext_noop(
 _MISSING_CURRENCY: Final = gettext_noop("The file does not say which currency this is. Choose it above.")
 
 ERROR_TEXTS: Final = {
+    "bank.accounts": gettext_noop(
+        "This file holds several bank accounts. Choose one above, give its name, and press again. Then import the next one. If you have imported them as one before, undo those entries first."
+    ),
     "bank.amount": _INVALID_AMOUNT,
     "bank.camt": _DAMAGED,
     "bank.cut": gettext_noop(

@@ -46,9 +46,10 @@ def test_malformed_mt940_amount_is_rejected(amount: str) -> None:
 
 
 @for_each_row("pages", permutations([FIRST, SECOND, SAVINGS]))
-def test_pages_and_accounts_add_up_in_any_order(pages: tuple[str, ...]) -> None:
-    statement = read_bank_file("".join(pages).encode())
-    assert (statement.balance, statement.missing) == (Balance("2027-05-14", "EUR", 606000), 0)
+def test_the_pages_of_each_account_add_up_in_any_order(pages: tuple[str, ...]) -> None:
+    for account, day, closing in (("DE1", "2027-05-03", 105300), ("DE2", "2027-05-14", 500700)):
+        statement = read_bank_file("".join(pages).encode(), account=account)
+        assert (statement.balance, statement.missing) == (Balance(day, "EUR", closing), 0)
 
 
 @pytest.mark.parametrize("line_end", ["\n", "\r\n", "\r"])
@@ -62,8 +63,8 @@ def test_closing_balance_is_found_if_it_equals_the_opening_balance() -> None:
     assert read_bank_file((FIRST + back).encode()).balance == Balance("2027-05-03", "EUR", 100000)
 
 
-def test_accounts_in_different_currencies_have_no_common_balance() -> None:
-    assert read_bank_file((FIRST + SAVINGS.replace("EUR", "USD")).encode()).balance is None
+def test_different_currencies_of_an_account_have_no_common_balance() -> None:
+    assert read_bank_file((FIRST + SECOND.replace("EUR", "USD")).encode()).balance is None
 
 
 @for_each_row(
@@ -77,7 +78,7 @@ def test_accounts_in_different_currencies_have_no_common_balance() -> None:
                 build_camt(("OPBD", 1, 1000), ("CLBD", 1, 1050)),
                 build_camt(("OPBD", 1, 7), ("CLBD", 1, 57), account="DE2"),
             ],
-            110700,
+            105000,
             0,
         ),
         ([build_camt(("CLAV", 1, 1000), ("CLBD", 31, 1050))], 105000, 0),
@@ -86,7 +87,7 @@ def test_accounts_in_different_currencies_have_no_common_balance() -> None:
 def test_camt_balances_give_the_closing_and_the_missing_amount(
     statements: list[str], closing: int, missing: int
 ) -> None:
-    statement = read_bank_file(f"<Document>{''.join(statements)}</Document>".encode())
+    statement = read_bank_file(f"<Document>{''.join(statements)}</Document>".encode(), account="DE1")
     assert statement.balance is not None
     assert (statement.balance.amount, statement.missing) == (closing, missing)
 
@@ -96,9 +97,10 @@ def test_zip_with_a_file_for_each_account_has_both_balances() -> None:
         f"<Document>{build_camt(('OPBD', 1, before), ('CLBD', 3, before + 50), account=account)}</Document>"
         for before, account in ((1000, "DE1"), (5000, "DE2"))
     )
-    statement = read_bank_file(build_zip(a=first, b=second))
-    assert statement.balance == Balance("2027-05-03", "EUR", 610000)
-    assert [one.amount for one in statement.payments] == [5000, 5000], "each account has its own"
+    for account, closing in (("DE1", 105000), ("DE2", 505000)):
+        statement = read_bank_file(build_zip(a=first, b=second), account=account)
+        assert statement.balance == Balance("2027-05-03", "EUR", closing)
+        assert [one.amount for one in statement.payments] == [5000], "each account has its own"
 
 
 def test_ofx_with_two_accounts_has_both_balances() -> None:
@@ -107,11 +109,13 @@ def test_ofx_with_two_accounts_has_both_balances() -> None:
         "<TRNAMT>50.00<NAME>Ann<BANKACCTTO><ACCTID>9</BANKACCTTO></STMTTRN></BANKTRANLIST>"
         "<LEDGERBAL><BALAMT>{1}<DTASOF>20270531</LEDGERBAL></STMTRS>"
     )
-    statement = read_bank_file(f"<OFX>{account.format(1, 1050)}{account.format(2, 5003)}</OFX>".encode())
-    assert (len(statement.payments), statement.balance) == (2, Balance("2027-05-31", "EUR", 605300))
+    data = f"<OFX>{account.format(1, 1050)}{account.format(2, 5003)}</OFX>".encode()
+    for number, closing in (("1", 105000), ("2", 500300)):
+        statement = read_bank_file(data, account=number)
+        assert (len(statement.payments), statement.balance) == (1, Balance("2027-05-31", "EUR", closing))
 
 
-def test_table_with_two_accounts_has_both_balances_or_none() -> None:
+def test_table_with_two_accounts_has_both_balances() -> None:
     payments = {"DE11 1111 1111 11": [50.25, -12.3, 7, 70.45], "DE22 2222 2222 22": [3.5, -9.1, 3.75]}
     rows = [
         f"2027-05-0{day},{account},shop {day},{amount:.2f},{balance:.2f}"
@@ -121,7 +125,7 @@ def test_table_with_two_accounts_has_both_balances_or_none() -> None:
         )
     ]
     header = "Date,Account,Text,Amount,Balance"
-    apart = read_bank_file("\n".join([header, *rows]).encode(), "EUR")
-    assert apart.balance == Balance("2027-05-04", "EUR", 211355)
-    mixed = read_bank_file("\n".join([header, *sorted(rows)]).encode(), "EUR")
-    assert (len(mixed.payments), mixed.balance) == (7, None)
+    for ordered in (rows, sorted(rows)):
+        data = "\n".join([header, *ordered]).encode()
+        statements = [read_bank_file(data, "EUR", account=account) for account in payments]
+        assert [(len(one.payments), one.balance.amount) for one in statements] == [(4, 111540), (3, 99815)]
