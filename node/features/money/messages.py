@@ -15,6 +15,7 @@ from node.features.money.schemas import (
     MonthAnswer,
     OwedAnswer,
     PartAnswer,
+    UncountedAnswer,
 )
 from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages import hooks
@@ -221,10 +222,10 @@ def describe_objection(answer: PartAnswer, reader: Reader) -> str:
     return "" if answer.silence is None else describe_objection_time(answer.silence, answer.had, reader)
 
 
-def describe_coming_amounts(answer: MoneyAnswer, reader: Reader) -> str:
+def describe_coming_amounts(claims: Sequence[UncountedAnswer], reader: Reader) -> str:
     """Describe what others will owe the reader once all payments are confirmed. Empty if there is nothing."""
     language = reader.language
-    amounts = [language.money(total.amount, total.unit) for total in answer.coming]
+    amounts = [language.money(total.amount, total.unit) for total in claims]
     if not amounts:
         return ""
     return language.gettext("Others will owe you %(amount)s once it counts.", amount=language.join_parts(amounts))

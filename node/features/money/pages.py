@@ -130,7 +130,7 @@ def show_money(visit: VisitDependency, what: FromQuery[str] = "") -> Response[st
             (entry, messages.describe_entry(entry, reader), messages.describe_objection(entry, reader))
             for entry in money.asked
         ],
-        coming=messages.describe_coming_amounts(money, reader),
+        coming=messages.describe_coming_amounts(paid.sum_coming_claims(visit.council, visit.me), reader),
         few=_build_settlements(visit, reader),
         blocking=[(entry.unit, messages.describe_blocking_repayment(entry, reader)) for entry in money.blocking],
         homes=[
