@@ -1,5 +1,7 @@
 """Tests: pages tell the truth about payments and reversals that do not count yet."""
 
+import re
+
 import pytest
 
 from node.features.accounts.currency_queries import find_usual_currency
@@ -54,14 +56,14 @@ async def test_the_years_totals_tell_a_denied_payment_from_one_that_waits(house:
     till = ("place", "till")
     denied = write_entry(house.world, ADA, (till, 900), (BEN, -900), unit="EUR")
     write_entry(house.world, ADA, (till, 200), (CYD, -200), unit="EUR")
-    assert "€11.00 of this still has to be confirmed" in await read_page(house, "/year")
+    assert "Another €11.00 was paid out" in await read_page(house, "/year")
     confirm_entries(house.world, BEN, denied, no=True)
     page = await read_page(house, "/year")
-    assert "€2.00 of this still has to be confirmed" in page
+    assert "Another €2.00 was paid out" in page
     assert "€9.00 is recorded as paid" in page
     write_entry(house.world, ADA, (till, -900), (BEN, 900), unit="EUR", on=denied, needs=(denied,))
     page = await read_page(house, "/year")
-    assert "€2.00 of this still has to be confirmed" in page
+    assert "Another €2.00 was paid out" in page
     assert "recorded as paid" not in page
 
 
@@ -117,3 +119,22 @@ async def test_an_entry_that_another_member_undid_does_not_name_its_author(house
         page = plain_page_text(await house.page(reader, "/money"))
         assert "This was undone and no longer counts." in page
         assert "undid this" not in page
+
+
+async def test_a_refund_that_waits_is_no_part_of_the_total_that_it_has_left(house: PageClient) -> None:
+    till = ("place", "till")
+    write_entry(house.world, ADA, (None, 10_000), (till, -10_000), unit="EUR")
+    write_entry(house.world, ADA, (BEN, 2000), (None, -2000), unit="EUR")
+    write_entry(house.world, ADA, (till, 2000), (BEN, -2000), unit="EUR")
+    page = await read_page(house, "/year")
+    for part in ("There is €80.00 now.", "Another €20.00 was paid out", "any purpose: €80.00", "We owe €20.00"):
+        assert part in page
+    assert "of this still has to be confirmed" not in page
+
+
+@pytest.mark.parametrize(("whom", "paid", "claim"), [(ADA, 3975, None), (ADA, 5000, "€10.25"), (CYD, 3975, "€39.75")])
+async def test_others_will_owe_only_what_exceeds_a_repayment(house: PageClient, whom, paid, claim) -> None:
+    record_payment(house, BEN, ADA, BEN, 3975)
+    record_payment(house, BEN, BEN, whom, paid)
+    page = await read_page(house, "/money")
+    assert re.findall(r"Others will owe you (\S+)", page) == ([claim] if claim else [])
