@@ -74,7 +74,8 @@ def list_beginnings(visit: Visit) -> Iterator[Beginning]:
     """Yield the "New" menu entry for finding a replacement for the reader's next shift, if that is within a week."""
     reader = get_reader(visit)
     current_day = today(reader.now, reader.language.zone)
-    own = [shift for shift in queries.list_own_shifts(visit.council, visit.me, current_day) if shift.offer is None]
+    upcoming = queries.list_open_shifts(visit.service, visit.council, current_day)
+    own = [shift for shift in upcoming if shift.who == visit.me and shift.offer is None]
     if own and own[0].day < current_day + timedelta(days=7):
         day = reader.language.format_weekday_date(own[0].day.isoformat(), reader.now)
         label = reader.language.gettext("I can’t do this: %(task)s, %(day)s", task=own[0].task, day=day)
@@ -119,7 +120,8 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
     if operation_id not in council.rota.said:
         return None
     current_day = today(reader.now, reader.language.zone)
-    requested = queries.list_requested_shifts(council, visit.me, current_day)
+    upcoming = queries.list_open_shifts(visit.service, council, current_day)
+    requested = queries.select_requested_shifts(council, visit.me, upcoming, current_day)
     shifts = [shift for shift in requested if (shift.offer is None) == (shift.of == operation_id)]
     taken: list[Shift] = []
     for shift in queries.list_own_shifts(council, visit.me, current_day):

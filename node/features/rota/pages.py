@@ -52,7 +52,7 @@ def show_rota(visit: VisitDependency) -> Response[str]:
         headline=messages.describe_next_turn(own, day, reader),
         own=own,
         soon=_MAX_OWN_SHIFTS,
-        wanted=[shift for shift in rota.shifts if (shift.of, shift.number) in wanted],
+        wanted=[shift for shift in rota.shifts if (shift.of, shift.number) in wanted and not shift.finished],
         late=[shift for shift in rota.shifts if shift.late],
         instead=[shift for shift in rota.shifts if shift.instead and shift.who],
         days=messages.group_shifts_by_day(shown, reader),
@@ -78,7 +78,9 @@ def show_rota(visit: VisitDependency) -> Response[str]:
 def _list_shifts_while_away(rota: RotaAnswer, me: str | None) -> list[ShiftAnswer]:
     """Return the reader's shifts on days on which they are away, if they have not looked for a replacement yet."""
     mine = [shift for shift in rota.shifts if _is_assigned_to(shift, me) and shift.offer is None]
-    return [shift for shift in mine if any(first <= shift.day <= last for first, last in rota.away)]
+    return [
+        shift for shift in mine if not shift.finished and any(first <= shift.day <= last for first, last in rota.away)
+    ]
 
 
 def _is_assigned_to(shift: ShiftAnswer, me: str | None) -> bool:

@@ -7,9 +7,10 @@ from typing import Final
 from node.features.rota.queries import (
     count_needed_shifts,
     list_changed_shifts,
+    list_open_shifts,
     list_possible_shifts,
     list_proposed_lists,
-    list_requested_shifts,
+    select_requested_shifts,
 )
 from node.formats.i18n.languages import gettext_noop
 from node.formats.parsing.dates import day_start
@@ -27,7 +28,7 @@ from node.views.pending.feature import (
 )
 from node.views.queries.news_times import find_last_arrived, get_arrival
 from protocol.council.household.rota import RotaOperation, Shift
-from protocol.council.household.rota_lists import get_shift_list_period, list_shifts
+from protocol.council.household.rota_lists import get_shift_list_period
 from protocol.council.operations.rota import ShiftList
 from protocol.ids import Membership, format_operation_id
 from protocol.time_units import DAY_MS
@@ -42,7 +43,7 @@ _SEVERAL_OFFERS_TEXT: Final = gettext_noop("Several of us are looking for someon
 def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council = snapshot.council
     yield from _list_outdated_proposals(snapshot)
-    upcoming = [shift for shift in list_shifts(council) if shift.day >= snapshot.day] if council.rota.said else []
+    upcoming = _list_upcoming_shifts(snapshot)
     if not upcoming:
         return
     for member in sorted(snapshot.members):
@@ -57,6 +58,10 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
                 kind, [recipient], council.time_of(cause), shift.who, _format_shift(snapshot, shift), fresh=True
             )
             yield PendingItem(format_operation_id(operation.id), (request,), until=operation.time + _WEEK)
+
+
+def _list_upcoming_shifts(snapshot: CouncilSnapshot) -> list[Shift]:
+    return list_open_shifts(snapshot.service, snapshot.council, snapshot.day) if snapshot.council.rota.said else []
 
 
 def _build_list_item(snapshot: CouncilSnapshot, list_id: bytes, upcoming: list[Shift]) -> PendingItem:
@@ -101,7 +106,7 @@ def _list_member_items(snapshot: CouncilSnapshot, upcoming: list[Shift], member:
             until=snapshot.valid_until,
             can={"rota.swap": frozenset({member})},
         )
-    needed = list_requested_shifts(snapshot.council, Membership(member), snapshot.day)
+    needed = select_requested_shifts(snapshot.council, Membership(member), upcoming, snapshot.day)
     for kind, shifts in (
         ("swap", [shift for shift in needed if shift.offer]),
         ("free", [shift for shift in needed if not shift.offer]),
@@ -165,8 +170,8 @@ def _format_shift(snapshot: CouncilSnapshot, shift: Shift) -> str:
 
 
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
-    for shift in list_shifts(snapshot.council) if snapshot.council.rota.said else ():
-        if shift.day >= snapshot.day and shift.who is not None:
+    for shift in _list_upcoming_shifts(snapshot):
+        if shift.who is not None:
             decline = QuickAnswer(
                 gettext_noop("I can’t make it"), "rota.swap", {"list": shift.of, "shift": shift.number}, (shift.of,)
             )

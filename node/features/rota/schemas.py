@@ -49,6 +49,8 @@ class ShiftAnswer(Answer, frozen=True):
     """True if the member who asks wanted to take the shift, but someone else was first."""
     instead: bool
     """True if the member who asks looked for a replacement for this shift, and someone else has taken it."""
+    finished: bool = False
+    """True if the hours of this shift are recorded, so that it needs no replacement."""
 
 
 class FaultAnswer(Answer, frozen=True):

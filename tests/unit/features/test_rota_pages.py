@@ -13,6 +13,7 @@ from protocol.council.household.rota_draft import draft_rota
 from protocol.council.household.rota_lists import list_shifts
 from protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members, membership
+from tests.support.councils.account_entries import lines_of
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import open_pages
 
@@ -172,3 +173,33 @@ async def test_oversized_rota_is_shortened_or_refused(tmp_path: Path) -> None:
             write_rota_operation(world, ADA, "task", task=f"Meadow {number}", days=list(range(7)), people=10)
         await hall.hears()
         assert "There is more to do than fits in one rota" in await hall.page(ADA, "/rota/next?weeks=1")
+
+
+async def test_a_finished_shift_is_neither_given_away_nor_recorded_by_a_second_member(tmp_path: Path) -> None:
+    world, _ = found_with_members("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
+    write_rota_operation(world, ADA, "task", task="Cooking", days=[0])
+    text, rota = propose_rota(world, MONDAY, people=[[membership(world, ADA), 1]], shifts=[[0, 0, 0]])
+    adopt_proposal(world, text)
+
+    def record_hours(task: str) -> None:
+        body = {"day": str(MONDAY), "unit": "min", "lines": lines_of(world, (ADA, 60), (None, -60)), "text": 0}
+        world.say(ADA, "book.entry", body, texts=(task,))
+
+    async with open_pages(tmp_path / "hall", world) as hall:
+
+        async def find_offers() -> list[bool]:
+            await hall.hears()
+            offers = {"/rota": "I can’t make it", "/begin": "I can’t do this", "/away": 'name="shift"'}
+            return [words in await hall.page(ADA, path) for path, words in offers.items()]
+
+        record_hours("Weeding")
+        assert await find_offers() == [True] * 3
+        record_hours("Cooking")
+        assert await find_offers() == [False] * 3
+        # Phones that were offline still show the buttons.
+        offer = write_rota_operation(world, ADA, "swap", rota, list=rota, shift=0)
+        await hall.hears()
+        assert "I’ll do it" not in await hall.page(BEN, "/rota") + await hall.page(BEN)
+        write_rota_operation(world, BEN, "take", offer, swap=offer)
+        await hall.hears()
+        assert ">Done</button>" not in await hall.page(BEN, "/rota")
