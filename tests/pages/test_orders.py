@@ -51,6 +51,9 @@ def test_order_is_rounded_to_a_whole_pack_and_its_bill_is_split(phones: Phones, 
     amount_field.fill("2,5")
     assert amount_field.evaluate("(field) => field.validity.patternMismatch"), "nobody gets 25 of it"
     amount_field.fill("10")
+    tim.get_by_label("Or up to").first.fill("5")
+    tim.get_by_role("button", name="Save").click()
+    expect(tim.get_by_text("“Or up to” cannot be less than “I want”.")).to_be_visible()
     tim.get_by_label("Or up to").first.fill("15")
     press_button(tim, "Save")
     expect(tim.locator("#table")).to_contain_text("Tim")

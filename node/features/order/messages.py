@@ -242,6 +242,42 @@ def describe_order_deadline(order: OrderAnswer, reader: Reader) -> str:
     return language.gettext("Time is up. You can still join until %(name)s places the order.", name=order.by.name)
 
 
+def describe_stage(order: OrderAnswer, reader: Reader) -> str:
+    """Say in a few words how far a group order has come, for a list of orders."""
+    language = reader.language
+    if order.back:
+        return language.gettext("This will not be ordered.")
+    if not order.sent:
+        return describe_order_deadline(order, reader)
+    if any(part.entry is not None for part in order.parts):
+        return language.gettext("The bill has been split: %(amount)s.", amount=language.money(order.whole, order.money))
+    return language.gettext("Ordered.")
+
+
+def describe_repayments(order: OrderAnswer, debts: Sequence[tuple[PartAnswer, int]], reader: Reader) -> list[str]:
+    """Say who still owes money to an order's organizer, and who does not.
+
+    debts: the result of `list_open_debts`. A repayment names no order, so these are whole debts.
+    """
+    language = reader.language
+    if not debts:
+        return []
+    if order.by.membership != reader.me:
+        ((_, amount),) = debts
+        if not amount:
+            return [language.gettext("You owe %(name)s nothing now.", name=order.by.name)]
+        money = language.money(amount, order.money)
+        return [language.gettext("In total, you still owe %(name)s %(amount)s.", name=order.by.name, amount=money)]
+    sentences = []
+    if owing := [f"{part.who.name} ({language.money(amount, order.money)})" for part, amount in debts if amount]:
+        names = language.format_list(owing)
+        sentences.append(language.gettext("Still owed to you, for this and anything else: %(names)s.", names=names))
+    if even := [part.who.name for part, amount in debts if not amount]:
+        names = language.format_list(even)
+        sentences.append(language.gettext("You are owed nothing more by %(names)s.", names=names))
+    return sentences
+
+
 def describe_own_part(order: OrderAnswer, reader: Reader) -> str:
     """Describe the reader's share of the bill for a group order: `Ana paid €40.00. Your share is €12.00.`
 

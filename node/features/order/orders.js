@@ -18,6 +18,7 @@ export async function offer({ path, say }, _, formData, form) {
 export async function wants({ say }, { order }, formData, form) {
   const [places, wanted, maximums] = ["place", "wants", "most"].map((name) => formData.getAll(name).map((typed) => (typed.trim() ? whole(typed) : 0)));
   if ([...wanted, ...maximums].some((number) => number === null || number > 2000)) throw new Error("count");
+  if (maximums.some((maximum, index) => maximum && maximum < wanted[index])) throw new Error("fewer");
   const rows = wanted.map((number, index) => [places[index], number, Math.max(number, maximums[index])]).filter(([, , maximum]) => maximum);
   await say("order.say", { order: parseOperation(order), wants: rows.sort(([a], [b]) => a - b) }, { needs: [order] });
   for (const input of form.querySelectorAll("[inputmode=numeric]")) input.defaultValue = input.value;  // these values now count as saved

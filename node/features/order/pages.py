@@ -88,7 +88,7 @@ def show_orders(
         "us",
         found=orders[:_PAGE_SIZE],
         next=offset + _PAGE_SIZE if len(orders) > _PAGE_SIZE else None,
-        when=partial(told.describe_order_deadline, reader=get_reader(visit)),
+        stage=partial(told.describe_stage, reader=get_reader(visit)),
     )
 
 
@@ -181,6 +181,7 @@ def order(visit: VisitDependency, order: FromPath[str]) -> Response[str]:
         standing=partial(told.describe_demand, language=reader.language),
         goods=lambda part: told.format_goods(details, part, reader.language),
         billed=told.describe_bill_state(details, reader),
+        repaid=told.describe_repayments(details, queries.list_open_debts(visit.council, details, visit.me), reader),
         asked=own_part.entry if own_part is not None and own_part.state == "waits" else None,
         part=told.describe_own_part(details, reader),
         objection=told.describe_objection(details, reader),

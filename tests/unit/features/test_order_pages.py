@@ -5,9 +5,11 @@ from pathlib import Path
 
 import pytest
 
+from node.views.messages.people import PeopleNames
 from protocol.council.rules import NEWEST_RULES
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership
+from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.pages.page_client import open_pages, plain_page_text
 
@@ -164,3 +166,32 @@ async def test_departed_members_who_have_not_paid_go_without_in_a_shortfall(tmp_
     async with open_pages(tmp_path, world) as hall:
         page = plain_page_text(await hall.page(CYD, f"/orders/{format_operation_id(order)}"))
         assert ("You get 1 l Oil for €9.00" in page, "You get 2 l Oil for €18.00" in page) == (billed, not billed)
+
+
+async def test_an_order_says_that_its_bill_is_split_and_who_still_owes_money(tmp_path: Path) -> None:
+    world, _ = make_council()
+    body = {"title": 0, "until": world.clock + 1, "money": "EUR", "articles": [["Oil", "l", 900, 1, 0]]}
+    order, cancelled = (world.say(ADA, "order.open", body, texts=(title,)) for title in ("Oil", "More oil"))
+    world.say(ADA, "order.sent", {"order": cancelled, "says": []}, (cancelled,))
+    requests = [world.say(who, "order.say", {"order": order, "wants": [[0, 1, 1]]}, (order,)) for who in (BEN, CYD)]
+    world.say(ADA, "order.sent", {"order": order, "says": requests}, (order, *requests))
+    paid = {"day": "2027-03-01", "unit": "EUR", "paid": 1800, "by": membership(world, ADA), "on": order}
+    bill = world.say(ADA, "book.bill", paid, (order,))
+    for who in (BEN, CYD):
+        confirm_entries(
+            world, who, write_entry(world, ADA, (ADA, 900), (who, -900), unit="EUR", on=bill, needs=(bill,))
+        )
+    write_entry(world, ADA, (BEN, 900), (ADA, -900), unit="EUR")
+    path = f"/orders/{format_operation_id(order)}"
+    async with open_pages(tmp_path, world) as hall:
+        listed = plain_page_text(await hall.page(BEN, "/orders"))
+        assert "The bill has been split: €18.00." in listed
+        assert "This will not be ordered." in listed
+        assert "Ordered." not in listed
+        ada, ben, cyd = [plain_page_text(await hall.page(who, path)) for who in (ADA, BEN, CYD)]
+        names = PeopleNames(hall.node.service, world.council)
+        paid_up, owing = (names.person(membership(world, who)).name for who in (BEN, CYD))
+    assert f"anything else: {owing} (€9.00). You are owed nothing more by {paid_up}." in ada
+    assert "nothing now." in ben
+    assert "(€9.00)" not in ben
+    assert re.search(r"In total, you still owe .* €9\.00\.", cyd)
