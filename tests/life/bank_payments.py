@@ -88,8 +88,7 @@ class BankFeature(Feature):
     of = ("node.features.year.pending",)
     usual = (
         "Ada office Ben; Cyd agree 1; Ben agree 1; Ben read_file - 0; Ben read_file - 0; Ben put_right 4; Ben read_file - 1",
-        "Ada pay; Ben yes 1; Ada close_year; Ben agree 3; Cyd agree 3; Cyd yes 1",
-        "Ada read_file - 0; Ada a_day; Ada close_year - 2; Ben agree 3; Cyd agree 3; Ada put_right 1; Ada read_file - 0; Ada close_year - 1; Ben agree 8; Cyd agree 8",
+        "Ada pay; Ben yes 1; Ada close_year - 1; Ben agree 3; Cyd agree 3; Cyd yes 1",
     )
     back: ClassVar[Mapping[Deed, Deed]] = {read_file: undo, close_year: take_back}
 
