@@ -5,11 +5,11 @@ from typing import ClassVar
 
 from msgspec import to_builtins
 
+from node.features.accounts.schemas import EntryDraft
 from node.features.till.contributions_queries import list_open_contributions
 from node.features.till.decision_queries import list_decision_choices
 from node.features.year.drafts_queries import draft_assignment, draft_request, list_loose_payments
 from node.features.year.pledges_queries import list_pledges
-from node.features.year.schemas import EntryDraft
 from node.views.messages.people import PeopleNames
 from protocol.ids import parse_operation_id
 from tests.life.account_entries import _entry

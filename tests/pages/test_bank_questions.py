@@ -51,6 +51,7 @@ def test_a_refund_by_transfer_counts_once(tmp_path: Path, browser: Browser, warm
         fee.get_by_label("Another payment").check()
         fee.get_by_label("Whose is this?").select_option("General")
         page.get_by_label("Counter cash").select_option("Cash taken to or from the bank")
+        expect(page.get_by_text("When did this cash leave")).to_be_hidden()
         assert find_barriers(page) == []
         press_button(page, "Record it")
         expect(page.get_by_text("both the bank and our accounts show €37.40.")).to_be_visible()
@@ -78,3 +79,37 @@ def test_a_refund_by_transfer_counts_once(tmp_path: Path, browser: Browser, warm
         page.goto(f"{path}/year")
         expect(page.get_by_text("bank: €37.40", exact=True)).to_be_visible()
         expect(page.get_by_text(": €93.00").first).to_be_visible()
+
+
+@pytest.mark.long
+def test_cash_and_transfers_are_no_income(tmp_path: Path, browser: Browser, warm_moot: PreloadedMoot) -> None:
+    world = found_commune("Mill House", ADA, BEN)
+    cash = ("place", "till")
+    write_entry(world, ADA, (cash, -2000), (None, 2000), unit="EUR", heading="count", day="2025-01-01")
+    write_entry(world, ADA, (cash, -30000), (None, 30000), unit="EUR", day="2025-05-08")
+    write_entry(world, ADA, (cash, 30100), (None, -30100), unit="EUR", heading="count", day="2025-05-10")
+    with use_clock(warm_moot.clock), run_hall(tmp_path, warm_moot, browser, world) as place:
+        place.phones.copies = 0
+        page = place.open(ADA, "/year/bank")
+        path = page.url.removesuffix("/year/bank")
+        preview(page, [Line("2025-05-12", 30000, "Counter", "cash"), Line("2025-05-13", -7000, "Mill", "savings")], 0)
+        page.get_by_label("Mill savings").select_option("A transfer between our bank accounts")
+        page.get_by_role("radio", name="Cash taken to or from the bank").check()
+        expect(page.locator("#cash").get_by_role("radio", name="Later")).to_be_checked()
+        page.get_by_role("radio", name="Before the count of").check()
+        assert find_barriers(page) == []
+        press_button(page, "Record it")
+        expect(page.get_by_text("both the bank and our accounts show €230.00.")).to_be_visible()
+        expect(page.get_by_role("button", name="Record it")).to_be_hidden()
+
+        page.goto(f"{path}/year")
+        for words in ("€300.00 came in.", "€1.00 went out.", "money on its way between our accounts: €70.00"):
+            expect(page.get_by_text(words).first).to_be_visible()
+
+        page.goto(f"{path}/till")
+        expect(page.get_by_text("In cash: €19.00.")).to_be_visible()
+        press_button(page, "Undo: €300.00 from money on its way between our accounts to bank.")
+        expect(page.get_by_text("Import that statement again.")).to_be_visible()
+        page.reload()
+        expect(page.get_by_text("On its way between our accounts: €70.00.")).to_be_visible()
+        expect(page.get_by_text("At the bank: -€70.00.")).to_be_visible()

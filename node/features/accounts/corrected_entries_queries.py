@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping
 from typing import TypeVar
 
-from node.features.accounts.common_fund import find_movement
+from node.features.accounts.common_fund import COUNT_HEADING, find_movement
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
 from node.features.accounts.period_totals import reverse_lines
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT, TRANSIT_ACCOUNT, Account, is_between_members
@@ -35,6 +35,8 @@ def list_cancelled_entries(corrected: Mapping[bytes, bytes], ids: set[bytes]) ->
 
 def find_reversed_entry(book: Book, entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
     """Return the accounting entry that `entry` cancels by moving the same amounts back. None if it does not do that."""
+    if entry.body.heading == COUNT_HEADING and entry.body.mark is not None:
+        return None  # A bank line can explain all of a count's difference. The count still stands.
     original = None if entry.body.on is None else book.entry(entry.body.on)
     same_unit = original is not None and original.body.unit == entry.body.unit
     return (

@@ -70,9 +70,21 @@ def sum_cash_flow(items: Iterable[NamedEntry], entries_by_id: Mapping[str, Named
 
 
 def find_root_entry(item: NamedEntry, entries_by_id: Mapping[str, NamedEntry]) -> NamedEntry:
-    """Return the entry that `item` corrects, or `item` itself if it is no correction."""
+    """Return the entry that `item` corrects, or `item` itself if it is no correction.
+
+    A count is also corrected by its offsets and their reversals.
+    """
     corrected = entries_by_id.get(item.corrected_id or "")
-    return corrected if corrected is not None and is_correction(item, corrected) else item
+    root = corrected if corrected is not None and is_correction(item, corrected) else item
+    count = entries_by_id.get(root.corrected_id or "")
+    return count if count is not None and _is_offset(root, count) else root
+
+
+def _is_offset(item: NamedEntry, count: NamedEntry) -> bool:
+    """Return whether an entry takes back what a count of the cash box found or missed, as a bank line explains it."""
+    accounts = {(line.account.sort, line.account.key) for entry in (item, count) for line in entry.lines}
+    is_of_count = item.heading == count.heading == "count" and item.day == count.day
+    return is_of_count and accounts <= {("ours", b""), ("place", b"till"), ("place", b"moving")}
 
 
 def _find_purpose(item: NamedEntry | None) -> str:

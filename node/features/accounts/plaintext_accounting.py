@@ -12,7 +12,7 @@ from typing import Final
 
 from node.features.accounts.amounts import format_amount
 from node.features.accounts.entry_lines import NamedAccount, NamedEntry, NamedLine
-from node.features.accounts.period_totals import is_correction
+from node.features.accounts.period_totals import find_root_entry
 from node.support.text_files import make_printable
 from node.support.unicode_forms import normalize
 from node.support.white_space import collapse_spaces
@@ -106,8 +106,7 @@ def _find_income_account(
     """
     if line.account.sort != "ours" or item.unit == MINUTES:
         return None
-    corrected = entries_by_id.get(item.corrected_id or "")
-    root = corrected if corrected is not None and is_correction(item, corrected) else item
+    root = find_root_entry(item, entries_by_id)
     if not root.heading:
         return None
     amount = next(other.amount for other in root.lines if other.account == line.account)

@@ -56,6 +56,8 @@ def describe_balance(answer: PurseAnswer, reader: Reader) -> list[str]:
         amount = language.money(place.amount, unit)
         if place.name == "bank":
             sentences.append(language.gettext("At the bank: %(amount)s.", amount=amount))
+        elif place.name == "moving":
+            sentences.append(language.gettext("On its way between our accounts: %(amount)s.", amount=amount))
         else:
             sentences.append(language.gettext("%(place)s: %(amount)s.", place=place.name, amount=amount))
     if unanswered := answer.on_way - answer.denied:
@@ -236,8 +238,12 @@ def describe_difference(difference: int, unit: str, language: Language) -> str:
 
 
 def get_place_names(language: Language) -> dict[str, str]:
-    """Map the built-in account names `till` (the common fund) and `bank` to their labels in the reader's language."""
-    return {"till": language.gettext("common fund"), "bank": language.gettext("bank")}
+    """Map the built-in account names, such as `till` for the common fund, to their labels in the reader's language."""
+    return {
+        "till": language.gettext("common fund"),
+        "bank": language.gettext("bank"),
+        "moving": language.gettext("money on its way between our accounts"),
+    }
 
 
 def describe_payment(answer: SampledAnswer | MoveAnswer, language: Language) -> str:

@@ -1,7 +1,7 @@
 // Import a bank statement. The page previews the entries, asks which account the payments of new payers belong to, and
 // records them with one press. form_actions.js passes these functions on to the pages.
 import { compare, encode } from "./codec.js";
-import { SHARES_HEADING, account, lines } from "./entries.js";
+import { SHARES_HEADING, account, lines, unpackDraft } from "./entries.js";
 import { forgetEncodings, uploadWithEncodings } from "./file_encodings.js";
 import { bytesOf } from "./files.js";
 import { parseOperation, unhex } from "./ids.js";
@@ -50,6 +50,7 @@ function buildDoubt({ words, entry, line }) {
   group.setAttribute("aria-label", words);
   group.querySelector("strong").textContent = words;
   group.querySelector(".fine").textContent = entry;
+  if (line.doubt.reason !== "cash") group.querySelector("[value=cash]").parentElement.remove();
   for (const radio of group.querySelectorAll("input")) radio.name = line.mark;
   const question = document.getElementById("ask").content.firstElementChild.cloneNode(true);
   question.querySelector("label").textContent = group.dataset.as;
@@ -60,6 +61,56 @@ function buildDoubt({ words, entry, line }) {
     question.hidden = !group.querySelector("[value=another]").checked;
   });
   return group;
+}
+
+// Build the question when a line's cash moved. Each answer's value is its position among the choices.
+function buildCashQuestion(mark) {
+  const { words, choices } = preview.cash[mark];
+  const group = document.getElementById("cash-day").content.firstElementChild.cloneNode(true);
+  const later = group.querySelector("label");
+  group.id = `cash-${mark}`;
+  group.setAttribute("aria-label", words);
+  group.querySelector("strong").textContent = words;
+  for (const [index, choice] of choices.entries()) {
+    const label = Object.assign(element("label", ` ${choice.words}`), { className: "answer" });
+    label.prepend(Object.assign(document.createElement("input"), { type: "radio", value: index }));
+    later.before(label);
+  }
+  for (const radio of group.querySelectorAll("input")) radio.name = group.id;
+  return group;
+}
+
+// Ask about the lines that are now marked as cash, and keep the answers that were already given.
+function showCashQuestions() {
+  const isCash = (question) => [...question.querySelectorAll("select")].some(({ value }) => value === "place till");
+  const marks = listQuestions()
+    .filter(({ answer, question }) => answer === "cash" || (answer === "another" && isCash(question)))
+    .map(({ payment }) => payment.mark)
+    .filter((mark) => preview.cash[mark].choices.length > 1);
+  document.getElementById("cash-days").replaceChildren(...marks.map((mark) => document.getElementById(`cash-${mark}`) ?? buildCashQuestion(mark)));
+  document.getElementById("cash").hidden = !marks.length;
+}
+document.addEventListener("change", ({ target }) => {
+  if (target.closest("#shown, #asked, #doubts")) showCashQuestions();
+});
+
+// Return each payment without an entry, with the element in which its accounts are chosen, and the answer to whether it
+// is already recorded. That is "another" if there is no doubt.
+function listQuestions() {
+  const find = (selector, index) => document.querySelector(`${selector} > :nth-child(${index + 1})`);
+  const known = preview.lines.filter(({ entry }) => !entry).map((payment, index) => ({ payment, question: find("#shown", index), answer: "another" }));
+  const asked = preview.asked.flatMap(({ lines: payments }, index) => payments.map((payment) => ({ payment, question: find("#asked", index), answer: "another" })));
+  const doubtful = preview.doubts.map(({ line }, index) => {
+    const question = find("#doubts", index);
+    return { payment: line, question, answer: question.querySelector("input:checked").value };
+  });
+  return [...known, ...asked, ...doubtful];
+}
+
+// Return how to book a line's cash, or undefined if that question was left for later.
+function readCashSide({ mark }) {
+  const answer = document.querySelector(`#cash-${mark} input:checked`)?.value ?? 0;
+  return preview.cash[mark].choices[answer]?.side;
 }
 
 // Return the chosen accounts and the share of each: an empty list if the payment was postponed, or null if the account
@@ -102,8 +153,8 @@ document.addEventListener("click", ({ target }) => {
 let preview = null;
 let previewedPlace = "";  // The field can be edited after the preview.
 function show(form, isRecorded) {
-  const { asked, doubts, first, opening, shown, told, twice, lines, warnings } = preview;
-  const hasLines = [asked, doubts, lines, twice].some((items) => items.length);
+  const { asked, doubts, first, opening, shown, told, twice, lines, unfinished, warnings } = preview;
+  const hasLines = [asked, doubts, lines, twice, unfinished].some((items) => items.length);
   const newLines = lines.filter(({ entry }) => !entry);
   change(() => {
     document.getElementById("told").replaceChildren(...told.map((text) => element("p", text)));
@@ -114,11 +165,13 @@ function show(form, isRecorded) {
     form.elements.before.required = Boolean(first && opening && (first < opening.day || preview.before));
     form.querySelector("#first .hint").hidden = form.elements.before.required;
     document.getElementById("doubts").replaceChildren(...doubts.map(buildDoubt));
+    document.getElementById("cash-days").replaceChildren();
+    showCashQuestions();
     document.getElementById("warnings").textContent = warnings.join(" ");
     form.elements.rightPlace.checked = false;
     form.elements.rightPlace.required = warnings.length > 0;
     document.getElementById("anew").hidden = !preview.said;
-    for (const [id, items] of Object.entries({ whose: asked, known: shown, twice, doubtful: doubts, "check-place": warnings, first })) document.getElementById(id).hidden = !items.length;
+    for (const [id, items] of Object.entries({ whose: asked, known: shown, twice, unfinished, doubtful: doubts, "check-place": warnings, first })) document.getElementById(id).hidden = !items.length;
     // After recording, the button stays only for what is left open.
     if (isRecorded && !hasLines) document.getElementById("first").hidden = true;
     document.getElementById("press").hidden = !hasLines && document.getElementById("first").hidden;
@@ -211,34 +264,55 @@ function buildOperations(payment, place, shares) {
   if (payment.on) body.on = parseOperation(payment.on);
   // What people give in a secret bidding round is private.
   const isPrivate = preview.nameless.some((name) => shares.some(([kind, other]) => kind === "home" && new TextDecoder().decode(other) === name));
-  if (isPrivate || (payment.on && payment.doubt.secret)) {
+  if (isPrivate || (payment.on === payment.like && payment.doubt?.secret)) {
     delete body.text;
     return [payment.mark, ["book.entry", body, { needs }]];
   }
   return [payment.mark, ["book.entry", body, { needs, texts: [[...`${payment.who}\n${payment.text}`].slice(0, 200).join("")] }]];
 }
 
-// Book a payment against the cash box or, if a count has corrected the cash box since, against what that count found.
-function buildCashTransfer(payment, place) {
-  if (payment.counted) return buildOperations({ ...payment, heading: "count" }, place, [[...account("ours", ""), payment.amount]]);
-  return buildOperations({ ...payment, heading: null }, place, [[...account("place", "till"), payment.amount]]);
-}
+// Book a payment against the cash box, or against the money on its way.
+const buildTransfer = (payment, place, side) => buildOperations(payment, place, [[...account("place", side), payment.amount]]);
 
 // Link a line to the entry that records it. If that is a cash entry, move its money to the bank account.
 function buildSamePayment(payment, place) {
   const { like, doubt } = payment;
-  const item = doubt.reason === "cash" ? buildCashTransfer({ ...payment, on: like, counted: doubt.counted }, place) : buildOperations({ ...payment, entry: like }, place, []);
+  const heading = doubt.counted ? "count" : null;
+  const item = doubt.reason === "cash" ? buildTransfer({ ...payment, on: like, heading }, place, doubt.place) : buildOperations({ ...payment, entry: like }, place, []);
   if (doubt.waits) item.push(["book.sign", { entries: [parseOperation(like)] }, { needs: [like] }]);
   return item;
 }
 
 // Build the operations for a payment from the accounts that were chosen for it.
 async function assignPayment(context, payment, place, rows, errorMessage) {
-  if (rows.length === 1 && rows[0][0] === "place") return buildCashTransfer(payment, place);
+  if (rows.filter(([kind]) => kind === "place").length > 1) throw new Error("places");
+  if (rows.length === 1 && rows[0][0] === "place") return buildTransfer({ ...payment, heading: null }, place, rows[0][1]);
   if (!rows.some(([kind]) => kind === "shares")) return buildOperations(payment, place, await splitPayment(context, payment, rows, errorMessage));
   if (rows.length > 1) throw new Error("whole");
   const [[, holder]] = rows;
   return buildOperations({ ...payment, heading: SHARES_HEADING }, place, [[...account("member", holder), payment.amount]]);
+}
+
+// Build the operations for a line from the answers about it. Return null if it is left open.
+async function buildLine(context, { payment, question, answer }, place, { called, wrong }) {
+  if (answer === "later") return null;
+  if (answer === "same") return buildSamePayment(payment, place);
+  const usual = payment.sort ? [[payment.sort, payment.account, ""]] : [];
+  const rows = answer === "cash" ? [["place", "till", ""]] : (readAccounts(question, called) ?? usual);
+  if (!rows.length) return null;
+  const cash = rows.find(([kind, name]) => kind === "place" && name === "till");
+  if (!cash) return assignPayment(context, payment, place, rows, wrong);
+  const side = readCashSide(payment);
+  if (!side) return null;
+  cash[1] = side.place;
+  return assignPayment(context, { ...payment, on: side.on }, place, rows, wrong);
+}
+
+// Record the second entries that lines about cash need. The node drafts them once it has those lines.
+async function finishLines(context) {
+  const items = preview.unfinished.map((draft, index) => [`second ${index}`, ["book.entry", ...unpackDraft(draft)]]);
+  await sayMany(context, items);
+  await loadPreview(context, document.getElementById("file"), { isRecorded: true });
 }
 
 const buildReversal = ({ entry, unit, lines }, day) => {
@@ -256,28 +330,16 @@ async function buildOpeningBalance({ path }, place, typed) {
   return items;
 }
 
-export async function bankWrite(context, { called, wrong }, _, form) {
+export async function bankWrite(context, sentences, _, form) {
   const fileForm = document.getElementById("file"), place = fileForm.elements.place.value.trim(), items = [];
   if (place !== previewedPlace) throw new Error("renamed");
-  const changed = [...form.querySelectorAll("#shown .asked")].map((question) => readAccounts(question, called));
-  for (const payment of preview.lines) {
-    const other = payment.entry ? null : changed.shift(), accounts = other ?? [[payment.sort, payment.account, ""]];
-    if (accounts.length) items.push(payment.entry ? buildOperations(payment, place, []) : await assignPayment(context, payment, place, accounts, wrong));
-  }
-  const answers = [...form.querySelectorAll("#asked > *")].map((question) => readAccounts(question, called));
-  for (const [index, { lines: payments }] of preview.asked.entries())
-    for (const payment of answers[index]?.length ? payments : []) items.push(await assignPayment(context, payment, place, answers[index], wrong));
-  for (const [index, { line }] of preview.doubts.entries()) {
-    const group = document.getElementById("doubts").children[index];
-    const answer = group.querySelector("input:checked").value;
-    if (answer === "same") items.push(buildSamePayment(line, place));
-    const accounts = answer === "another" ? readAccounts(group, called) : null;
-    if (accounts) items.push(await assignPayment(context, line, place, accounts, wrong));
-  }
+  for (const payment of preview.lines.filter(({ entry }) => entry)) items.push(buildOperations(payment, place, []));
+  for (const line of listQuestions()) items.push(await buildLine(context, line, place, sentences));
   const reversals = preview.twice.map((entry) => buildReversal(entry, preview.day));
   const opening = preview.first && form.elements.before.value.trim() ? await buildOpeningBalance(context, place, form.elements.before.value) : [];
-  await sayMany(context, [...opening, ...reversals, ...items]);
+  await sayMany(context, [...opening, ...reversals, ...items.filter(Boolean)]);
   await loadPreview(context, fileForm, { isRecorded: true });  // show what is left, and that the rest is in the book
+  if (preview.unfinished.length) await finishLines(context);
   return { stay: true };
 }
 

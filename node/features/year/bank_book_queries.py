@@ -1,8 +1,10 @@
 """Read what the accounts say about one bank account: its entries, its balance and its usual payers."""
 
 from collections import Counter, defaultdict
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from dataclasses import replace
+from datetime import date
+from functools import cached_property
 from typing import Final, Literal, NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
@@ -12,9 +14,17 @@ from node.features.accounts.deposits import find_deposit_owner
 from node.features.accounts.opening_balances import find_bank_account, is_opening_balance
 from node.features.accounts.payment_matching import BankEntry, CounterAccount, MatchedPayment
 from node.features.accounts.period_totals import SHARES_HEADING
-from node.features.accounts.schemas import BankDoubtAnswer, BankLineAnswer, BankSideAnswer, LoneAnswer
+from node.features.accounts.schemas import (
+    MAX_DAYS_TO_BOOK,
+    BankCashAnswer,
+    BankDoubtAnswer,
+    BankLineAnswer,
+    BankSideAnswer,
+    LoneAnswer,
+)
 from node.features.till.contributions_queries import list_open_contributions
 from node.features.year.bank_messages import format_account
+from node.features.year.cash_links_queries import CASH_BOX, CashLinks, choose_cash_place, sum_cash, sum_moved
 from node.features.year.pledges_queries import list_anonymous_accounts
 from node.features.year.queries import get_last_contributions
 from node.formats.file_formats.accounts.bank_statement import Balance, Payment
@@ -28,13 +38,13 @@ from protocol.council.accounting.accounts import (
     PLACE_ACCOUNT,
     Account,
 )
+from protocol.council.accounting.book import Book
 from protocol.council.accounting.signed_entry import SignedEntry, get_log_position
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
 from protocol.council.units import is_money
 from protocol.ids import Membership, format_operation_id, parse_operation_id
 
-_CASH_BOX: Final = Account.of(PLACE_ACCOUNT, TILL)
 _RECENT_PAYMENTS: Final = 3
 """The number of a payer's latest payments that are used to guess the account of the next one.
 
@@ -49,35 +59,21 @@ class Doubt(NamedTuple):
     entry: str
 
 
-def sum_moved(body: Entry, place: Account | None) -> int:
-    """Return an entry's effect on a bank account or the cash box; negative for a withdrawal."""
-    return -sum(
-        amount for kind, name, amount in body.lines if kind == PLACE_ACCOUNT and Account.of(kind, name) == place
-    )
-
-
 def is_deposit_account(kind: str, name: bytes) -> bool:
     """Return whether an account holds money for someone."""
     return kind == HOUSEHOLD_ACCOUNT and bool(find_deposit_owner(kind, name.decode()))
 
 
-def _is_cash_movement(body: Entry) -> bool:
-    """Return whether an imported entry is cash taken to or from the bank, and not a transfer that was typed as cash."""
+def _is_cash_movement(book: Book, body: Entry) -> bool:
+    """Return whether an imported entry moves the council's own money, and is no payment that was typed as cash."""
+    named = book.entry(body.on or b"")
+    is_typed = named is not None and named.body.heading != COUNT_HEADING and sum_cash(named.body) * sum_cash(body) <= 0
     is_between_places = all(kind == PLACE_ACCOUNT for kind, _, _ in body.lines)
-    return body.on is None and (is_between_places or body.heading == COUNT_HEADING)
+    return not is_typed and (is_between_places or body.heading == COUNT_HEADING)
 
 
-def _is_later_count(count: Entry, payment: Payment) -> bool:
-    """Return whether the cash was counted after a payment was taken to or from the bank.
-
-    Statements have no times. A count of the same day is later if the payment explains most of what it found.
-    """
-    if count.unit != payment.unit:
-        return False
-    if count.day != payment.day:
-        return count.day > payment.day
-    found = sum_moved(count, _CASH_BOX)
-    return 2 * abs(found + payment.amount) < abs(found)
+def _count_days(first: str, last: str) -> int:
+    return (date.fromisoformat(last) - date.fromisoformat(first)).days
 
 
 @cached_by_standing_entry
@@ -109,9 +105,8 @@ class BankBook:
         self._entries = [entry for entry in _list_money_entries(council) if self.is_accepted(entry.id)]
         self.own = [entry for entry in self._entries if self._get_amount_moved(entry.body)]
         """The accepted entries of this bank account."""
-        self._cash_counts = [
-            entry for entry in self._entries if entry.body.heading == COUNT_HEADING and sum_moved(entry.body, _CASH_BOX)
-        ]
+        self.links = CashLinks(council)
+        self._counts = sorted(self.links.counts, key=lambda count: count.body.day)
 
     def get_entry(self, id: str) -> SignedEntry[Entry]:
         """Return an entry whose id came from this book."""
@@ -167,7 +162,7 @@ class BankBook:
             # Deposits and shares are paid only once, so the payer's next payment is for something else.
             is_shares = entry.body.heading == SHARES_HEADING
             is_count = entry.body.heading == COUNT_HEADING
-            if _is_cash_movement(entry.body):
+            if _is_cash_movement(self._council.book, entry.body):
                 by_payer[payer].append(None)
             elif len(sides) == 1 and not is_deposit_account(*sides[0]) and not is_shares and not is_count:
                 by_payer[payer].append(CounterAccount(*sides[0], entry.body.heading))
@@ -283,7 +278,7 @@ class BankBook:
         payments = []
         for entry in _list_money_entries(self._council):
             body = entry.body
-            moved = sum_moved(body, _CASH_BOX)
+            moved = sum_moved(body, CASH_BOX)
             if not moved or moved not in amounts or body.heading == COUNT_HEADING or find_bank_account(body):
                 continue
             if entry.id in identified or body.mark in identified:  # A copy has the original's id as its mark.
@@ -303,33 +298,80 @@ class BankBook:
     def _get_text(self, entry: SignedEntry[Entry]) -> str:
         return attachment_text(self._service, self._council, entry.id, entry.body.text) or ""
 
-    def _is_counted_after(self, payment: Payment) -> bool:
-        """Return whether a count has corrected the cash box after a payment."""
-        return any(_is_later_count(count.body, payment) for count in self._cash_counts)
+    def _list_counts(self, one: MatchedPayment) -> Iterator[BankCashAnswer]:
+        """Yield the counts that may be the first after the cash of a payment moved, the earliest first."""
+        for count in self._counts:
+            days_later = _count_days(one.payment.day, count.body.day)
+            if count.body.unit != one.payment.unit or days_later < -MAX_DAYS_TO_BOOK:
+                continue
+            if self._was_recorded(one.mark, count):
+                continue
+            yield self._describe_cash(count, choose_cash_place(count.body, one.payment.day))
+            if days_later >= MAX_DAYS_TO_BOOK:
+                return
 
-    def _is_counted_since(self, entry: SignedEntry[Entry]) -> bool:
-        """Return whether a count has corrected the cash box since an entry was accepted."""
-        counts = [count for count in self._cash_counts if count.body.unit == entry.body.unit]
-        confirmed = self._council.book.confirmed_at(entry.id)
-        return self.is_accepted(entry.id) and any(
-            count.time >= confirmed and self._council.dag.builds_on(count.id, [entry.id]) for count in counts
+    def _was_recorded(self, mark: bytes, count: SignedEntry[Entry]) -> bool:
+        """Return whether a line that has since been undone was booked as cash during a count, and so not missed."""
+        dag = self._council.dag
+        return any(
+            dag.builds_on(count.id, [id]) and not dag.builds_on(count.id, [reversal])
+            for id, reversal in self._undone_cash.get(mark, ())
         )
 
-    def _describe_doubt(self, doubt: Doubt, usual: BankSideAnswer | None) -> BankDoubtAnswer:
+    @cached_property
+    def _undone_cash(self) -> dict[bytes | None, list[tuple[bytes, bytes]]]:
+        """A mark -> the ids of its undone entries that moved cash, each with that of its reversal."""
+        undone = defaultdict[bytes | None, list[tuple[bytes, bytes]]](list)
+        for id, reversal in list_corrected_entries(self._council).items():
+            entry = self._council.book.entry(id)
+            if entry is not None and sum_cash(entry.body):
+                undone[entry.body.mark].append((id, reversal))
+        return undone
+
+    @cached_property
+    def _typed_cash(self) -> dict[tuple[str, int], list[SignedEntry[Entry]]]:
+        """A currency and an amount -> the general income or spending that changed the cash box by so much."""
+        named = {entry.body.on for entry in self._entries if find_bank_account(entry.body)}
+        typed = defaultdict[tuple[str, int], list[SignedEntry[Entry]]](list)
+        for entry in self._entries:
+            body = entry.body
+            is_general = [kind for kind, _, _ in body.lines] == [COMMON_ACCOUNT, PLACE_ACCOUNT]
+            is_named = entry.id in named or (body.mark is not None and body.mark in named)
+            if is_general and body.heading != COUNT_HEADING and not is_named:
+                typed[body.unit, sum_moved(body, CASH_BOX)].append(entry)
+        return typed
+
+    def _find_typed(self, payment: Payment) -> BankCashAnswer | None:
+        """Return the nearest cash entry that may be this deposit or withdrawal, typed as spending or income."""
+
+        def measure(entry: SignedEntry[Entry]) -> int:
+            return abs(_count_days(payment.day, entry.body.day))
+
+        entry = min(self._typed_cash.get((payment.unit, -payment.amount), ()), key=measure, default=None)
+        return None if entry is None or measure(entry) > MAX_DAYS_TO_BOOK else self._describe_cash(entry, TILL)
+
+    def _describe_cash(self, entry: SignedEntry[Entry], place: bytes) -> BankCashAnswer:
+        amount = sum_moved(entry.body, CASH_BOX)
+        id = format_operation_id(entry.id)
+        return BankCashAnswer(id, entry.body.day, amount, self._get_text(entry), place.decode())
+
+    def _describe_doubt(self, doubt: Doubt, usual: BankSideAnswer | None, day: str) -> BankDoubtAnswer:
         entry = self.get_entry(doubt.entry)
+        count = self.links.find_count_since(entry) if doubt.reason == "cash" and self.is_accepted(entry.id) else None
         return BankDoubtAnswer(
             reason=doubt.reason,
             day=entry.body.day,
-            amount=sum_moved(entry.body, find_bank_account(entry.body) or _CASH_BOX),
+            amount=sum_moved(entry.body, find_bank_account(entry.body) or CASH_BOX),
             text=self._get_text(entry),
-            accounts=self._describe_accounts(entry, _CASH_BOX if doubt.reason == "cash" else self.place),
+            accounts=self._describe_accounts(entry, CASH_BOX if doubt.reason == "cash" else self.place),
             waits=not self.is_accepted(entry.id),
             secret=any(
                 kind == HOUSEHOLD_ACCOUNT and name.decode() in list_anonymous_accounts(self._council)
                 for kind, name, _ in entry.body.lines
             ),
             usual=usual,
-            counted=doubt.reason == "cash" and self._is_counted_since(entry),
+            counted=count is not None,
+            place=(TILL if count is None else choose_cash_place(count.body, day)).decode(),
         )
 
     def list_uncorrected_entries(self, entries: Collection[bytes]) -> list[str]:
@@ -347,6 +389,7 @@ class BankBook:
         usual = None if one.side is None else self._build_side(one.side)
         side = usual if doubt is None else None
         entry = None if one.entry is None else self._council.book.entry(parse_operation_id(one.entry))
+        counts = list(self._list_counts(one))
         waits = entry is not None and not self._council.book.counts(entry.id)
         return BankLineAnswer(
             day=one.payment.day,
@@ -364,9 +407,11 @@ class BankBook:
             heading=None if one.side is None else one.side.heading,
             guess=None if one.guess is None else self._build_side(one.guess),
             like=None if doubt is None else doubt.entry,
-            doubt=None if doubt is None else self._describe_doubt(doubt, usual),
+            doubt=None if doubt is None else self._describe_doubt(doubt, usual, one.payment.day),
             early=is_early and one.entry is None,
-            counted=self._is_counted_after(one.payment),
+            counted=any(count.day > one.payment.day for count in counts),
+            counts=counts,
+            typed=self._find_typed(one.payment),
         )
 
     def _build_side(self, side: CounterAccount) -> BankSideAnswer:

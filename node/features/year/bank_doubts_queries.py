@@ -18,7 +18,8 @@ from node.features.accounts.payment_matching import (
     list_nearby_days,
     split_words,
 )
-from node.features.year.bank_book_queries import BankBook, Doubt, is_deposit_account, sum_moved
+from node.features.year.bank_book_queries import BankBook, Doubt, is_deposit_account
+from node.features.year.cash_links_queries import sum_moved
 from node.formats.file_formats.accounts.bank_statement import Balance, Payment
 from protocol.codec import encode
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, Account

@@ -10,7 +10,8 @@ from typing import NamedTuple
 from node.features.accounts.opening_balances import is_opening_balance
 from node.features.accounts.period_totals import reverse_lines
 from node.features.accounts.schemas import BankOpeningAnswer
-from node.features.year.bank_book_queries import BankBook, sum_moved
+from node.features.year.bank_book_queries import BankBook
+from node.features.year.cash_links_queries import sum_moved
 from node.formats.file_formats.accounts.bank_statement import Balance, Payment, Statement, find_closing_day
 from protocol.ids import format_operation_id
 

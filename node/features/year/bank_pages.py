@@ -12,10 +12,11 @@ from node.features.accounts.currency_queries import find_usual_currency
 from node.features.accounts.deposits import find_deposit_owner
 from node.features.accounts.opening_balances import parse_balance
 from node.features.accounts.period_totals import reverse_lines
-from node.features.accounts.schemas import MAX_BANK_FILE_SIZE, BankAnswer, BankLineAnswer, BankOpeningAnswer
+from node.features.accounts.schemas import MAX_BANK_FILE_SIZE, BankAnswer, BankLineAnswer, BankOpeningAnswer, EntryDraft
 from node.features.accounts.shares_queries import sum_stakes
 from node.features.year import bank_messages as words
 from node.features.year.bank_queries import list_account_names, list_bank_accounts
+from node.features.year.cash_messages import CashChoice, list_cash_choices
 from node.features.year.routes import compare_bank_file
 from node.formats.file_formats.accounts.file_accounts import UnclearAccount
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
@@ -45,6 +46,13 @@ class DoubtfulLine(msgspec.Struct, frozen=True):
     words: str
     entry: str
     line: BankLineAnswer
+
+
+class CashQuestion(msgspec.Struct, frozen=True):
+    """How to book a payment if it turns out to be cash taken to or from the bank. `words` describes it."""
+
+    words: str
+    choices: list[CashChoice]
 
 
 class TypedBalance(msgspec.Struct, frozen=True):
@@ -95,6 +103,10 @@ class StatementPreview(msgspec.Struct, frozen=True):
     shown: list[str]
     asked: list[NewPayer]
     doubts: list[DoubtfulLine]
+    cash: dict[str, CashQuestion]
+    """By the mark of each new line."""
+    unfinished: list[EntryDraft]
+    """The second entries that recorded lines still need."""
     warnings: list[str]
     """Reasons to check the name of the bank account before recording."""
     opening: BankOpeningAnswer | None
@@ -203,6 +215,15 @@ def _build_statement(visit: Visit, comparison: BankAnswer) -> StatementPreview:
             for line in comparison.lines
             if line.doubt is not None
         ],
+        cash={
+            line.mark: CashQuestion(
+                words.describe_new_payer([line], format_day(line.day), language),
+                list_cash_choices(line, language, format_day),
+            )
+            for line in comparison.lines
+            if line.entry is None
+        },
+        unfinished=comparison.unfinished,
         warnings=words.describe_place(comparison, language),
         opening=comparison.opening,
         told=[

@@ -4,6 +4,7 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 import click
+from msgspec.structs import replace
 
 from node.cli.terminal.confirmation import confirm
 from node.cli.terminal.formatting import clean_text, print_notes
@@ -12,10 +13,11 @@ from node.cli.terminal.reader_language import terminal_language
 from node.errors import Refused
 from node.features.accounts.schemas import BankAnswer, BankLineAnswer
 from node.features.year import bank_messages as words
-from node.features.year.payer_command import CASH_BOX, LATER, PayerAccounts, find_dated_choice
+from node.features.year.payer_command import LATER, PayerAccounts, find_dated_choice
 
 SAME: Final = "same"
 ANOTHER: Final = "another"
+CASH: Final = "cash"
 _SHORT_MARK: Final = slice(8)
 
 
@@ -55,19 +57,16 @@ def check_default_place(statement: BankAnswer, place: str, *, can_ask: bool, is_
     )
 
 
-def collect_answers(
-    lines: Sequence[BankLineAnswer], typed: Mapping[str, Sequence[str]], accounts: PayerAccounts, *, can_ask: bool
-) -> dict[str, str]:
-    """Map the mark of each doubtful line to `SAME`, `ANOTHER` or `LATER`.
+def parse_answers(lines: Sequence[BankLineAnswer], typed: Mapping[str, Sequence[str]]) -> dict[str, str]:
+    """Map the marks of lines to `SAME` or `ANOTHER`.
 
+    lines: those about which there may be a question.
     typed: `SAME` and `ANOTHER` -> the values of the option with that name.
-    accounts: the values of `--is`. A category is no answer, except for `later` and the cash box with a date.
     """
-    doubtful = [line for line in lines if line.like is not None]
     answers = dict[str, str]()
     for answer, starts in typed.items():
         for start in starts:
-            marks = [line.mark for line in doubtful if start and line.mark.startswith(start.lower())]
+            marks = [line.mark for line in lines if start and line.mark.startswith(start.lower())]
             if len(marks) != 1:
                 raise Refused(
                     "bank-line",
@@ -75,35 +74,61 @@ def collect_answers(
                 )
             if answers.setdefault(marks[0], answer) != answer:
                 raise click.UsageError("Use either --same or --another for a line.")
-    for line in doubtful:
-        if line.mark not in answers:
-            answers[line.mark] = _find_answer(line, accounts, can_ask=can_ask)
-        elif answers[line.mark] == SAME and line.doubt is not None and line.doubt.waits:
+    return answers
+
+
+def collect_answers(
+    lines: Sequence[BankLineAnswer], given: Mapping[str, str], accounts: PayerAccounts, *, can_ask: bool
+) -> dict[str, str]:
+    """Map the mark of each doubtful line to `SAME`, `ANOTHER`, `LATER`, or `CASH` for a deposit or a withdrawal.
+
+    given: the result of `parse_answers`.
+    accounts: the values of `--is`. A category is no answer, except for `later` with a date.
+    """
+    answers = dict[str, str]()
+    for line in lines:
+        if line.doubt is None:
+            continue
+        answers[line.mark] = given.get(line.mark) or _find_answer(line, accounts, can_ask=can_ask)
+        if given.get(line.mark) == SAME and line.doubt.waits:
             print_notes([format_line(line), *_describe_doubt(line)])  # The option names only the line.
     return answers
 
 
+def drop_cash_doubt(line: BankLineAnswer, answer: str | None) -> BankLineAnswer:
+    """Return a deposit or a withdrawal without the question whether it is an equal cash payment. It never is."""
+    if line.doubt is not None and line.doubt.reason != "cash":
+        return line
+    if answer == SAME and line.typed is None:
+        raise Refused(
+            "bank-line",
+            f"Cash that is taken to or from the bank is never the same payment. For line {format_code(line)}, leave out --same, or its category.",
+        )
+    return replace(line, like=None, doubt=None)
+
+
 def _find_answer(line: BankLineAnswer, accounts: PayerAccounts, *, can_ask: bool) -> str:
     assert line.doubt is not None
-    chosen = find_dated_choice(line, accounts)
-    if chosen == [CASH_BOX] and line.doubt.reason == "cash":
-        if not line.doubt.waits and line.doubt.counted == line.counted:
-            return SAME
-        # This may be cash that was taken to the bank, which confirms no entry and explains no earlier count.
-        chosen = None
-    if chosen is not None and not chosen:
+    if not can_ask or find_dated_choice(line, accounts) == []:
         return LATER
-    if can_ask:
-        print_notes([format_line(line), *_describe_doubt(line)])
-        choices = click.Choice([SAME, ANOTHER, LATER], case_sensitive=False)
-        return str(ask("Same payment, another one, or later?", type=choices, default=LATER))
-    return LATER
+    print_notes([format_line(line), *_describe_doubt(line)])
+    choices = [SAME, ANOTHER, LATER]
+    if line.doubt.reason == "cash":
+        print_notes(f"  If you took this money to or from the bank as cash, answer {CASH}.")
+        choices.insert(0, CASH)
+    kind = click.Choice(choices, case_sensitive=False)
+    return str(ask("Same payment, another one, or later?", type=kind, default=LATER))
+
+
+def format_code(line: BankLineAnswer) -> str:
+    """Return the code by which options name a line."""
+    return line.mark[_SHORT_MARK]
 
 
 def format_line(line: BankLineAnswer) -> str:
-    """Return a payment's day, amount and payer, with the code that `--same` and `--another` take."""
+    """Return a payment's day, amount, payer and code."""
     amount = terminal_language().money(line.amount, line.unit)
-    return clean_text(f"{line.day}  {amount}  {line.who[:40]} (line {line.mark[_SHORT_MARK]})")
+    return clean_text(f"{line.day}  {amount}  {line.who[:40]} (line {format_code(line)})")
 
 
 def _describe_doubt(line: BankLineAnswer) -> list[str]:
@@ -114,5 +139,11 @@ def _describe_doubt(line: BankLineAnswer) -> list[str]:
 
 def describe_question(line: BankLineAnswer) -> list[str]:
     """Name the entry that a doubtful line may repeat, and the options that answer the question."""
-    code = line.mark[_SHORT_MARK]
-    return [*_describe_doubt(line), f"  If it is the same payment, add --same {code}. If not, add --another {code}."]
+    code = format_code(line)
+    sentences = [
+        *_describe_doubt(line),
+        f"  If it is the same payment, add --same {code}. If not, add --another {code}.",
+    ]
+    if line.doubt is not None and line.doubt.reason == "cash":
+        sentences.append("  If you took it to or from the bank as cash, give it the category place:till instead.")
+    return sentences

@@ -7,7 +7,7 @@ import click
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import now_ms, pluralize, print_json, print_lines
+from node.cli.terminal.formatting import now_ms, pluralize, print_json, print_lines, print_notes
 from node.cli.terminal.selection import pick_operation
 from node.errors import Refused
 from node.features.accounts.entries_command import sign_entries
@@ -16,11 +16,25 @@ from node.features.year.schemas import UndoAnswer
 from node.formats.parsing.dates import today
 
 _WAITS: Final = "The correction is recorded, but someone else still has to confirm it."
+_LINKED: Final = "What a bank import had tied to this entry is undone too. Import that statement again."
 
 
 def sign_reversal(signer: Signer, entry: str) -> str:
+    """Undo an accounting entry, with those that a bank import has tied to it, and return the id of its reversal."""
+    original = _fetch_reversal(signer, entry)
+    for other in original.linked:
+        _sign_one_reversal(signer, _fetch_reversal(signer, other))
+    reversal = _sign_one_reversal(signer, original)
+    print_notes([_LINKED] if original.linked else [])
+    return reversal
+
+
+def _fetch_reversal(signer: Signer, entry: str) -> UndoAnswer:
+    return signer.client.get(f"{signer.path}/year/undo/{entry}", UndoAnswer)
+
+
+def _sign_one_reversal(signer: Signer, original: UndoAnswer) -> str:
     """Sign the reversal of an accounting entry, or confirm the one that waits for the signer, and return its id."""
-    original = signer.client.get(f"{signer.path}/year/undo/{entry}", UndoAnswer)
     if original.undone is not None and original.waits_for is not None:
         if signer.me.membership not in original.waits_for:
             raise Refused("year-undone", _WAITS)
@@ -36,7 +50,9 @@ def sign_reversal(signer: Signer, entry: str) -> str:
         )
     _reject_surplus(signer, original)
     lines = [(kind, bytes.fromhex(name), amount) for kind, name, amount in original.lines]
-    return signer.sign("book.entry", day=today(now_ms()).isoformat(), unit=original.unit, lines=lines, on=entry)
+    return signer.sign(
+        "book.entry", day=today(now_ms()).isoformat(), unit=original.unit, lines=lines, on=original.entry
+    )
 
 
 def _reject_surplus(signer: Signer, original: UndoAnswer) -> None:
@@ -45,7 +61,7 @@ def _reject_surplus(signer: Signer, original: UndoAnswer) -> None:
 
 
 def _is_undone(signer: Signer, entry: str) -> bool:
-    answer = signer.client.get(f"{signer.path}/year/undo/{entry}", UndoAnswer)
+    answer = _fetch_reversal(signer, entry)
     return answer.undone is not None and answer.waits_for is None
 
 
@@ -77,7 +93,8 @@ def undo(caller: CommandContext, entry: str | None, twice: bool) -> None:
     if entry is None:
         signer = unlock_signer(caller, members_only=True)
         duplicates = signer.client.get(f"{signer.path}/year/closing", ClosingAnswer).twice
-        reversals = [sign_reversal(signer, duplicate) for duplicate in duplicates]
+        # Undoing one duplicate can undo another that is tied to it.
+        reversals = [sign_reversal(signer, one) for one in duplicates if not _is_undone(signer, one)]
         if caller.as_json:
             return print_json({"entries": reversals})
         if not all(_is_undone(signer, duplicate) for duplicate in duplicates):

@@ -10,10 +10,12 @@ from node.cli.terminal.formatting import clean_text, one_line, print_json, print
 from node.cli.terminal.reader_language import terminal_language
 from node.cli.terminal.selection import pick_operation
 from node.errors import Refused
+from node.features.accounts.schemas import EntryDraft
 from node.features.till.decision_command import DECISION_KINDS, household_option, list_contributions, round_option
 from node.features.till.decision_messages import describe_contribution
 from node.features.till.schemas import ContributionAnswer, TillAnswer
-from node.features.year.schemas import EntryDraft, LoosePayment, NewEntriesAnswer, UnsettledAnswer
+from node.features.year.schemas import LoosePayment, NewEntriesAnswer, UnsettledAnswer
+from protocol.ids import parse_operation_id
 
 
 def _sign_drafts(signer: Signer, path: str, **query: str | int | None) -> list[str]:
@@ -22,10 +24,16 @@ def _sign_drafts(signer: Signer, path: str, **query: str | int | None) -> list[s
     if all(one.membership != me for one in signer.client.get(f"{signer.path}/till/{me}", TillAnswer, most=0).keepers):
         raise Refused("year-treasurer", "Only a treasurer can do this. To see who that is: moot till list")
     for draft in signer.client.get(f"{signer.path}/year/{path}", list[EntryDraft], **query):
-        lines = [(kind, bytes.fromhex(name), amount) for kind, name, amount in draft.lines]
-        fields = asdict(draft) | {"lines": lines, "mark": draft.mark and bytes.fromhex(draft.mark)}
-        ids.append(signer.sign("book.entry", **fields))
+        ids.append(sign_draft(signer, draft))
     return ids
+
+
+def sign_draft(signer: Signer, draft: EntryDraft) -> str:
+    """Sign an entry that the node has drafted, and return its id."""
+    lines = [(kind, bytes.fromhex(name), amount) for kind, name, amount in draft.lines]
+    mark = draft.mark and bytes.fromhex(draft.mark)
+    fields = asdict(draft) | {"lines": lines, "mark": mark, "on": parse_operation_id(draft.on)}
+    return signer.sign("book.entry", needs=[draft.on], **fields)
 
 
 @click.command("ask", short_help="Ask members for what they promised in a pledge round.")

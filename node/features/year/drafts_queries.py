@@ -17,13 +17,14 @@ from node.features.accounts.corrected_entries_queries import list_corrected_entr
 from node.features.accounts.currency_queries import find_usual_currency
 from node.features.accounts.derived_values import cached_sum
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING, reverse_lines
+from node.features.accounts.schemas import EntryDraft
 from node.features.till.contributions_queries import get_household_name, group_charges, list_open_contributions
 from node.features.till.decision_queries import is_decided
 from node.features.till.spending_queries import get_decision
 from node.features.year.messages import REFUSED
 from node.features.year.pledges_queries import list_pledges
 from node.features.year.queries import get_last_contributions
-from node.features.year.schemas import EntryDraft, LoosePayment
+from node.features.year.schemas import LoosePayment
 from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.people import PeopleNames

@@ -25,20 +25,10 @@ class UndoAnswer(Answer, frozen=True, omit_defaults=True):
     """The ids of up to 20 other waiting reversals, each with the membership ids of those who can confirm it. Reject
     them when you undo the entry, or it may be undone twice. Left out if there are none.
     """
-
-
-class EntryDraft(Answer, frozen=True, omit_defaults=True):
-    """The fields of a `book.entry` for a treasurer to sign. Those that it does not have are left out."""
-
-    day: str
-    unit: str
-    lines: list[tuple[str, str, int]]
-    """For each account, its kind, its name in hex, and by how much its balance rises."""
-    on: str
-    heading: str | None = None
-    text: str | None = None
-    mark: str | None = None
-    """64 hex digits. Entries with the same mark are duplicates."""
+    linked: list[str] = msgspec.field(default_factory=list)
+    """The ids of the entries that a bank import has tied to this one. Undo them first, in this order, and ignore their
+    own `linked`. Left out if there are none.
+    """
 
 
 class LoosePayment(Answer, frozen=True):

@@ -1,6 +1,7 @@
 // The treasurer's tasks each month and once a year. form_actions.js passes these functions on to the pages.
 import { agree } from "./agreement.js";
 import { compare } from "./codec.js";
+import { unpackDraft } from "./entries.js";
 import { parseOperation, unhex } from "./ids.js";
 import { call } from "./submit_operation.js";
 
@@ -17,10 +18,7 @@ export function due(context, { day, unit, towards }, formData) {
 // Sign the entries that the server drafts at `address`, in their order. Return the id of the first.
 async function signDrafts({ path, say }, address, query) {
   const ids = [];
-  for (const { lines, on, mark, text, ...rest } of await call(`${path}/year/${address}?${new URLSearchParams(query)}`, {})) {
-    const body = { ...rest, lines: lines.map(([kind, name, amount]) => [kind, unhex(name), amount]), on: parseOperation(on), ...(mark && { mark: unhex(mark) }), ...(text && { text: 0 }) };
-    ids.push(await say("book.entry", body, { needs: [on], texts: text ? [text] : [] }));
-  }
+  for (const draft of await call(`${path}/year/${address}?${new URLSearchParams(query)}`, {})) ids.push(await say("book.entry", ...unpackDraft(draft)));
   return ids[0];
 }
 
@@ -58,9 +56,14 @@ export async function dueOf({ say, path }, { day, towards }, formData) {
 
 // Reverse a confirmed entry with one that has the opposite amounts, at most once. Withdraw an unconfirmed entry.
 // If a reversal already waits for the reader, confirm that one. Reject any others, which would undo the entry twice.
-export async function putRight({ path, say }, { entries, mine, day, waits }) {
-  const replies = [];
-  for (const entry of entries.split(" ")) replies.push(await call(`${path}/year/undo/${entry}`, {}));
+export async function putRight({ path, say }, { entries, mine, day, waits, linked }) {
+  const byId = new Map();
+  for (const entry of entries.split(" ")) {
+    const reply = await call(`${path}/year/undo/${entry}`, {});
+    for (const other of reply.linked ?? []) byId.set(other, await call(`${path}/year/undo/${other}`, {}));
+    byId.set(reply.entry, reply);
+  }
+  const replies = [...byId.values()];
   const left = replies.filter(({ undone, undoes }) => !undone && !undoes);
   const waiting = replies.filter((reply) => reply.waits_for);
   const asked = waiting.filter((reply) => reply.waits_for.length).map(({ undone }) => undone);
@@ -79,7 +82,7 @@ export async function putRight({ path, say }, { entries, mine, day, waits }) {
     const after = await call(`${path}/year/undo/${entry}`, {});
     if (!after.undone || after.waits_for) return { told: waits };
   }
-  return {};
+  return linked && replies.some((reply) => reply.linked) ? { told: linked } : {};
 }
 
 // The report is a text like any other. `book.until` has its last day, and `book.close` its balances.

@@ -69,9 +69,11 @@ class Desk:
         return format_operation_id(self.world.say(self.who, kind, body, needed, texts=(text,) if text else ()))
 
     def undo(self, entry: str) -> None:
-        reversal = build_reversal(self.world.council, parse_operation_id(entry))
-        lines = [(kind, bytes.fromhex(name), amount) for kind, name, amount in reversal.lines]
-        self.sign("book.entry", [entry], day="2025-12-31", unit="EUR", lines=lines, on=parse_operation_id(entry))
+        linked = build_reversal(self.world.council, parse_operation_id(entry)).linked
+        for id in (*linked, entry):
+            reversal = build_reversal(self.world.council, parse_operation_id(id))
+            lines = [(kind, bytes.fromhex(name), amount) for kind, name, amount in reversal.lines]
+            self.sign("book.entry", [id], day="2025-12-31", unit="EUR", lines=lines, on=parse_operation_id(id))
 
     def write(self, data: bytes, *options: str) -> None:
         with (

@@ -196,12 +196,16 @@ def test_cash_that_is_taken_to_the_bank_leaves_the_cash_box_once(is_counted: boo
     assert places(desk) == {"till": 5000, "bank": 115000}
 
 
-@pytest.mark.parametrize(("found", "left"), [(-15000, 5000), (-15200, 4800), (-200, 4800), (300, 5300)])
-def test_a_count_on_the_day_of_a_deposit_takes_it_from_the_cash_box_once(found: int, left: int) -> None:
+@pytest.mark.parametrize(
+    ("found", "day", "left"), [(-15000, "02", 5000), (-15200, "02", 4800), (-200, "03", 4800), (300, "03", 5300)]
+)
+def test_a_count_on_the_day_of_a_deposit_takes_it_from_the_cash_box_once(found: int, day: str, left: int) -> None:
     desk = new_desk()
     type_cash(desk, "2025-04-01", 20000, heading="count")
     type_cash(desk, "2025-05-02", found, heading="count")
-    bring(desk, "camt", [Line("2025-05-02", 15000, "Deposit", "cash", "place:till")], 100000)
+    deposit = [Line("2025-05-02", 15000, "Deposit", "cash", "place:till")]
+    (line,) = list_open(desk, "camt", deposit, 100000)
+    bring(desk, "camt", deposit, 100000, f"--cash-day={line.mark}=2025-05-{day}")
     assert places(desk) == {"till": left, "bank": 115000}
 
 
@@ -235,7 +239,7 @@ def test_takings_that_were_counted_and_then_taken_to_the_bank_count_once() -> No
     bring(desk, "camt", [deposit], 0, "--is=2025-05-04 Deposit=place:till")
     assert places(desk) == {"till": 15150}
     (line,) = list_open(desk, "camt", [deposit])
-    bring(desk, "camt", [deposit], 0, "--another", line.mark)
+    bring(desk, "camt", [deposit], 0, f"--cash-day={line.mark}=2025-05-04")
     assert places(desk) == {"till": 150, "bank": 15000}
 
 
