@@ -23,6 +23,7 @@ def main() -> int:
     parser.add_argument("--treasurers", nargs="+", choices=TREASURERS, default=list(TREASURERS))
     parser.add_argument("--habits", nargs="*", choices=HABITS, help="by default, the seed decides")
     parser.add_argument("--restores", action="store_true", help="restore the server several times in each year")
+    parser.add_argument("--year-ends", action="store_true", help="add counts, transfers and a closing in February")
     parser.add_argument("--verbose", action="store_true", help="print each step and its output")
     parser.add_argument("--release", metavar="COMMIT", help="play with the program of this commit")
     parser.add_argument("--save", type=Path, metavar="FOLDER", help="save each book that ends right")
@@ -32,6 +33,8 @@ def main() -> int:
         return run_release(options.release, [*sys.argv[1:], "--release="])
     gc.freeze()
     with cache_libsodium():
+        if options.year_ends:
+            return _play_year_ends(options)
         return _check_books(options.again) if options.again else _play_years(options)
 
 
@@ -64,6 +67,23 @@ def _play_years(options: argparse.Namespace) -> int:
     for manner, years in outcomes.items():
         print(f"{manner}: {_summarize(years)}")
     return int(any(year.broken for years in outcomes.values() for year in years))
+
+
+def _play_year_ends(options: argparse.Namespace) -> int:
+    # Earlier releases, which also run this module, lack what these import.
+    from .closings import play_year_end
+    from .year_ends import YearEnd
+
+    years = []
+    for seed in range(options.first, options.first + options.years):
+        outcome = play_year_end(YearEnd(seed, draw_habits(seed) if options.habits is None else options.habits))
+        years.append(outcome)
+        if options.verbose:
+            print(*outcome.diary, sep="\n\n")
+        if outcome.broken:
+            print(seed, outcome.broken, flush=True)
+    print(_summarize(years))
+    return int(any(year.broken for year in years))
 
 
 def _summarize(years: list[Outcome]) -> str:

@@ -4,7 +4,7 @@ Nothing here uses the program, so a seed means the same year for each release an
 """
 
 from collections import Counter
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from dataclasses import dataclass
 from datetime import date, timedelta
 from random import Random
@@ -72,6 +72,7 @@ class History:
     payments: dict[str, list[Line]]
     typed: list[TypedEntry]
     downloads: list[Download]
+    months: int
 
     def list_steps(self) -> list[TypedEntry | Download]:
         return sorted([*self.typed, *self.downloads], key=lambda step: step.day)
@@ -101,17 +102,21 @@ def draw_habits(seed: int) -> frozenset[str]:
     return frozenset(habit for habit in HABITS if seed % 10 and random.random() < 0.25)
 
 
-def invent_history(seed: int, habits: Collection[str]) -> History:
+def invent_history(
+    seed: int, habits: Collection[str], months: int = 12, extend: Callable[[History], None] = lambda _: None
+) -> History:
+    """months: how many, from January 2025. extend: adds payments before the files are planned."""
     random = Random(seed)
     openings = {place: 0 if "empty" in habits else random.randint(100000, 900000) for place in ("bank", "savings")}
     if "overdrawn" in habits:
         openings["bank"] = -random.randint(1000, 90000)
-    history = History(frozenset(habits), openings, {"bank": [], "savings": []}, [], [])
+    history = History(frozenset(habits), openings, {"bank": [], "savings": []}, [], [], months)
     _add_contributions(history, random)
-    for month in range(1, 13):
+    for month in range(1, months + 1):
         _add_invoices(history, random, month)
         _add_cash_movements(history, random, month)
         _add_fees_and_gifts(history, random, month)
+    extend(history)
     for lines in history.payments.values():
         random.shuffle(lines)
         lines.sort(key=lambda line: line.day)
@@ -122,8 +127,13 @@ def invent_history(seed: int, habits: Collection[str]) -> History:
     return history
 
 
+def _get_date(month: int, day: int) -> date:
+    """Month 13 is January 2026."""
+    return date(2025 + (month - 1) // 12, (month - 1) % 12 + 1, day)
+
+
 def _get_working_day(month: int, day: int) -> str:
-    when = date(2025, month, day)
+    when = _get_date(month, day)
     return str(when + timedelta(7 - when.weekday() if when.weekday() > 4 else 0))
 
 
@@ -135,7 +145,7 @@ def _add_contributions(history: History, random: Random) -> None:
     for flat, payer in enumerate(PAYERS, 1):
         home = f"home:flat {flat:02}"
         usual_day = random.choice([1, 1, 1, 3, 15])
-        for month in range(1, 13):
+        for month in range(1, history.months + 1):
             day = _get_working_day(month, usual_day if random.random() < 0.85 else random.randint(1, 25))
             if "cash" in history.habits and random.random() < 0.06:
                 history.typed.append(TypedEntry(day, CONTRIBUTION, home, "membership fee"))
@@ -183,7 +193,7 @@ def _add_fees_and_gifts(history: History, random: Random, month: int) -> None:
 def _add_downloads(history: History, random: Random, place: str, usual_kind: str) -> None:
     lines = history.payments[place]
     day = ""
-    for number, (start, end) in enumerate(_plan_files(random, history.habits, lines, 1 if place == "bank" else 3)):
+    for number, (start, end) in enumerate(_plan_files(random, history, lines, 1 if place == "bank" else 3)):
         day = max(day, lines[end - 1].day)
         kind = random.choice(FORMATS) if "overlap" in history.habits else usual_kind
         before = history.openings[place] + sum(line.amount for line in lines[:start])
@@ -192,19 +202,20 @@ def _add_downloads(history: History, random: Random, place: str, usual_kind: str
         history.downloads.append(Download(day, place, kind, tuple(lines[start:end]), before, postponed))
 
 
-def _plan_files(random: Random, habits: Collection[str], lines: list[Line], months: int) -> list[tuple[int, int]]:
+def _plan_files(random: Random, history: History, lines: list[Line], months: int) -> list[tuple[int, int]]:
     """Return the range of lines in each file, in the order of importing. Together they have every line."""
 
     def count_before(day: str) -> int:
         return sum(line.day < day for line in lines)
 
+    habits = history.habits
     cuts = [0]
-    for month in range(1 + months, 13, months):
+    for month in range(1 + months, history.months + 1, months):
         if "divided" in habits:
             day = _get_working_day(month, random.choice([1, 1, 3, 7]))
             cuts.append(random.randint(count_before(day), sum(line.day <= day for line in lines)))
         else:
-            cuts.append(count_before(f"2025-{month:02}-01"))
+            cuts.append(count_before(str(_get_date(month, 1))))
     files = list(zip(cuts, [*cuts[1:], len(lines)], strict=True))
     if "overlap" in habits:
         files = [(count_before(_subtract_days(lines[start].day, random.randint(5, 40))), end) for start, end in files]

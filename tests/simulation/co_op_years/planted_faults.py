@@ -5,7 +5,15 @@ from unittest.mock import patch
 
 from msgspec.structs import replace
 
-from node.features.year import bank_command, bank_doubts_queries, bank_messages
+from node.features.year import (
+    bank_command,
+    bank_doubts_queries,
+    bank_messages,
+    bank_plan_command,
+    cash_day_command,
+    last_days_queries,
+    queries,
+)
 from node.features.year.bank_book_queries import BankBook
 from protocol.council.accounting.permissions import AccountingRights
 from protocol.council.accounting.twin_entries import TwinEntries
@@ -22,12 +30,12 @@ def leave_transfers_in_the_cash_box() -> AbstractContextManager:
 
 def confuse_two_households() -> AbstractContextManager:
     """The cash box and both bank accounts stay right."""
-    split = bank_command.split_bank_line
+    split = bank_plan_command.split_bank_line
 
     def split_wrongly(*args, **options):
         return [share._replace(name=share.name.replace("03", "01")) for share in split(*args, **options)]
 
-    return patch.object(bank_command, "split_bank_line", split_wrongly)
+    return patch.object(bank_plan_command, "split_bank_line", split_wrongly)
 
 
 def keep_stderr_empty() -> AbstractContextManager:
@@ -54,6 +62,42 @@ def count_open_lines_as_recorded() -> AbstractContextManager:
 
 def forget_payers() -> AbstractContextManager:
     return patch.object(BankBook, "guess_payers", lambda *_: {})
+
+
+def take_the_banks_day_for_the_cash() -> AbstractContextManager:
+    find = cash_day_command.find_cash_side
+    return patch.object(cash_day_command, "find_cash_side", lambda line, _: find(line, line.day))
+
+
+def forget_second_entries() -> AbstractContextManager:
+    return patch.object(bank_command, "_sign_second_entries", lambda *_: None)
+
+
+def report_transfers() -> AbstractContextManager:
+    """Every balance stays right."""
+    split = bank_plan_command.split_bank_line
+
+    def split_wrongly(*args, **options):
+        shares = split(*args, **options)
+        return [share._replace(sort="ours", name="") if share.name == "moving" else share for share in shares]
+
+    return patch.object(bank_plan_command, "split_bank_line", split_wrongly)
+
+
+def net_counts_against_each_other() -> AbstractContextManager:
+    """The result then depends on where a period ends."""
+    sum_flow = queries._sum_reported_flow
+
+    def sum_netted(*args):
+        flow = sum_flow(*args)
+        both = min(side.get("count", 0) for side in flow)
+        return flow._make(queries._lower_counted(side, both) for side in flow)
+
+    return patch.object(queries, "_sum_reported_flow", sum_netted)
+
+
+def ignore_the_last_day() -> AbstractContextManager:
+    return patch.object(last_days_queries, "find_last_day", lambda *_: None)
 
 
 def overlook_twins() -> AbstractContextManager:

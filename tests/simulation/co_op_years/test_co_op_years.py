@@ -8,11 +8,13 @@ from tests.support.councils.small_councils import default_rules
 from tests.support.harness.repetitions import repetitions
 
 from . import planted_faults
+from .closings import play_year_end
 from .co_op import CoOp
 from .history import HABITS, draw_habits, invent_history
 from .releases import VERSION_0_4_0, check_book, run_release
 from .restores import Restores
 from .treasurers import TREASURERS
+from .year_ends import YearEnd
 from .years import import_again, play_year
 
 pytestmark = pytest.mark.long
@@ -65,6 +67,26 @@ def test_a_law_finds_a_planted_fault(fault, manner, habits, law):
     with fault():
         outcome = play_year(invent_history(0, habits.split()), manner, CoOp({}))
     assert law in outcome.broken
+
+
+@pytest.mark.parametrize("seed", repetitions(range(40), quick=0, long=3))
+def test_a_year_that_is_closed_in_february_equals_its_books(seed):
+    assert play_year_end(YearEnd(seed, draw_habits(seed) if seed else HABITS)).broken == {}
+
+
+@pytest.mark.parametrize(
+    ("fault", "law"),
+    [
+        (planted_faults.take_the_banks_day_for_the_cash, "totals"),
+        (planted_faults.forget_second_entries, "right"),
+        (planted_faults.report_transfers, "closed"),
+        (planted_faults.net_counts_against_each_other, "halves"),
+        (planted_faults.ignore_the_last_day, "next"),
+    ],
+)
+def test_a_law_of_the_years_end_finds_a_planted_fault(fault, law):
+    with fault():
+        assert law in play_year_end(YearEnd(1, ())).broken
 
 
 def play_with_restores(seed, manner, habits):
