@@ -269,3 +269,16 @@ def test_the_commands_record_and_undo_a_cash_entry_with_its_line(tmp_path):
         day = f"--cash-day={ana.list_open(file)[0]['mark']}={today}"
         ana.moot("year", "bank", file, "--is=Maria Novak=place:till", day, "--write")
         assert ana.places() == {"till": 15000, "bank": 5000}
+
+
+def test_a_line_that_was_imported_twice_is_removed_with_its_own_offset():
+    desk = count_without_deposit()
+    record_deposit(desk)
+    body = desk.world.council.book.entries()[-2].body
+    fields = {name: getattr(body, name) for name in ("day", "unit", "lines", "on", "mark")}
+    desk.sign("book.entry", [format_operation_id(body.on)], **fields)
+    record(desk, [DEPOSIT])
+    assert places(desk) == {"bank": 60000, "till": 1900}
+    (duplicate,) = list_duplicates(desk.world.council)
+    desk.undo(format_operation_id(duplicate.id))
+    assert_deposited(desk)
