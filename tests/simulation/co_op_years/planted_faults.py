@@ -84,16 +84,13 @@ def report_transfers() -> AbstractContextManager:
     return patch.object(bank_plan_command, "split_bank_line", split_wrongly)
 
 
-def net_counts_against_each_other() -> AbstractContextManager:
-    """The result then depends on where a period ends."""
-    sum_flow = queries._sum_reported_flow
+def skip_the_first_day_of_a_period() -> AbstractContextManager:
+    compute = queries._compute_sums
 
-    def sum_netted(*args):
-        flow = sum_flow(*args)
-        both = min(side.get("count", 0) for side in flow)
-        return flow._make(queries._lower_counted(side, both) for side in flow)
+    def compute_later(council, items, unit, since, *rest):
+        return compute(council, items, unit, since and f"{since} noon", *rest)
 
-    return patch.object(queries, "_sum_reported_flow", sum_netted)
+    return patch.object(queries, "_compute_sums", compute_later)
 
 
 def ignore_the_last_day() -> AbstractContextManager:

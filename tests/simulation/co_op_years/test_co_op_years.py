@@ -80,7 +80,7 @@ def test_a_year_that_is_closed_in_february_equals_its_books(seed):
         (planted_faults.take_the_banks_day_for_the_cash, "totals"),
         (planted_faults.forget_second_entries, "right"),
         (planted_faults.report_transfers, "closed"),
-        (planted_faults.net_counts_against_each_other, "halves"),
+        (planted_faults.skip_the_first_day_of_a_period, "halves"),
         (planted_faults.ignore_the_last_day, "next"),
     ],
 )
