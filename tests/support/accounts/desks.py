@@ -12,7 +12,6 @@ from node.cli.terminal.context import CommandContext
 from node.errors import Refused
 from node.features.accounts.schemas import BankAnswer
 from node.features.year import bank_command
-from node.features.year.bank_numbers_queries import KnownNumber, check_number
 from node.features.year.bank_queries import compare_statement
 from node.features.year.queries import build_reversal
 from node.formats.file_formats.accounts.bank_file import read_bank_file
@@ -23,6 +22,8 @@ from tests.life.commune import MemoryService
 from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.councils.small_councils import Person, World
 
+_HAS_NUMBERS = Path(bank_command.__file__).with_name("bank_numbers_queries.py").exists()
+"""False for the earlier releases with which the generated years also run this module."""
 ADA = Person("Ada")
 WATER = Line("2025-04-20", -3100, "Waterworks", "water")
 POWER = Line("2025-05-19", -4400, "Power company", "power")
@@ -43,18 +44,22 @@ class Desk:
         self.service = MemoryService(world)
         self.answers: list[BankAnswer] = []
         self._statements: dict[tuple[bytes, str | None], Any] = {}
-        self._numbers: list[KnownNumber] = []
+        self._numbers: list[Any] = []
 
     def compare(self, data: bytes, place: str, account: str | None = None) -> BankAnswer:
         if (data, account) not in self._statements:
-            statement = read_bank_file(data, "EUR", account=account)
+            options = {} if account is None else {"account": account}
+            statement = read_bank_file(data, "EUR", **options)
             if statement.choices:
-                statement = read_bank_file(data, "EUR", statement.choices[0].layout_text, account=account)
+                statement = read_bank_file(data, "EUR", statement.choices[0].layout_text, **options)
             self._statements[data, account] = statement
         statement = self._statements[data, account]
         council = self.world.council
         answer = compare_statement(self.service, council, PeopleNames(self.service, council), statement, place)
-        answer, self._numbers = check_number(council, statement, place, answer, self._numbers)
+        if _HAS_NUMBERS:
+            from node.features.year.bank_numbers_queries import check_number
+
+            answer, self._numbers = check_number(council, statement, place, answer, self._numbers)
         return answer
 
     def send(self, _path: str, body: bytes, _type: type) -> BankAnswer:

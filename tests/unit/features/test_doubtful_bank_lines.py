@@ -219,7 +219,8 @@ def test_a_deposit_is_not_income_because_an_old_one_was_recorded_so(is_counted: 
     january, february, march = (Line(f"2025-0{month}-10", 10000, "Cash machine") for month in (1, 2, 3))
     bring(desk, "camt", [january])
     bring(desk, "camt", [february], 10000, "--is=Cash machine=place:till")
-    bring(desk, "camt", [march._replace(account="place:till")], 20000)
+    (line,) = list_open(desk, "camt", [march], 20000)
+    bring(desk, "camt", [march._replace(account="place:till")], 20000, f"--cash-day={line.mark}={march.day}")
     assert places(desk) == {"till": 80000, "bank": 30000}
 
 
