@@ -1,18 +1,22 @@
 """Find payments or contributions that two treasurers both recorded while apart, or that a phone signed again."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import cache
 from itertools import combinations
-from typing import Final
+from typing import Final, NamedTuple
 
+from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.common_fund import COUNT_HEADING
 from node.features.accounts.corrected_entries_queries import list_corrected_entries
 from node.features.accounts.derived_values import cached_by_entry
 from node.features.accounts.doubled_entries_queries import map_doubled_entries
 from node.features.accounts.opening_balances import find_bank_account, is_opening_balance
 from node.features.accounts.pairing import pair_off
+from node.features.accounts.payment_matching import split_words
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING, reverse_lines
 from node.features.accounts.queries import cached_by_book
+from node.views.messages.discussion.attachments import attachment_text
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT, Account
 from protocol.council.accounting.book import Book
 from protocol.council.accounting.signed_entry import SignedEntry, get_log_position
@@ -23,15 +27,73 @@ _MONTH: Final = slice(7)
 """Selects the month, such as `2027-03`, from a date such as `2027-03-14`."""
 
 
-@cached_by_book
-def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
+class _Findings(NamedTuple):
+    """What the entries show without their texts.
+
+    similar: groups of entries with the same day and amount, by several authors, which may repeat each other.
+    results: the latest result of `list_duplicates`, by the service's `changed` event, since texts can arrive later.
+    """
+
+    duplicates: dict[bytes, SignedEntry[Entry]]
+    similar: list[list[SignedEntry[Entry]]]
+    results: dict[object, list[SignedEntry[Entry]]]
+
+
+def list_duplicates(council: Council, service: CouncilSource | None = None) -> list[SignedEntry[Entry]]:
     """Return the accounting entries that duplicate another, in the log's order. Undoing them all leaves one of each.
 
     Duplicates record the same bank payment (even from different files), opening balance or count, ask
     the same households for the same month's
     contribution, reverse the same entry, or were signed again under older rules. Only entries that are included in the
     balances and were not undone are considered.
+
+    service: has the entries' texts. Bank payments from different files are duplicates only if they name one payer.
     """
+    duplicates, similar, results = _find_duplicates(council)
+    key = None if service is None else service.changed
+    if key not in results:
+
+        @cache
+        def read_text(id: bytes, index: int | None) -> str:
+            return (service and attachment_text(service, council, id, index)) or ""
+
+        def is_alike(entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:
+            if not _is_bank_payment(entry):
+                return True
+            return _has_same_payer(read_text(entry.id, entry.body.text), read_text(other.id, other.body.text))
+
+        repeated = {one.id: one for group in similar for one in _list_repeated_imports(council, group, is_alike)}
+        results.clear()
+        results[key] = sorted((duplicates | repeated).values(), key=get_log_position)
+    return results[key]
+
+
+def _is_bank_payment(entry: SignedEntry[Entry]) -> bool:
+    return entry.body.mark is not None and find_bank_account(entry.body) is not None
+
+
+def _has_same_payer(text: str, other: str) -> bool:
+    """Return whether one text has the other's whole first line. Some formats put the name among the details."""
+    pairs = ((split_words(one.partition("\n")[0]), split_words(two)) for one, two in ((text, other), (other, text)))
+    return any(payer and payer <= words for payer, words in pairs)
+
+
+def _get_similarity_key(entry: SignedEntry[Entry]) -> tuple[object, ...]:
+    """Leave out the category of a bank payment, since two treasurers can choose different ones."""
+    body = entry.body
+    if not _is_bank_payment(entry):
+        return body.day, body.unit, *body.lines
+    account = find_bank_account(body)
+    return (
+        body.day,
+        body.unit,
+        account,
+        sum(amount for kind, name, amount in body.lines if Account.of(kind, name) == account),
+    )
+
+
+@cached_by_book
+def _find_duplicates(council: Council) -> _Findings:
     book = council.book
     corrected = list_corrected_entries(council)
 
@@ -57,7 +119,7 @@ def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
                 and book.entry(entry.body.mark or b"") is None
                 and not is_opening_balance(entry.body)
             ):
-                imports[entry.body.day, entry.body.unit, *entry.body.lines].append(entry)
+                imports[_get_similarity_key(entry)].append(entry)
         elif not is_in_force(entry):
             continue
         elif _is_contribution_request(entry):
@@ -72,16 +134,18 @@ def list_duplicates(council: Council) -> list[SignedEntry[Entry]]:
                 if other.id not in duplicates and _are_concurrent(council, entry, other)
             ):
                 duplicates[entry.id] = entry
-    for group in imports.values():
-        if len({entry.author for entry in group}) > 1:
-            duplicates |= {entry.id: entry for entry in _list_repeated_imports(council, group)}
+    similar = [group for group in imports.values() if len({entry.author for entry in group}) > 1]
     standing = [entry for entry in repeatable if _is_import_or_count(entry) and is_in_force(entry)]
     duplicates |= {entry.id: entry for entry in _list_later_openings(council, standing, aliases)}
-    return sorted(duplicates.values(), key=get_log_position)
+    return _Findings(duplicates, similar, {})
 
 
-def _list_repeated_imports(council: Council, group: Sequence[SignedEntry[Entry]]) -> Iterator[SignedEntry[Entry]]:
-    """Yield those of several equal entries that repeat another treasurer's under another mark, as from another format.
+def _list_repeated_imports(
+    council: Council,
+    group: Sequence[SignedEntry[Entry]],
+    is_alike: Callable[[SignedEntry[Entry], SignedEntry[Entry]], bool],
+) -> Iterator[SignedEntry[Entry]]:
+    """Yield those of several similar entries that repeat another treasurer's under another mark, as in another format.
 
     Duplicates that were undone keep their partners, which would otherwise claim the next equal payment.
     """
@@ -101,7 +165,7 @@ def _list_repeated_imports(council: Council, group: Sequence[SignedEntry[Entry]]
         entry = payments[mark]
         other = payments[original]
         is_independent = authors[mark].isdisjoint(authors[original]) and _are_concurrent(council, entry, other)
-        return is_independent and was_standing(entry, other) and was_standing(other, entry)
+        return is_independent and was_standing(entry, other) and was_standing(other, entry) and is_alike(entry, other)
 
     kept = list[bytes]()
     for author in dict.fromkeys(entry.author for entry in group):

@@ -40,7 +40,7 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     treasurers = snapshot.members & snapshot.council.book.keepers()
     if not treasurers:
         return
-    for entry in list_duplicates(snapshot.council):
+    for entry in list_duplicates(snapshot.council, snapshot.service):
         request = ActionRequest("twice", treasurers, entry.time, entry.author, together=True)
         yield PendingItem(format_operation_id(entry.id), (request,), can={"book.entry": treasurers})
     yield from _list_contribution_items(snapshot, treasurers)

@@ -1,5 +1,6 @@
 """Tests of a payment that two offline treasurers both recorded: the report lists the duplicate, which can be undone."""
 
+from hashlib import sha256
 from pathlib import Path
 
 import pytest
@@ -9,6 +10,7 @@ from node.features.year.duplicates_queries import list_duplicates
 from node.features.year.queries import build_reversal, get_period_sums
 from node.views.messages.people import PeopleNames
 from tests.attacks.councils import membership
+from tests.life.commune import MemoryService
 from tests.pages.halls import admit_member
 from tests.support.councils.account_entries import write_entry
 from tests.support.councils.small_councils import Person, World
@@ -32,22 +34,55 @@ def reverse_entry(world: World, who: Person, entry: bytes) -> bytes:
     )
 
 
-@pytest.mark.trio
-async def test_duplicates_of_two_treasurers_are_named_and_undone_with_one_press(tmp_path: Path) -> None:
+def import_line(world: World, who: Person, heads: tuple, text: str | None, household: bytes = b"flat 07") -> bytes:
+    """Record a payment of 9 euros with a mark that no other has."""
+    lines = [["home", household, 900], ["place", b"bank", -900]]
+    body = {"day": "2027-03-01", "unit": "EUR", "lines": lines, "mark": sha256(f"{who.name} {text}".encode()).digest()}
+    if text is None:
+        return world.say(who, "book.entry", body, deps=heads)
+    return world.say(who, "book.entry", {**body, "text": 0}, texts=(text,), deps=heads)
+
+
+def seat_two_treasurers() -> World:
     world = World(named=True)
     admit_member(world, BEN, [ADA])
     office = [membership(world, who) for who in (ADA, BEN)]
     motion = world.move(ADA, {"kind": "office", "office": "treasurer", "members": sorted(office)})
     world.assent(BEN, motion)
     world.epoch()
+    return world
+
+
+@pytest.mark.parametrize("household", [b"flat 07", b"flat 08"])
+@pytest.mark.parametrize(
+    ("text", "is_duplicate"),
+    [("MARIA NOVAK\nSEPA", True), ("Transfer from Maria Novak\n", True), ("Otto Novak\nfee", False), (None, False)],
+)
+def test_the_payer_makes_a_duplicate_and_not_the_category(
+    text: str | None, household: bytes, is_duplicate: bool
+) -> None:
+    world = seat_two_treasurers()
+    heads = tuple(world.council.dag.heads())
+    import_line(world, ADA, heads, "Maria Novak\nfee")
+    import_line(world, BEN, heads, text, household)
+    service = MemoryService(world)
+    assert list_duplicates(world.council) == [], "the texts have not arrived"
+    duplicates = list_duplicates(world.council, service)
+    assert len(duplicates) == is_duplicate
+    for entry in duplicates:
+        reverse_entry(world, ADA, entry.id)
+    assert list_duplicates(world.council, service) == []
+
+
+@pytest.mark.trio
+async def test_duplicates_of_two_treasurers_are_named_and_undone_with_one_press(tmp_path: Path) -> None:
+    world = seat_two_treasurers()
     shared_heads = tuple(world.council.dag.heads())
     for who in (ADA, BEN):
         write_entry(world, who, (BANK, -5000), (SEVEN, 5000), unit="EUR", mark=b"m" * 32, deps=shared_heads)
         write_entry(world, who, (SEVEN, -5000), (OURS, 5000), unit="EUR", heading="contributions", deps=shared_heads)
         # One imports the bank's CSV file and the other its statement, which spells the payer differently.
-        write_entry(
-            world, who, (BANK, -900), (SEVEN, 900), unit="EUR", mark=who.name[:1].encode() * 32, deps=shared_heads
-        )
+        import_line(world, who, shared_heads, "Novak\nfee" if who == ADA else "M. NOVAK\nSEPA fee")
     write_entry(world, ADA, (BANK, -5000), (EIGHT, 5000), unit="EUR", mark=b"n" * 32)
     write_entry(
         world, BEN, (BANK, -5000), (EIGHT, 5000), unit="EUR", mark=b"p" * 32
@@ -57,7 +92,7 @@ async def test_duplicates_of_two_treasurers_are_named_and_undone_with_one_press(
         assert (totals.twice, totals.end) == (3, 21800)
         assert "They are counted twice" in await house.page(ADA, "/year")
         assert "They are counted twice." in await house.page(BEN)
-        for one in list_duplicates(world.council):
+        for one in list_duplicates(world.council, MemoryService(world)):
             reverse_entry(world, ADA, one.id)
         assert (await load_year_sums(house)).end == 15900
         page = await house.page(ADA, "/year")
