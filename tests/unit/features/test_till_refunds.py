@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 
+from node.features.till.queries import match_refunds
 from node.views.messages.people import PeopleNames
 from tests.life.account_entries import _entry, buy, yes
 from tests.life.money_laws import find_wrong_claims, find_wrong_money
@@ -73,3 +74,28 @@ async def test_the_laws_of_money_hold_when_one_transfer_pays_two_purchases() -> 
     yes(c, "Ben", _entry(c, "Ada", "EUR", ["place", b"bank"], ["member", c.member("Ben")], 1600), 0)
     yes(c, "Ada", buy(c, "Ben", b"", 0), 0)
     assert list(find_wrong_money(c, PeopleNames(c.shelf, c.council))) == []
+
+
+@pytest.mark.parametrize(
+    ("steps", "unpaid"),
+    [
+        ("1 lends 20, 2 gets 20, 3 buys 20", [20]),
+        ("3 buys 20, 2 gets 20, 1 lends 20", [20]),
+        ("1 buys 20, 2 lends 20, 3 gets 20", [20]),
+        ("1 buys 20, 2 gets 20, 3 lends 50", []),
+        ("1 gets 20, 2 buys 20, 3 buys 20", [20]),
+        ("1 buys 20, 2 gets 5, 3 gets 15", []),
+        ("1 buys 10, 2 buys 20, 3 gets 15", [20]),
+        ("1 buys 10, 2 buys 20, 3 gets 20", [10]),
+        ("2 buys 10, 2 buys 20, 3 gets 30, 1 buys 5", [5]),
+    ],
+)
+async def test_the_newest_purchases_are_unpaid_up_to_the_balance(steps: str, unpaid: list[int]) -> None:
+    """Each step has its month, and they are recorded in this order."""
+    world, _ = make_council()
+    for month, verb, size in map(str.split, steps.split(",")):
+        amount = -int(size) if verb == "gets" else int(size)
+        other = None if verb == "buys" else ("place", "bank")
+        entry = write_entry(world, ADA, (CYD, amount), (other, -amount), unit="EUR", day=f"2025-0{month}-10")
+        confirm_entries(world, CYD, entry)
+    assert [entry.body.lines[0][2] for entry in match_refunds(world.council).unpaid] == unpaid
