@@ -34,7 +34,7 @@ class AmountLayout(NamedTuple):
     amount: the column of the amounts, or of the incoming ones if outgoing ones are separate.
     outgoing: the column of the outgoing amounts, if separate.
     is_inverted: whether incoming amounts are negative; with two columns, whether a minus is ignored.
-    sign, plus: the column that shows the direction, and its value for incoming amounts.
+    sign, plus: the column that shows the direction, and its value for incoming amounts, if it has any.
     fee: the column of fees, which are deducted too.
     is_in_cents: whether amounts are in the smallest part of the unit.
     """
@@ -123,6 +123,8 @@ def list_layouts(grid: PaymentGrid) -> Iterator[AmountLayout]:
         if min(values) >= 0:
             for sign, words in grid.signs.items():
                 yield from (AmountLayout(column, sign=sign, plus=plus) for plus in sorted(set(words)))
+                if set(words) <= OUTGOING_WORDS - {"-"}:  # No row is incoming. A dash may only fill an empty cell.
+                    yield AmountLayout(column, sign=sign)
         for other, other_values in figures.items():
             if other != column and not any(a and b for a, b in zip(values, other_values, strict=True)):
                 yield AmountLayout(column, outgoing=other)

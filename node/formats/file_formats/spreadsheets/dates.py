@@ -23,6 +23,7 @@ _BUDDHIST_OFFSET: Final = 543
 """The number of years by which the Thai calendar is ahead of the Gregorian one."""
 _MINGUO_OFFSET: Final = 1911
 """The number of years by which the Taiwanese calendar is behind the Gregorian one."""
+_LAST_CENTURY_FROM: Final = 90
 _CENTURY_LIMIT: Final = 60
 
 
@@ -95,10 +96,12 @@ def _convert_year(year: int, digits: int) -> int:
     """Convert a year that may be Taiwanese or Thai (Buddhist), or have only two digits, to a full Gregorian year.
 
     digits: how many digits the year was written with. Three digits mean a Taiwanese year. Two can mean a Thai one: `70`
-        is read as 2570, which is 2027, since no table is from 1970 or 2070.
+        is read as 2570, which is 2027, since no table is from 1970 or 2070. `94` is 1994, and not 2051.
     """
     if digits == 3:
         return year + _MINGUO_OFFSET
+    if digits == 2 and year >= _LAST_CENTURY_FROM:
+        return 1900 + year
     if digits == 2:
         year += 2000 if year < _CENTURY_LIMIT else 2500
     return year - _BUDDHIST_OFFSET if year > 2000 + _BUDDHIST_OFFSET - 100 else year

@@ -426,3 +426,15 @@ def test_closing_balance_is_read_from_the_column_that_fits_the_payments() -> Non
     ]
     statement = read_statement("\n".join(["Date,Payee,Amount,Limit,Balance", *rows]))
     assert (statement.balance, statement.missing) == (Balance("2027-04-24", "EUR", 95499), -1730)
+
+
+def test_a_table_of_outgoing_payments_is_offered_as_spending_first() -> None:
+    data = b"Date,Direction,Name,Amount\n2026-05-13,OUT,Water,31.50\n2026-05-14,OUT,Power,44.50\n"
+    first = read_bank_file(data, "EUR").choices[0]
+    assert [payment.amount for payment in first.payments] == [-3150, -4450]
+    assert read_bank_file(data.replace(b"OUT", b"IN"), "EUR", first.layout_text).choices, "income is asked about anew"
+
+
+def test_a_year_of_the_nineties_is_not_in_the_future() -> None:
+    statement = read_bank_file(b"!Type:Bank\nD6/ 1/94\nT-1000.00\nPMortgage\n^\nD6/ 2/94\nT75.00\nPDeposit\n^\n", "USD")
+    assert {payment.day[:4] for reading in statement.choices for payment in reading.payments} == {"1994"}
