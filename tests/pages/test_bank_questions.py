@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.pages.halls import ADA, BEN, find_barriers
-from tests.pages.test_bank_import import preview_file
+from tests.pages.test_bank_import import HEAD, preview_file
 from tests.pages.valleys import found_commune, press_button, run_hall
 from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.councils.account_entries import write_entry
@@ -113,3 +113,34 @@ def test_cash_and_transfers_are_no_income(tmp_path: Path, browser: Browser, warm
         page.reload()
         expect(page.get_by_text("On its way between our accounts: €70.00.")).to_be_visible()
         expect(page.get_by_text("At the bank: -€70.00.")).to_be_visible()
+
+
+@pytest.mark.long
+def test_the_accounts_of_one_file_are_imported_apart(
+    tmp_path: Path, browser: Browser, warm_moot: PreloadedMoot
+) -> None:
+    world = found_commune("Mill House", ADA, BEN)
+    with use_clock(warm_moot.clock), run_hall(tmp_path, warm_moot, browser, world) as hall:
+        hall.phones.copies = 0
+        ada = hall.open(ADA, "/year/bank")
+        rows = "700111;03.04.2026;Guests;tickets;11,00;EUR\n700222;14.04.2026;Sparebank;interest;22,00;EUR\n"
+        preview_file(ada, f"Auftragskonto;{HEAD}{rows}")
+        expect(ada.get_by_text("This file holds several bank accounts. Choose one above")).to_be_visible()
+        assert find_barriers(ada) == []
+        place = ada.get_by_label("What do we call this account?")
+        for number, name, payer in (("700111", "current", "Guests"), ("700222", "savings", "Sparebank")):
+            ada.get_by_label("Which account of this file?").select_option(number)
+            expect(place).to_have_value("")
+            place.fill(name)
+            ada.get_by_role("button", name="See what is in it").click()
+            ada.get_by_label(payer).select_option("General")
+            if name == "savings":
+                ada.get_by_label("I have checked the name of the account").check()
+            ada.get_by_role("button", name="Record it").click()
+            expect(ada.get_by_text("1 line is already in the accounts.")).to_be_visible()
+        place.fill("current")
+        ada.get_by_role("button", name="See what is in it").click()
+        expect(ada.get_by_text("This file is from the account 700222.")).to_be_visible()
+        ada.goto(ada.url.removesuffix("/bank"))
+        for balance in ("current: €11.00", "savings: €22.00"):
+            expect(ada.get_by_text(balance, exact=True)).to_be_visible()

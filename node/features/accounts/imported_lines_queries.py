@@ -1,5 +1,6 @@
 """List the bank payments and earlier debts that were already imported from files, so that none is recorded twice."""
 
+from node.features.accounts.corrected_entries_queries import list_corrected_entries
 from node.features.accounts.opening_debts import OPENING_DEBT_HEADING, RecordedDebt
 from node.features.accounts.schemas import MarksAnswer
 from node.views.queries.members.returning_members import list_returned_members
@@ -12,13 +13,15 @@ from protocol.ids import format_operation_id
 def build_imported_marks(council: Council) -> MarksAnswer:
     """Return the hashes of all bank lines and earlier debts that were imported as accounting entries, by any author.
 
-    If an author withdrew an entry, its hash is left out, and the same line can be imported again.
+    If an entry was withdrawn or undone, its hash is left out, and the same line can be imported again.
     """
     book = council.book
+    undone = {id for id, reversal in list_corrected_entries(council).items() if book.counts(reversal)}
     imported = [
         (entry.body.mark, entry.body)
         for entry in book.entries()
         if entry.body.mark is not None
+        and entry.id not in undone
         and (not book.missing(entry.id) or entry.author not in book.said(entry.id, no=True))
     ]
     return MarksAnswer(

@@ -7,6 +7,8 @@ contributions always add up to the debt on its account.
 
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field
+from functools import cached_property
+from itertools import chain
 from typing import Final, NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
@@ -14,8 +16,9 @@ from node.features.accounts.corrected_entries_queries import list_fund_entries
 from node.features.accounts.deposits import find_deposit_owner
 from node.features.accounts.derived_values import cached_sum
 from node.features.till.schemas import ContributionAnswer
-from node.views.messages.people import PeopleNames
+from node.views.messages.people import PeopleNames, normalize_appearance
 from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.members.returning_members import list_returned_members
 from protocol.council.accounting.accounts import HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT, Account, normalize_name
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.council import Council
@@ -56,12 +59,17 @@ class Credit(NamedTuple):
 
 @dataclass(slots=True)
 class Charge:
-    """What one entry asked of one household. ballot: the pledge round from which it follows, if any."""
+    """What one entry asked of one household.
+
+    ballot: the pledge round from which it follows, if any.
+    previous: the household's charge before this one.
+    """
 
     entry: SignedEntry[Entry]
     household: str
     ballot: bytes | None
     due: int
+    previous: "Charge | None" = field(repr=False, compare=False)
     credits: list[Credit] = field(default_factory=list)
 
 
@@ -79,12 +87,15 @@ class _Household:
         elif not moves_money(body):
             if body.on is not None and not is_single_request(body):
                 self._monthly_ballot = body.on
-            self.charges.append(Charge(entry, name, body.on or self._monthly_ballot, -amount))
+            self._charge(entry, name, body.on or self._monthly_ballot, -amount)
             self._open.append(self.charges[-1])
         else:
             self._refund(entry, name, -amount)
         while self._spare and self._open:
             self._settle(self._spare.pop(0))
+
+    def _charge(self, entry: SignedEntry[Entry], name: str, ballot: bytes | None, amount: int) -> None:
+        self.charges.append(Charge(entry, name, ballot, amount, self.charges[-1] if self.charges else None))
 
     def _settle(self, credit: Credit) -> None:
         named = credit.entry.body.on
@@ -112,7 +123,7 @@ class _Household:
                 charge.due += part
                 amount -= part
         if amount:
-            self.charges.append(Charge(entry, name, None, amount))
+            self._charge(entry, name, None, amount)
         self._open = [charge for charge in self.charges if charge.due]
 
 
@@ -142,6 +153,50 @@ def _group_open_charges(groups: dict[bytes | None, list[Charge]]) -> list[list[C
     return sorted(unpaid.values(), key=lambda charges: (charges[0].entry.depth, charges[0].household))
 
 
+class Debtors:
+    """Finds the member whom a charge asks: the one who had the household's name then, and no one who joined later."""
+
+    def __init__(self, council: Council, names: PeopleNames) -> None:
+        self._council = council
+        self._names = names
+
+    @cached_property
+    def _bearers(self) -> dict[str, set[Membership]]:
+        """Maps normalized names to the present and former members who can have been shown under them."""
+        people = self._council.branch.people
+        own_names = {id: self._names.own_name(id) for id in people}
+        counts = Counter(normalize_appearance(name or "") for name in own_names.values())
+        bearers = defaultdict[str, set[Membership]](set)
+        for id, own in own_names.items():
+            has_namesake = own is not None and counts[normalize_appearance(own)] > 1
+            distinct = self._names.list_distinct_names(people[id]) if has_namesake else []
+            for name in filter(None, (own, self._names.person(id).name, *distinct)):
+                bearers[normalize_name(shorten_account_name(name))].add(id)
+        return dict(bearers)
+
+    def find(self, charge: Charge) -> Membership | None:
+        """Return her latest membership. Among namesakes, the household stays with whoever had it before."""
+        bearers = self._bearers.get(normalize_name(charge.household), set())
+        earlier: Charge | None = charge
+        while earlier is not None and bearers:
+            dag = self._council.dag
+            bearers = bearers & self._council.branch.links[dag.epoch[dag.rows[earlier.entry.id]]].members.keys()
+            if len(bearers) == 1:
+                (member,) = bearers
+                return list_returned_members(self._council).get(member, member)
+            earlier = earlier.previous
+        return None
+
+    def map_households(self) -> dict[str, Membership]:
+        """Map households to the member whom the latest charge asked that asked any."""
+        charges = (charge for group in group_charges(self._council).values() for charge in group)
+        members = dict[str, Membership]()
+        for charge in sorted(charges, key=lambda charge: -charge.entry.depth):
+            if charge.household not in members and (member := self.find(charge)) is not None:
+                members[charge.household] = member
+        return members
+
+
 def list_open_contributions(
     service: CouncilSource, council: Council, names: PeopleNames, me: Membership | None = None
 ) -> list[ContributionAnswer]:
@@ -152,7 +207,7 @@ def list_open_contributions(
         for kind, name, amount in entry.body.lines:
             if kind == HOUSEHOLD_ACCOUNT and amount > 0 and not council.book.said(entry.id, no=True):
                 waiting[entry.body.on, normalize_name(name.decode())] += amount
-    own = None if me is None else normalize_name(get_household_name(names, me))
+    debtors = Debtors(council, names)
     answers = []
     for charges in groups:
         first = charges[0]
@@ -169,7 +224,7 @@ def list_open_contributions(
                 due=sum(charge.due for charge in charges),
                 waiting=waiting[on, household],
                 secret=is_secret,
-                own=household == own and not is_secret,
+                own=me is not None and not is_secret and debtors.find(charges[-1]) == me,
             )
         )
     return sorted(answers, key=lambda one: (not one.own, one.waiting >= one.due))
@@ -178,7 +233,7 @@ def list_open_contributions(
 class FundDebt(NamedTuple):
     """All contributions in one currency that a household still has to pay.
 
-    who: the member whose name it has. None if there is none, or if the round was secret.
+    who: the member who was asked. None if there is none, if she has left, or if the round was secret.
     request: the latest entry that asked for a part of it.
     """
 
@@ -193,13 +248,12 @@ def list_fund_debts(council: Council, names: PeopleNames) -> list[FundDebt]:
     groups = _group_open_charges(council)
     if not groups:
         return []
-    members = {normalize_name(get_household_name(names, who)): who for who in council.head.members}
+    debtors = Debtors(council, names)
     by_debtor = defaultdict[tuple[Membership | None, str], list[Charge]](list)
-    for charges in groups:
-        first = charges[0]
-        ballot = council.box.ballots.get(first.ballot or b"")
-        who = None if ballot is not None and ballot.secret else members.get(normalize_name(first.household))
-        by_debtor[who, first.entry.body.unit] += charges
+    for charge in chain.from_iterable(groups):
+        ballot = council.box.ballots.get(charge.ballot or b"")
+        who = None if ballot is not None and ballot.secret else debtors.find(charge)
+        by_debtor[who if who in council.head.members else None, charge.entry.body.unit].append(charge)
     return [
         FundDebt(who, unit, sum(one.due for one in charges), max(charges, key=lambda one: one.entry.time).entry)
         for (who, unit), charges in by_debtor.items()

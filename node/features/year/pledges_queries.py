@@ -14,7 +14,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.payment_matching import CounterAccount
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING
 from node.features.accounts.schemas import DueAnswer, SumAnswer
-from node.features.till.contributions_queries import get_household_name, shorten_account_name
+from node.features.till.contributions_queries import Debtors, get_household_name, shorten_account_name
 from node.features.year.queries import (
     get_last_contributions,
     list_contribution_requests,
@@ -125,10 +125,9 @@ def get_next_contributions(council: Council, names: PeopleNames) -> DueAnswer:
     A household is left out if it pledged its amount in a ballot, and all of its members have left the council.
     """
     last = get_last_contributions(council)
-    members = council.head.members.keys()
-    departed = {get_household_name(names, member) for member in _list_pledgers(council) - members}
-    if departed:
-        departed -= {get_household_name(names, member) for member in members}
+    gone = _list_pledgers(council) - council.head.members.keys()
+    households = Debtors(council, names).map_households() if gone else {}
+    departed = {name for name, member in households.items() if member in gone}
     return replace(
         last,
         homes=[household for household in last.homes if household.name not in departed],
@@ -148,12 +147,10 @@ def list_contributors(council: Council, names: PeopleNames) -> Iterator[tuple[Me
     The amount is what the household was last asked to pay. Secret ballots are ignored.
     """
     pledgers = _list_pledgers(council) & council.head.members.keys()
-    amounts = (
-        {household.name: household.amount for household in get_last_contributions(council).homes} if pledgers else {}
-    )
-    yield from (
-        (member, amounts[name]) for member in sorted(pledgers) if (name := get_household_name(names, member)) in amounts
-    )
+    if pledgers:
+        members = Debtors(council, names).map_households()
+        homes = get_last_contributions(council).homes
+        yield from sorted((members[one.name], one.amount) for one in homes if members.get(one.name) in pledgers)
 
 
 def _list_pledgers(council: Council) -> frozenset[Membership]:

@@ -437,10 +437,15 @@ class PeopleNames:
             other for id, other in head.members.items() if normalize_appearance(self.own_name(id) or "") == normalized
         ]
         days = [self._get_join_date(other) for other in namesakes]
-        day = self._get_join_date(member)
-        return (
-            None if days.count(day) > 1 else self.language.gettext("%(name)s (joined %(day)s)", name=own_name, day=day)
-        )
+        return None if days.count(self._get_join_date(member)) > 1 else self._add_join_date(own_name, member)
+
+    def _add_join_date(self, name: str, member: Member) -> str:
+        return self.language.gettext("%(name)s (joined %(day)s)", name=name, day=self._get_join_date(member))
+
+    def list_distinct_names(self, member: Member) -> list[str]:
+        """Return the names under which a present or former member is shown while she has a namesake."""
+        name = self.own_name(member.membership) or ""
+        return [f"{name} ({short_key(format_did_key(member.person))})", self._add_join_date(name, member)]
 
     def _get_join_date(self, member: Member) -> str:
         """Format the day on which a member joined in the reader's language, such as `24 December`."""
