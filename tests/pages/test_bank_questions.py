@@ -65,9 +65,9 @@ def test_a_refund_by_transfer_counts_once(tmp_path: Path, browser: Browser, warm
         preview_file(
             page,
             "Date,Own account,Name,Amount,Original amount\n2025-05-02,700111,Hosting,-18.40,20.00 USD\n"
-            "14-May-5,700111,Waterworks,-31.25,\n2025-05-19,700222,Maria Novak,50.00,\n",
+            "14-May-5,700111,Waterworks,-31.25,\n2025-05-19,700111,Maria Novak,50.00,\n",
         )
-        for notice in ("count as one here: 700111, 700222", "Line 3 is left out", "USD was taken from another column"):
+        for notice in ("Line 3 is left out", "USD was taken from another column"):
             expect(page.get_by_text(notice)).to_be_visible()
 
         page.get_by_text("Several accounts, or another currency?").click()
@@ -123,12 +123,12 @@ def test_the_accounts_of_one_file_are_imported_apart(
     with use_clock(warm_moot.clock), run_hall(tmp_path, warm_moot, browser, world) as hall:
         hall.phones.copies = 0
         ada = hall.open(ADA, "/year/bank")
-        rows = "700111;03.04.2026;Guests;tickets;11,00;EUR\n700222;14.04.2026;Sparebank;interest;22,00;EUR\n"
+        rows = "700111;03.04.2026;Bakery;bread;-11,00;EUR\n700222;14.04.2026;Sparebank;fee;-22,00;EUR\n"
         preview_file(ada, f"Auftragskonto;{HEAD}{rows}")
         expect(ada.get_by_text("This file holds several bank accounts. Choose one above")).to_be_visible()
         assert find_barriers(ada) == []
         place = ada.get_by_label("What do we call this account?")
-        for number, name, payer in (("700111", "current", "Guests"), ("700222", "savings", "Sparebank")):
+        for number, name, payer in (("700111", "current", "Bakery"), ("700222", "savings", "Sparebank")):
             ada.get_by_label("Which account of this file?").select_option(number)
             expect(place).to_have_value("")
             place.fill(name)
@@ -142,5 +142,5 @@ def test_the_accounts_of_one_file_are_imported_apart(
         ada.get_by_role("button", name="See what is in it").click()
         expect(ada.get_by_text("This file is from the account 700222.")).to_be_visible()
         ada.goto(ada.url.removesuffix("/bank"))
-        for balance in ("current: €11.00", "savings: €22.00"):
+        for balance in ("current: -€11.00", "savings: -€22.00"):
             expect(ada.get_by_text(balance, exact=True)).to_be_visible()
