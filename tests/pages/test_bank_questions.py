@@ -142,5 +142,5 @@ def test_the_accounts_of_one_file_are_imported_apart(
         ada.get_by_role("button", name="See what is in it").click()
         expect(ada.get_by_text("This file is from the account 700222.")).to_be_visible()
         ada.goto(ada.url.removesuffix("/bank"))
-        for balance in ("current: -€11.00", "savings: -€22.00"):
+        for balance in ("current: €11.00 (overspent)", "savings: €22.00 (overspent)"):
             expect(ada.get_by_text(balance, exact=True)).to_be_visible()
