@@ -6,6 +6,7 @@ to the next report. A report without a last day has all of it. Days are texts su
 
 from collections.abc import Container, Iterable, Mapping
 from datetime import UTC, date, timedelta
+from itertools import product
 from typing import Final, NamedTuple
 
 from node.features.accounts.corrected_entries_queries import find_reversed_entry
@@ -47,6 +48,10 @@ class AdoptedReports(NamedTuple):
     def is_undated(self, id: bytes) -> bool:
         """Return whether an entry is in an adopted report that has no last day."""
         return id in self.numbers and self.last_days[self.numbers[id]] is None
+
+    def count_dated_before(self, id: bytes) -> int:
+        """Count the adopted reports with a last day that came before the report of the entry `id`."""
+        return sum(day is not None for day in self.last_days[: self.numbers.get(id)])
 
     def fit_day(self, id: bytes, day: str) -> str:
         """Return the day nearest to `day` that lies within the report of the entry `id`."""
@@ -179,16 +184,22 @@ def _find_opposite_pair(book: Book, entry: SignedEntry[Entry]) -> tuple[bytes, b
     return None if original is None else (entry.id, original.id)
 
 
-def find_year_end(reports: AdoptedReports, day: date) -> str | None:
-    """Return the latest end of a business year before `day`, or None if a report has already reached it.
+def find_year_end(reports: AdoptedReports, first: str, day: date) -> str | None:
+    """Return the last day of the first year that has entries but no report, or None if it has not ended before `day`.
 
-    The year ends with the month with which the latest report ended, or else with December. A report that claims to
-    end in the future is ignored.
+    A business year ends with the month with which the latest report ended. Until that month has passed again, the
+    report may have been one for a part of a calendar year, so December ends a year too. A report that claims to end in
+    the future is ignored.
+
+    first: the earliest day of the entries that no report has.
     """
     end = reports.end if reports.end <= day.isoformat() else ""
-    month = _DECEMBER
+    months = [_DECEMBER]
     if end == reports.last_day and get_month_bounds(end[:7], day)[1] == end:
-        month = end[5:7]
-    year = day.year if int(month) < day.month else day.year - 1
-    _, year_end = get_month_bounds(f"{year}-{month}", day)
-    return year_end if year_end > end else None
+        months.insert(0, end[5:7])
+    first = max(first, end) or day.isoformat()
+    for month, year in product(months, range(int(first[:4]), day.year + 1)):
+        _, year_end = get_month_bounds(f"{year:04}-{month}", day)
+        if first <= year_end < day.isoformat() and year_end != end:
+            return year_end
+    return None

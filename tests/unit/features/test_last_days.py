@@ -125,6 +125,17 @@ def test_what_comes_too_late_changes_neither_the_closed_year_nor_its_sample(book
     assert "The previous report ended on 31 December 2026.\n2 entries came too late for it" in text
 
 
+def test_a_corrected_opening_balance_leaves_the_closed_year_alone(books):
+    wrong = books.pay_in("2026-01-05", 100_000, heading="count")
+    books.pay_in("2026-12-20", 5000)
+    books.close(NEW_YEARS_EVE)
+    books.undo(wrong, "2026-01-05")
+    books.pay_in("2026-01-05", 90_000, heading="count")
+    assert books.totals(*OLD_YEAR) == (100_000, 5000, 0, 105_000)
+    assert books.totals(*NEW_YEAR) == books.totals()
+    assert books.totals()[::3] == (105_000, 95_000)
+
+
 def test_a_year_that_was_closed_without_a_last_day_keeps_its_totals(books):
     books.undo(books.pay_in("2026-12-20", 5000), "2027-01-02")
     books.pay_in("2027-01-03", 700)
@@ -143,6 +154,25 @@ def test_a_report_ends_neither_in_the_future_nor_before_the_previous_one(books):
     for day in ("2027-02-11", "2025-06-29", "2026-02-30", "soon"):
         with pytest.raises(Refused):
             books.closing(day)
+
+
+@pytest.mark.parametrize(
+    ("previous", "payment", "offered"),
+    [
+        ("2026-06-30", "2026-07-01", NEW_YEARS_EVE),
+        ("2026-11-30", "2026-12-01", NEW_YEARS_EVE),
+        ("2024-12-31", "2025-01-01", "2025-12-31"),
+        ("2024-12-31", "2024-12-30", "2025-12-31"),
+        ("2024-02-29", "2024-03-01", "2025-02-28"),
+        (NEW_YEARS_EVE, "2026-12-30", None),
+    ],
+)
+def test_the_offered_day_ends_the_first_year_without_a_report(books, previous, payment, offered):
+    books.pay_in("2024-01-05", 100)
+    books.close(previous)
+    books.pay_in(payment, 20)
+    books.pay_in("2027-01-02", 3)
+    assert books.closing().year_end == offered
 
 
 @pytest.mark.parametrize(("lie", "start"), [("1000-01-01", 0), ("9999-12-31", 5000)])
