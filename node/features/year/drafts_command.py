@@ -24,11 +24,11 @@ def _sign_drafts(signer: Signer, path: str, **query: str | int | None) -> list[s
     if all(one.membership != me for one in signer.client.get(f"{signer.path}/till/{me}", TillAnswer, most=0).keepers):
         raise Refused("year-treasurer", "Only a treasurer can do this. To see who that is: moot till list")
     for draft in signer.client.get(f"{signer.path}/year/{path}", list[EntryDraft], **query):
-        ids.append(sign_draft(signer, draft))
+        ids.append(sign_entry(signer, draft))
     return ids
 
 
-def sign_draft(signer: Signer, draft: EntryDraft) -> str:
+def sign_entry(signer: Signer, draft: EntryDraft) -> str:
     """Sign an entry that the node has drafted, and return its id."""
     lines = [(kind, bytes.fromhex(name), amount) for kind, name, amount in draft.lines]
     mark = draft.mark and bytes.fromhex(draft.mark)

@@ -2,9 +2,9 @@
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from functools import cache
 from itertools import combinations
 from typing import Final, NamedTuple
+from weakref import WeakKeyDictionary
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.common_fund import COUNT_HEADING
@@ -20,6 +20,7 @@ from node.views.messages.discussion.attachments import attachment_text
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT, Account
 from protocol.council.accounting.book import Book
 from protocol.council.accounting.signed_entry import SignedEntry, get_log_position
+from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
 
@@ -31,41 +32,45 @@ class _Findings(NamedTuple):
     """What the entries show without their texts.
 
     similar: groups of entries with the same day and amount, by several authors, which may repeat each other.
-    results: the latest result of `list_duplicates`, by the service's `changed` event, since texts can arrive later.
     """
 
     duplicates: dict[bytes, SignedEntry[Entry]]
     similar: list[list[SignedEntry[Entry]]]
-    results: dict[object, list[SignedEntry[Entry]]]
+
+
+_DUPLICATE_CACHE: Final = WeakKeyDictionary[object, dict[bytes, CachedValue[list[SignedEntry[Entry]]]]]()
+"""A service's `changed` event -> a council's id -> its duplicates. The event is needed since texts can arrive later."""
 
 
 def list_duplicates(council: Council, service: CouncilSource | None = None) -> list[SignedEntry[Entry]]:
     """Return the accounting entries that duplicate another, in the log's order. Undoing them all leaves one of each.
 
-    Duplicates record the same bank payment (even from different files), opening balance or count, ask
-    the same households for the same month's
-    contribution, reverse the same entry, or were signed again under older rules. Only entries that are included in the
-    balances and were not undone are considered.
+    Duplicates record the same bank payment (even from different files), opening balance or count, ask the same
+    households for the same month's contribution, reverse the same entry, or were signed again under older rules. Only
+    entries that are included in the balances and were not undone are considered.
 
     service: has the entries' texts. Bank payments from different files are duplicates only if they name one payer.
     """
-    duplicates, similar, results = _find_duplicates(council)
-    key = None if service is None else service.changed
-    if key not in results:
+    findings = _find_duplicates(council)
+    if service is None:
+        return _select_duplicates(council, findings, lambda _: "")
 
-        @cache
-        def read_text(id: bytes, index: int | None) -> str:
-            return (service and attachment_text(service, council, id, index)) or ""
+    def read_text(entry: SignedEntry[Entry]) -> str:
+        return attachment_text(service, council, entry.id, entry.body.text) or ""
 
-        def is_alike(entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:
-            if not _is_bank_payment(entry):
-                return True
-            return _has_same_payer(read_text(entry.id, entry.body.text), read_text(other.id, other.body.text))
+    cached = _DUPLICATE_CACHE.setdefault(service.changed, {}).setdefault(council.id, CachedValue())
+    return cached.of((findings,), lambda: _select_duplicates(council, findings, read_text))
 
-        repeated = {one.id: one for group in similar for one in _list_repeated_imports(council, group, is_alike)}
-        results.clear()
-        results[key] = sorted((duplicates | repeated).values(), key=get_log_position)
-    return results[key]
+
+def _select_duplicates(
+    council: Council, findings: _Findings, read_text: Callable[[SignedEntry[Entry]], str]
+) -> list[SignedEntry[Entry]]:
+    def is_alike(entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:
+        return not _is_bank_payment(entry) or _has_same_payer(texts[entry.id], texts[other.id])
+
+    texts = {entry.id: read_text(entry) for group in findings.similar for entry in group}
+    repeated = {one.id: one for group in findings.similar for one in _list_repeated_imports(council, group, is_alike)}
+    return sorted((findings.duplicates | repeated).values(), key=get_log_position)
 
 
 def _is_bank_payment(entry: SignedEntry[Entry]) -> bool:
@@ -137,7 +142,7 @@ def _find_duplicates(council: Council) -> _Findings:
     similar = [group for group in imports.values() if len({entry.author for entry in group}) > 1]
     standing = [entry for entry in repeatable if _is_import_or_count(entry) and is_in_force(entry)]
     duplicates |= {entry.id: entry for entry in _list_later_openings(council, standing, aliases)}
-    return _Findings(duplicates, similar, {})
+    return _Findings(duplicates, similar)
 
 
 def _list_repeated_imports(
