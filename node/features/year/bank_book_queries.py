@@ -76,6 +76,10 @@ def _count_days(first: str, last: str) -> int:
     return (date.fromisoformat(last) - date.fromisoformat(first)).days
 
 
+def _is_near(payment: Payment, entry: SignedEntry[Entry]) -> bool:
+    return abs(_count_days(payment.day, entry.body.day)) <= MAX_DAYS_TO_BOOK
+
+
 @cached_by_standing_entry
 def _list_money_entries(entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
     return entry if is_money(entry.body.unit) else None
@@ -107,6 +111,7 @@ class BankBook:
         """The accepted entries of this bank account."""
         self.links = CashLinks(council)
         self._counts = sorted(self.links.counts, key=lambda count: count.body.day)
+        self._offers = Counter[bytes]()
 
     def get_entry(self, id: str) -> SignedEntry[Entry]:
         """Return an entry whose id came from this book."""
@@ -274,14 +279,13 @@ class BankBook:
         Their `text` includes the names of their accounts and, for income, of their author.
         """
         book = self._council.book
-        identified = {entry.body.on for entry in self._entries if entry.body.on and find_bank_account(entry.body)}
         payments = []
         for entry in _list_money_entries(self._council):
             body = entry.body
             moved = sum_moved(body, CASH_BOX)
             if not moved or moved not in amounts or body.heading == COUNT_HEADING or find_bank_account(body):
                 continue
-            if entry.id in identified or body.mark in identified:  # A copy has the original's id as its mark.
+            if entry.id in self._named or body.mark in self._named:  # A copy has the original's id as its mark.
                 continue
             if self.is_accepted(entry.id) or (len(body.lines) == 2 and not book.said(entry.id, no=True)):
                 names = [
@@ -298,57 +302,78 @@ class BankBook:
     def _get_text(self, entry: SignedEntry[Entry]) -> str:
         return attachment_text(self._service, self._council, entry.id, entry.body.text) or ""
 
-    def _list_counts(self, one: MatchedPayment) -> Iterator[BankCashAnswer]:
+    def _list_counts(self, one: MatchedPayment, *, is_typed: bool) -> Iterator[BankCashAnswer]:
         """Yield the counts that may be the first after the cash of a payment moved, the earliest first."""
+        dag = self._council.dag
+        records = list(self._list_undone_records(one, is_typed=is_typed))
         for count in self._counts:
             days_later = _count_days(one.payment.day, count.body.day)
             if count.body.unit != one.payment.unit or days_later < -MAX_DAYS_TO_BOOK:
                 continue
-            if self._was_recorded(one.mark, count):
+            if any(dag.builds_on(count.id, [id]) and not dag.builds_on(count.id, [undo]) for id, undo in records):
                 continue
             yield self._describe_cash(count, choose_cash_place(count.body, one.payment.day))
             if days_later >= MAX_DAYS_TO_BOOK:
                 return
 
-    def _was_recorded(self, mark: bytes, count: SignedEntry[Entry]) -> bool:
-        """Return whether a line that has since been undone was booked as cash during a count, and so not missed."""
-        dag = self._council.dag
-        return any(
-            dag.builds_on(count.id, [id]) and not dag.builds_on(count.id, [reversal])
-            for id, reversal in self._undone_cash.get(mark, ())
-        )
+    def _list_undone_records(self, one: MatchedPayment, *, is_typed: bool) -> Iterator[tuple[bytes, bytes]]:
+        """Yield the ids of the undone entries that moved a line's cash, each with that of its reversal.
+
+        A count that saw such an entry did not miss the cash.
+
+        is_typed: whether a typed entry with the line's amount stands. It may replace an undone one.
+        """
+        payment = one.payment
+        yield from ((entry.id, reversal) for entry, reversal in self._undone_cash.get(one.mark, ()))
+        for entry, reversal in self._undone_cash.get((payment.unit, -payment.amount), ()):
+            if find_bank_account(entry.body) is not None:  # The mark depends on the file's format.
+                is_same = entry.body.day == payment.day
+            else:
+                is_same = not is_typed and self._is_free_cash(entry) and _is_near(payment, entry)
+            if is_same:
+                yield entry.id, reversal
 
     @cached_property
-    def _undone_cash(self) -> dict[bytes | None, list[tuple[bytes, bytes]]]:
-        """A mark -> the ids of its undone entries that moved cash, each with that of its reversal."""
-        undone = defaultdict[bytes | None, list[tuple[bytes, bytes]]](list)
+    def _undone_cash(self) -> dict[object, list[tuple[SignedEntry[Entry], bytes]]]:
+        """A mark, or a currency and an amount -> the undone entries that moved that cash, each with its reversal."""
+        undone = defaultdict[object, list[tuple[SignedEntry[Entry], bytes]]](list)
         for id, reversal in list_corrected_entries(self._council).items():
             entry = self._council.book.entry(id)
-            if entry is not None and sum_cash(entry.body):
-                undone[entry.body.mark].append((id, reversal))
+            if entry is not None and (amount := sum_cash(entry.body)):
+                undone[entry.body.mark].append((entry, reversal))
+                undone[entry.body.unit, amount].append((entry, reversal))
         return undone
+
+    @cached_property
+    def _named(self) -> set[bytes]:
+        """The ids of the entries that bank lines name."""
+        return {entry.body.on for entry in self._entries if entry.body.on and find_bank_account(entry.body)}
+
+    def _is_free_cash(self, entry: SignedEntry[Entry]) -> bool:
+        """Return whether an entry is general income or spending that no bank line names."""
+        body = entry.body
+        is_general = [kind for kind, _, _ in body.lines] == [COMMON_ACCOUNT, PLACE_ACCOUNT]
+        return is_general and body.heading != COUNT_HEADING and self._named.isdisjoint((entry.id, body.mark))
 
     @cached_property
     def _typed_cash(self) -> dict[tuple[str, int], list[SignedEntry[Entry]]]:
         """A currency and an amount -> the general income or spending that changed the cash box by so much."""
-        named = {entry.body.on for entry in self._entries if find_bank_account(entry.body)}
         typed = defaultdict[tuple[str, int], list[SignedEntry[Entry]]](list)
-        for entry in self._entries:
-            body = entry.body
-            is_general = [kind for kind, _, _ in body.lines] == [COMMON_ACCOUNT, PLACE_ACCOUNT]
-            is_named = entry.id in named or (body.mark is not None and body.mark in named)
-            if is_general and body.heading != COUNT_HEADING and not is_named:
-                typed[body.unit, sum_moved(body, CASH_BOX)].append(entry)
+        for entry in filter(self._is_free_cash, self._entries):
+            typed[entry.body.unit, sum_moved(entry.body, CASH_BOX)].append(entry)
         return typed
 
-    def _find_typed(self, payment: Payment) -> BankCashAnswer | None:
-        """Return the nearest cash entry that may be this deposit or withdrawal, typed as spending or income."""
+    def _offer_typed(self, payment: Payment) -> BankCashAnswer | None:
+        """Return the nearest cash entry that may be this deposit or withdrawal, typed as spending or income.
 
-        def measure(entry: SignedEntry[Entry]) -> int:
-            return abs(_count_days(payment.day, entry.body.day))
-
-        entry = min(self._typed_cash.get((payment.unit, -payment.amount), ()), key=measure, default=None)
-        return None if entry is None or measure(entry) > MAX_DAYS_TO_BOOK else self._describe_cash(entry, TILL)
+        Equal lines get different entries as long as there are any, since an entry is undone only once.
+        """
+        near = [one for one in self._typed_cash.get((payment.unit, -payment.amount), ()) if _is_near(payment, one)]
+        if not near:
+            return None
+        entry = min(near, key=lambda one: (self._offers[one.id], abs(_count_days(payment.day, one.body.day))))
+        self._offers[entry.id] += 1
+        return self._describe_cash(entry, TILL)
 
     def _describe_cash(self, entry: SignedEntry[Entry], place: bytes) -> BankCashAnswer:
         amount = sum_moved(entry.body, CASH_BOX)
@@ -389,7 +414,8 @@ class BankBook:
         usual = None if one.side is None else self._build_side(one.side)
         side = usual if doubt is None else None
         entry = None if one.entry is None else self._council.book.entry(parse_operation_id(one.entry))
-        counts = list(self._list_counts(one))
+        typed = self._offer_typed(one.payment)
+        counts = list(self._list_counts(one, is_typed=typed is not None))
         waits = entry is not None and not self._council.book.counts(entry.id)
         return BankLineAnswer(
             day=one.payment.day,
@@ -411,7 +437,7 @@ class BankBook:
             early=is_early and one.entry is None,
             counted=any(count.day > one.payment.day for count in counts),
             counts=counts,
-            typed=self._find_typed(one.payment),
+            typed=typed,
         )
 
     def _build_side(self, side: CounterAccount) -> BankSideAnswer:

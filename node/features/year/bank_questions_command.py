@@ -140,10 +140,7 @@ def _describe_doubt(line: BankLineAnswer) -> list[str]:
 def describe_question(line: BankLineAnswer) -> list[str]:
     """Name the entry that a doubtful line may repeat, and the options that answer the question."""
     code = format_code(line)
-    sentences = [
-        *_describe_doubt(line),
-        f"  If it is the same payment, add --same {code}. If not, add --another {code}.",
-    ]
+    sentences = _describe_doubt(line)
     if line.doubt is not None and line.doubt.reason == "cash":
-        sentences.append("  If you took it to or from the bank as cash, give it the category place:till instead.")
-    return sentences
+        sentences.append("  Cash that you took to or from the bank is never the same payment. Give it place:till.")
+    return [*sentences, f"  If it is the same payment, add --same {code}. If not, add --another {code}."]

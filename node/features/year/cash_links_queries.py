@@ -10,6 +10,8 @@ Such a line names an entry of the cash box in `on`, and may need a second entry:
 
 An offset names its count in `on`, and its line in `mark`. The line is signed first, and determines the second entry.
 So any later import can finish one that was interrupted.
+
+If a transfer's cash entry is undone, an offset in the cash box stays: the count has already taken that money out.
 """
 
 from collections import defaultdict
@@ -96,7 +98,9 @@ class CashLinks:
         corrected = list_corrected_entries(self._council)
         for id, offsets in self._offsets.items():
             undone = self._council.book.entry(id) if id in corrected else None
-            if undone is not None and find_bank_account(undone.body) is not None:
+            if undone is None or find_bank_account(undone.body) is None:
+                continue
+            if not _was_missed(undone.body) or self._list_records(undone.body.on):
                 yield from map(_draft_reversal, offsets)
         reversed_ids = set[bytes]()
         for line in self._lines.values():
@@ -126,18 +130,28 @@ class CashLinks:
             is_named = line.body.on in names and not _is_mistyped(line.body, entry.body)
             is_counted = any(offset.body.on == entry.id for offset in offsets)
             is_only_offset = [offset.id for offset in offsets] == [entry.id]
-            if line.id == entry.id or is_named or is_counted or is_only_offset:
+            if is_named and _was_missed(line.body):
+                linked.append(line)
+            elif line.id == entry.id or is_named or is_counted or is_only_offset:
                 linked += [*offsets, line]
+        for id, offsets in self._offsets.items():
+            if id not in self._lines:
+                linked += [offset for offset in offsets if offset.body.on == entry.id]
         return [other for other in linked if other.id != entry.id]
 
     def _list_names(self, entry: SignedEntry[Entry]) -> set[bytes]:
-        """Return the ids by which a line can name a cash payment, or none if another entry also records that payment.
-
-        The copy that assigns a payment has the original's id as its mark.
-        """
+        """Return the ids by which a line can name a cash payment, or none if another entry also records it."""
         original = entry.body.mark or entry.id
-        records = {one.id for one in self._standing.values() if original in (one.id, one.body.mark)}
-        return {entry.id, original} if records <= {entry.id} else set()
+        return {entry.id, original} if self._list_records(original) <= {entry.id} else set()
+
+    def _list_records(self, original: bytes | None) -> set[bytes]:
+        """Return the ids of a cash payment's standing entries. The copy that assigns it has its id as a mark."""
+        return {one.id for one in self._standing.values() if original in (one.id, one.body.mark)}
+
+
+def _was_missed(line: Entry) -> bool:
+    """Return whether a line takes a transfer out of the cash box, where a count had already missed it."""
+    return line.heading == COUNT_HEADING and bool(sum_moved(line, CASH_BOX))
 
 
 def _is_mistyped(line: Entry, named: Entry) -> bool:

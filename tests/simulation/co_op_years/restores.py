@@ -52,7 +52,7 @@ class Restores:
         figures = self._co_op.read_balances()
         figures["entries"] = len(self._co_op.list_bookings())
         figures["waiting"] = len(self._world.council.book.waiting())
-        figures["duplicates"] = len(list_duplicates(self._world.council))
+        figures["duplicates"] = len(list_duplicates(self._world.council, self._co_op.service))
         return figures
 
     def _restore(self) -> None:
