@@ -43,7 +43,7 @@ def check_number(
     account = _to_account(place)
     number = statement.account[:_MAX_LENGTH]
     known = [one for one in known if _is_standing(council, one.entry, _to_account(one.place))]
-    if not number or answer.unit is None or answer.others:
+    if not number or answer.unit is None:
         return answer, known
     own = [one for one in known if _to_account(one.place) == account]
     same = [one for one in known if _is_same_number(one.number, number)]

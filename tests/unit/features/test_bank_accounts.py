@@ -8,6 +8,7 @@ import pytest
 from node.errors import Refused
 from node.formats.file_formats.accounts.bank_file import read_bank_file
 from node.formats.file_formats.accounts.file_accounts import UnclearAccount
+from protocol.errors import Malformed
 from protocol.ids import format_operation_id
 from tests.support.accounts.bank_files import Line, format_cents, write_statement
 from tests.support.accounts.desks import NOVAK, POWER, WATER, Desk, new_desk, places
@@ -176,3 +177,23 @@ def test_a_script_follows_the_refusal_and_the_node_keeps_the_numbers(tmp_path: P
         payers = ("--is=Waterworks=ours:", "--is=Maria Novak=ours:")
         assert "--new-number" in run("--account=700111", "--place=savings", *payers).err
         assert "both the bank and our accounts show €1,014.00" in run("--account=700111", "--place=bank", *payers).out
+
+
+def test_a_known_number_starts_no_further_account() -> None:
+    desk = new_desk()
+    record(desk, write_statement("camt", [WATER], 100000), "--place=bank")
+    later = write_statement("camt", [POWER], 70000)
+    with pytest.raises(Refused, match="may belong to the account “bank”"):
+        record(desk, later, "--place=current")
+    assert places(desk) == {"bank": 96900}
+
+
+def test_tables_without_numbers_in_a_zip_have_to_agree_about_their_common_days() -> None:
+    def write_table(*lines: Line) -> bytes:
+        rows = "".join(f"{line.day},{line.who},{format_cents(line.amount)}\n" for line in lines)
+        return f"Date,Name,Amount\n{rows}".encode()
+
+    first = write_table(WATER, FEE, NOVAK)
+    assert len(read_bank_file(pack(first, write_table(FEE, NOVAK, POWER)), "EUR").payments) == 4
+    with pytest.raises(Malformed, match="one by one"):
+        read_bank_file(pack(first, write_table(FEE._replace(amount=-250), INTEREST)), "EUR")

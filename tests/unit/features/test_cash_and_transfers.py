@@ -13,9 +13,13 @@ from node.features.year.queries import get_period_sums
 from node.views.messages.people import PeopleNames
 from protocol.ids import format_operation_id
 from tests.support.accounts.bank_files import Line, write_statement
-from tests.support.accounts.desks import list_open, new_desk, places, type_cash
+from tests.support.accounts.desks import Desk, list_open, new_desk, places, type_cash
 from tests.support.accounts.treasury import Treasury
-from tests.support.nodes.homes import run_in_thread
+from tests.support.councils.former_tellers import copy_world
+from tests.support.councils.restored_accounts import bring_back
+from tests.support.nodes.homes import PASSPHRASE, run_in_thread
+from tests.unit.features.test_last_days import Books, summarize
+from tests.unit.features.test_year_duplicates import BEN, seat_two_treasurers
 
 TO_BANK = "--is=Deposit=place:till"
 SAVINGS = ("--place=savings", "--new-place")
@@ -59,7 +63,7 @@ def record_deposit(desk):
 
 def assert_deposited(desk):
     assert (places(desk), totals(desk)) == ({"bank": 30000, "till": 1900}, (32000, 100))
-    assert list_duplicates(desk.world.council) == []
+    assert list_duplicates(desk.world.council, desk.service) == []
 
 
 @pytest.mark.parametrize(("left", "arrived"), [("2025-05-20", "2025-06-03"), ("2025-12-30", "2026-01-02")])
@@ -270,6 +274,10 @@ def test_the_commands_record_and_undo_a_cash_entry_with_its_line(tmp_path):
         ana.moot("year", "bank", file, "--is=Maria Novak=place:till", day, "--write")
         assert ana.places() == {"till": 15000, "bank": 5000}
 
+        options = ("--place=Moving", "--new-place", "--is=Maria Novak=ours:", "--write")
+        refused = node.home.moot("year", "bank", str(file), *options, passphrase=PASSPHRASE)
+        assert (refused.code, "another name" in refused.err) == (1, True)
+
 
 def test_a_line_that_was_imported_twice_is_removed_with_its_own_offset():
     desk = count_without_deposit()
@@ -282,3 +290,105 @@ def test_a_line_that_was_imported_twice_is_removed_with_its_own_offset():
     (duplicate,) = list_duplicates(desk.world.council)
     desk.undo(format_operation_id(duplicate.id))
     assert_deposited(desk)
+
+
+def test_two_equal_deposits_that_were_both_typed_leave_the_box_once_each():
+    desk = new_desk()
+    type_cash(desk, "2025-04-02", 62000)
+    type_cash(desk, "2025-05-05", -30000, text="to the bank")
+    type_cash(desk, "2025-05-12", -30000, text="to the bank")
+    lines = [DEPOSIT._replace(day="2025-05-09"), DEPOSIT._replace(day="2025-05-13")]
+    record(desk, lines, TO_BANK, *(f"--same={line.mark}" for line in list_open(desk, "camt", lines)))
+    assert (places(desk), totals(desk)) == ({"bank": 60000, "till": 2000}, (62000, 0))
+
+
+def test_a_count_did_not_miss_a_deposit_that_was_typed_and_then_undone():
+    desk = new_desk()
+    type_cash(desk, "2025-04-02", 32000)
+    typed = type_cash(desk, "2025-05-09", -30000, text="to the bank")
+    type_cash(desk, "2025-05-20", -100, heading="count")
+    desk.undo(typed)
+    record(desk, [DEPOSIT], TO_BANK)
+    assert_deposited(desk)
+
+
+def test_a_count_missed_a_deposit_beside_an_equal_expense_that_was_corrected():
+    desk = new_desk()
+    type_cash(desk, "2025-04-02", 62000)
+    typed = type_cash(desk, "2025-05-09", -30000)
+    type_cash(desk, "2025-05-20", -30100, heading="count")
+    desk.undo(typed)
+    type_cash(desk, "2025-05-09", -30000, ("ours", b"roof"))
+    record(desk, [DEPOSIT], TO_BANK, "--another", find_code(desk))
+    assert (places(desk), totals(desk)) == ({"bank": 30000, "till": 1900}, (62000, 30100))
+
+
+def test_a_count_missed_a_deposit_after_an_equal_one_that_was_typed():
+    desk = new_desk()
+    type_cash(desk, "2025-04-02", 62000)
+    type_cash(desk, "2025-05-09", -30000)
+    type_cash(desk, "2025-05-20", -30100, heading="count")
+    record(desk, [DEPOSIT], TO_BANK, "--same", find_code(desk))
+    record(desk, [DEPOSIT, DEPOSIT._replace(day="2025-05-16")], TO_BANK)
+    assert (places(desk), totals(desk)) == ({"bank": 60000, "till": 1900}, (62000, 100))
+
+
+def test_a_count_did_not_miss_a_deposit_that_is_imported_again_in_another_format():
+    desk = new_desk()
+    type_cash(desk, "2025-04-02", 32000)
+    record(desk, [DEPOSIT], TO_BANK)
+    type_cash(desk, "2025-06-01", -100, heading="count")
+    desk.undo(list_ids(desk)[1])
+    record(desk, [DEPOSIT._replace(text="counter 2")], TO_BANK, kind="mt940")
+    assert_deposited(desk)
+
+
+def test_undoing_a_transfer_that_was_typed_as_cash_leaves_the_box_as_counted():
+    desk = new_desk()
+    type_cash(desk, "2025-04-02", 2000)
+    typed = type_cash(desk, "2025-05-04", 5000, text="Maria Novak")
+    count = type_cash(desk, "2025-05-20", -5100, heading="count")
+    fee = Line("2025-05-05", 5000, "Maria Novak")
+    record(desk, [fee], "--same", find_code(desk, fee))
+    desk.undo(typed)
+    assert (places(desk), totals(desk)) == ({"till": 1900}, (2000, 100))
+    record(desk, [fee], "--is=Maria Novak=ours:gifts")
+    assert (places(desk), totals(desk)) == ({"bank": 5000, "till": 1900}, (7000, 100))
+    desk.undo(count)
+    assert (places(desk), totals(desk)) == ({"bank": 5000, "till": 2000}, (7000, 0))
+
+
+@pytest.mark.parametrize("kind", ["camt", "mt940"])
+@pytest.mark.parametrize("is_typed", [False, True])
+def test_a_deposit_that_two_treasurers_imported_apart_counts_once(is_typed, kind):
+    ada = Desk(seat_two_treasurers())
+    type_cash(ada, "2025-04-02", 32000)
+    if is_typed:
+        type_cash(ada, "2025-05-09", -30000)
+    type_cash(ada, "2025-05-20", -100 if is_typed else -30100, heading="count")
+    ben = Desk(copy_world(ada.world), BEN)
+    for desk, own in ((ada, "camt"), (ben, kind)):
+        same = [f"--same={line.mark}" for line in list_open(desk, own, [DEPOSIT]) if is_typed]
+        record(desk, [DEPOSIT], TO_BANK, *same, kind=own)
+    bring_back(ada.world, ben.world)
+    ada.world.say(ada.who, "merge", {})
+    for duplicate in list_duplicates(ada.world.council, ada.service):
+        ada.undo(format_operation_id(duplicate.id))
+    record(ada, [DEPOSIT])
+    assert places(ada) == {"bank": 30000, "till": 1900}
+    assert list_duplicates(ada.world.council, ada.service) == []
+
+
+@pytest.mark.parametrize("booked", ["2025-12-29", "2026-01-02"])
+def test_a_deposit_that_is_imported_after_the_closing_corrects_its_count_in_the_next_report(booked):
+    books = Books()
+    desk = Desk(books.world)
+    type_cash(desk, "2025-04-02", 32000)
+    type_cash(desk, "2025-12-31", -30100, heading="count")
+    books.close("2025-12-31")
+    type_cash(desk, "2026-01-20", -700)
+    line = DEPOSIT._replace(day=booked)
+    record(desk, [line], TO_BANK, f"--cash-day={find_code(desk, line)}=2025-12-29")
+    assert places(desk) == {"bank": 30000, "till": 1200}
+    assert summarize(read_report(desk)) == (0, 32000, 30100, 1900)
+    assert summarize(read_report(desk, None, None)) == (1900, 30000, 700, 31200)

@@ -82,7 +82,7 @@ def read_bank_file(
             for file, statement, own in zip(files, statements, covered, strict=True)
             if only in own
         ]
-    if packed is not None and (not statements or any(statement.choices for statement in statements)):
+    if packed is not None and (not statements or any(one.choices for one in statements) or _disagree(statements)):
         raise Malformed(
             "bank.zip", "Unpack this ZIP file, and import the files in it one by one. You have to check each of them."
         )
@@ -91,6 +91,23 @@ def read_bank_file(
     return statement._replace(
         account="".join(choices) if only is None else only, notices=statement.notices._replace(accounts=choices)
     )
+
+
+def _disagree(statements: Sequence[Statement]) -> bool:
+    """Return whether a file lacks another's payment from within its own period, and so may be another account's.
+
+    Account numbers settle that question. The first and the last day may be divided between files.
+    """
+    if all(any(one.notices.accounts) for one in statements):
+        return False
+    files = [{(payment.day, payment.amount) for payment in one.payments} for one in statements if one.payments]
+    paid = set(chain.from_iterable(files))
+    for own in files:
+        first, _ = min(own)
+        last, _ = max(own)
+        if any(first < day < last for day, _ in paid - own):
+            return True
+    return False
 
 
 def read_bank_upload(
