@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from node.features.accounts.corrected_entries_queries import list_corrected_entries
 from node.features.accounts.schemas import BankAnswer, BankNumberAnswer
-from node.features.year.bank_book_queries import sum_moved
+from node.features.year.cash_links_queries import sum_moved
 from node.formats.file_formats.accounts.bank_file import mark_payments
 from node.formats.file_formats.accounts.bank_statement import Statement
 from protocol.council.accounting.accounts import PLACE_ACCOUNT, Account
