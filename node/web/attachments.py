@@ -13,7 +13,7 @@ from litestar.response import Stream
 
 from node.api.streaming import stream_attachment
 from node.errors import Refused
-from node.views.messages.discussion.attachments import list_operation_files
+from node.views.messages.discussion.attachments import find_file_name
 from node.views.schemas import Accepted
 from node.web.cookies import BrowserRequest
 from node.web.upload_limits import check_value_count
@@ -104,8 +104,7 @@ def _format_filename_parameter(visit: Visit, operation: str, index: int) -> str:
 
     operation, index: the operation that the file is attached to, and its index there.
     """
-    files = list_operation_files(visit.service, visit.council, parse_operation_id(operation))
-    name = next((file.name for file in files if file.index == index), None)
+    name = find_file_name(visit.service, visit.council, parse_operation_id(operation), index)
     return "" if name is None else "; filename*=UTF-8''" + quote(re.split(r"[/\\]", name)[-1], safe="")
 
 

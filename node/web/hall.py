@@ -18,6 +18,7 @@ from node.engine.councils.unlisted_keys import UnlistedKeys
 from node.engine.councils.visitor_view import ANY_READER, VisitorView
 from node.engine.home.hosted_room import load_hosted_room
 from node.errors import Refused
+from node.formats.i18n.english import with_full_dates
 from node.formats.i18n.languages import Language, list_languages, parse_accept_language
 from node.formats.i18n.languages import load_language as language
 from node.views.messages.people import PeopleNames
@@ -373,12 +374,14 @@ class Hall:
     def get_language(self, browser: BrowserRequest) -> Language:
         """Return the language in which to show pages to a browser, with the council's time zone.
 
-        A language that the user has chosen takes precedence over the `Accept-Language` header.
+        A language that the user has chosen takes precedence over the `Accept-Language` header. The pages of a download
+        have full dates.
         """
         chosen = self.cookies.get_chosen_language_code(browser)
-        return self.load_language(
+        loaded = self.load_language(
             chosen if chosen in list_languages() else parse_accept_language(browser.headers.get("accept-language", ""))
         )
+        return with_full_dates(loaded) if browser.scope.get("state", {}).get("download") else loaded
 
     def load_language(self, code: str) -> Language:
         """Return the `Language` for a code such as `de`, which translates texts and formats times.

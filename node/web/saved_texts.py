@@ -43,7 +43,12 @@ def _list_rows(visit: Visit) -> Iterator[_Row]:
         (id, index), _ = entry
         return id, 0 if find_import(find_body(council, id)) is None else index
 
-    entries = sorted((entry for id in council.dag.ids for entry in list_texts(council, id)), key=lambda entry: entry[1])
+    entries = [
+        (key, council.time_of(id) if id in council.box.ballots else time)  # When a vote was asked, not when it ends.
+        for id in council.dag.ids
+        for key, time in list_texts(council, id)
+    ]
+    entries.sort(key=lambda entry: entry[1])
     for (id, _), group in groupby(entries, get_row_key):
         own = list(group)
         texts = [text for key, _ in own if (text := read_text(visit.service, council, key))]

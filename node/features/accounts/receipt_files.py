@@ -7,12 +7,9 @@ import io
 import zipfile
 from collections.abc import Iterable
 from pathlib import Path
-from typing import Final
 
+from node.formats.documents.file_endings import choose_ending
 from node.support.private_files import write
-
-_EXTENSIONS: Final = {b"\xff\xd8\xff": ".jpg", b"\x89PNG": ".png", b"%PDF-": ".pdf", b"RIFF": ".webp"}
-"""First bytes of a file -> its extension."""
 
 
 def save_receipt(folder: Path, day: str, operation: str, index: int, data: bytes) -> None:
@@ -21,8 +18,7 @@ def save_receipt(folder: Path, day: str, operation: str, index: int, data: bytes
     day: the ISO date of the accounting entry that the receipt belongs to.
     operation, index: the id of the operation that the receipt is attached to, and its index among the attachments.
     """
-    extension = next((extension for magic, extension in _EXTENSIONS.items() if data.startswith(magic)), "")
-    path = folder / f"{day} {operation}-{index}{extension}"
+    path = folder / f"{day} {operation}-{index}{choose_ending(None, data)}"
     if not path.exists():
         write(path, data)
 

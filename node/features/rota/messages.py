@@ -105,7 +105,7 @@ def describe_next_turn(own_shifts: Sequence[ShiftAnswer], today: date, reader: R
     if not own_shifts:
         return language.gettext("Rota")
     tasks = language.format_list([shift.task for shift in own_shifts if shift.day == own_shifts[0].day])
-    if own_shifts[0].day == today.isoformat():
+    if own_shifts[0].day == today.isoformat() and not language.has_full_dates:
         return language.gettext("Your turn today: %(tasks)s.", tasks=tasks)
     return language.gettext(
         "Your next turn is on %(day)s: %(tasks)s.",

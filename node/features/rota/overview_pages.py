@@ -57,13 +57,7 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
     own = queries.list_own_shifts(visit.council, visit.me, current_day)
     summary = language.gettext("You have no shifts")
     if own:
-        is_soon = own[0].day < current_day + timedelta(days=7)
-        day = own[0].day.isoformat()
-        name = (
-            language.get_weekday_name(own[0].day.weekday())
-            if is_soon
-            else language.format_calendar_day(day, reader.now)
-        )
+        name = language.format_near_day(own[0].day.isoformat(), reader.now)
         summary = language.gettext("Your turn: %(day)s", day=name)
     purpose = language.gettext("Take turns at regular tasks")
     yield SharedItem(3, "rota", language.gettext("Rota"), summary, bool(visit.council.rota.said), purpose)

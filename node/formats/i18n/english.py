@@ -2,8 +2,10 @@
 
 import unicodedata
 from collections.abc import Iterable, Mapping, Sequence
+from copy import copy
 from datetime import UTC, datetime, timedelta, tzinfo
 from fractions import Fraction
+from functools import cache
 from types import MappingProxyType
 from typing import Any, Final, Literal
 
@@ -78,6 +80,8 @@ class Language:
     """Whether sentences also name details that pages show elsewhere, such as keys and each rule that changes."""
     has_numeric_times: bool = False
     """Whether `until`, `day`, `date` and `hour` write times as a terminal's tables do: `2027-03-01 20:00`."""
+    has_full_dates: bool = False
+    """Whether every day is written as a date with its year, whenever it is read. See `with_full_dates`."""
     replacements: Mapping[str, str] = MappingProxyType({})
     """An English text, or the singular of one -> the text to translate in its place, whatever the number."""
 
@@ -209,6 +213,8 @@ class Language:
         if self.has_numeric_times:
             deadline = f"{self._get_local_time(at):%Y-%m-%d %H:%M %Z}"
             return self.gettext("until %(time)s", time=deadline)
+        if self.has_full_dates:
+            return self.until_date(at, now)
         end, midnight = self._get_deadline(at)
         today = self._get_local_time(now)
         days = (end.date() - today.date()).days
@@ -276,7 +282,7 @@ class Language:
         at: the time of the event.
         now: the current time. Both are in ms since 1970.
         """
-        if self.has_numeric_times:
+        if self.has_numeric_times or self.has_full_dates:
             return self.gettext("on %(date)s", date=self.date(at, now))
         then = self._get_local_time(at)
         today = self._get_local_time(now)
@@ -316,6 +322,16 @@ class Language:
         now: the current time, in ms since 1970.
         """
         return self._format_date(datetime.fromisoformat(day).replace(tzinfo=UTC), self._get_local_time(now))
+
+    def format_near_day(self, day: str, now: int) -> str:
+        """Format a calendar day such as `2027-03-01` as `Monday` if it is less than a week away, otherwise as a date.
+
+        now: the current time, in ms since 1970.
+        """
+        named = datetime.fromisoformat(day).date()
+        if self.has_full_dates or abs(named - self._get_local_time(now).date()).days >= _DAYS_PER_WEEK:
+            return self.format_calendar_day(day, now)
+        return self.get_weekday_name(named.weekday())
 
     def format_month_of_day(self, day: str) -> str:
         """Format the month and year of a calendar day: `March 2027`."""
@@ -362,8 +378,19 @@ class Language:
         return f"{hour} am" if at.hour < _NOON else f"{hour} pm"
 
     def _format_date(self, at: datetime, today: datetime) -> str:
-        year = "" if at.year == today.year else f" {at.year}"
+        year = f" {at.year}" if self._needs_year(at, today) else ""
         return f"{at.day} {MONTHS[at.month - 1]}{year}"
+
+    def _needs_year(self, at: datetime, today: datetime) -> bool:
+        return self.has_full_dates or at.year != today.year
+
+
+@cache
+def with_full_dates(language: Language) -> Language:
+    """Return a language for what is saved or printed, and so is read on another day: it never says `today`."""
+    dated = copy(language)
+    dated.has_full_dates = True
+    return dated
 
 
 class _PrintedEnglish(Language):

@@ -112,7 +112,7 @@ class TranslatedLanguage(Language):
         from babel.dates import format_date, format_skeleton
 
         at = datetime.fromisoformat(day).replace(tzinfo=UTC)
-        if at.year != self._get_local_time(now).year:
+        if self._needs_year(at, self._get_local_time(now)):
             return str(format_date(at, "full", locale=self._locale))
         return str(format_skeleton("MMMMEEEEd", at, tzinfo=UTC, locale=self._locale))
 
@@ -124,7 +124,7 @@ class TranslatedLanguage(Language):
     def _format_date(self, at: datetime, today: datetime) -> str:
         from babel.dates import format_date, format_skeleton
 
-        if at.year != today.year:
+        if self._needs_year(at, today):
             return str(format_date(at, "long", locale=self._locale))
         return str(format_skeleton("MMMMd", at, tzinfo=at.tzinfo, locale=self._locale))
 

@@ -46,12 +46,17 @@ class Period(NamedTuple):
         return start, end
 
 
-def word_report(report: PeriodReport, period: Period, language: Language) -> ReportSheet:
-    """Return a report as it is printed."""
-    offset = language.get_utc_offset(report.time)
+def describe_copy_date(time: int, language: Language) -> str:
+    """Return the note that says when (`time`, ms) a page was saved or printed, and in which time zone its times are."""
+    offset = language.get_utc_offset(time)
     hours, minutes = divmod(abs(offset), 60)
     zone = f"UTC{'-' if offset < 0 else '+'}{hours:02}:{minutes:02}"
-    notes = [language.gettext("As known on %(date)s, %(zone)s.", date=_format_date(report.time, language), zone=zone)]
+    return language.gettext("As known on %(date)s, %(zone)s.", date=_format_date(time, language), zone=zone)
+
+
+def word_report(report: PeriodReport, period: Period, language: Language) -> ReportSheet:
+    """Return a report as it is printed."""
+    notes = [describe_copy_date(report.time, language)]
     if report.max_reported is not None:
         text = language.gettext(
             "The records of a federation above are missing here. Its results only appear if they were reported to this computer, and at most the latest %(number)s.",

@@ -163,7 +163,7 @@ def _load_items(service: CouncilSource, council: Council, zone: tzinfo | None) -
     language = audience_language(service)
     # In a precise language, texts contain the names that this node's users have given people.
     # Items that were built for a delegate may quote logs that only she may read.
-    key = (council.id, zone, language.code, language.is_precise, frozenset(service.councils))
+    key = (council.id, zone, language.code, language.is_precise, language.has_full_dates, frozenset(service.councils))
     cached = by_key.get(key)
     lag = round((now - service.earliest_clock()) / 60_000)
     if cached is None or cached.size != size or cached.lag != lag or not cached.since <= now < cached.until:

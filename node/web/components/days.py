@@ -89,9 +89,7 @@ def list_days(visit: Visit, *, short: bool = False) -> list[Day]:
     days = list[Day]()
     for day in (first + timedelta(days=number) for number in range(DAYS)):
         lines = [DayLine(entry.label, entry.parts, entry.is_due) for entry in entries if entry.day == day]
-        if away := [
-            _describe_absence(visit, absence, first) for absence in absences if absence.first <= day <= absence.last
-        ]:
+        if away := [_describe_absence(visit, absence) for absence in absences if absence.first <= day <= absence.last]:
             lines.append(DayLine(reader.language.gettext("Away"), away))
         name = capitalize(reader.language.get_weekday_name(day.weekday()), reader.language)
         begins, ends = (day_start(bound.isoformat(), zone) for bound in (day, day + timedelta(days=1)))
@@ -124,16 +122,12 @@ def _list_absences(visit: Visit, current_day: date) -> list[_Absence]:
     )
 
 
-def _describe_absence(visit: Visit, absence: _Absence, current_day: date) -> DayEntryDetail:
+def _describe_absence(visit: Visit, absence: _Absence) -> DayEntryDetail:
     reader = get_reader(visit)
     language = reader.language
     is_own = absence.who == visit.me
     name, page = (language.gettext("You"), "away") if is_own else (visit.names.person(absence.who).name, "")
     if absence.until is None:
         return DayEntryDetail(name, page)
-    is_soon = absence.until < current_day + timedelta(days=DAYS)
-    day = absence.until.isoformat()
-    until = (
-        language.get_weekday_name(absence.until.weekday()) if is_soon else language.format_calendar_day(day, reader.now)
-    )
+    until = language.format_near_day(absence.until.isoformat(), reader.now)
     return DayEntryDetail(language.gettext("%(name)s until %(day)s", name=name, day=until), page)

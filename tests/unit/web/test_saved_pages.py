@@ -1,6 +1,7 @@
 """Tests of saving a council's pages as one ZIP file, which opens offline and includes the proofs of results."""
 
 import re
+from datetime import UTC
 from io import BytesIO
 from pathlib import Path
 from urllib.parse import unquote
@@ -9,8 +10,11 @@ from zipfile import ZipFile
 import pytest
 
 from node.formats.documents.certificate_file import read_certificate_file
+from node.formats.i18n.english import with_full_dates
+from node.formats.i18n.languages import load_language
 from protocol.council.voting.certificate import verify_certificate
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_MS
 from tests.pages.counted_ballots import hold_vote
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import open_pages
@@ -87,6 +91,38 @@ async def test_attached_files_are_saved(tmp_path: Path) -> None:
     async with open_pages(tmp_path, world) as hall:
         files = await download_files(hall)
     assert [data.decode() for name, data in files.items() if name.endswith(".pdf")] == [plan]
+
+
+async def test_files_keep_a_harmless_ending_and_days_have_their_year(tmp_path: Path) -> None:
+    world = World(named=True)
+    files = {"Statutes.ODT": "Our statutes", "Map.svg": "<svg/>", "Notes": "Some notes"}
+    body = {"title": 0, "text": 1, "files": [2, 3, 4]}
+    proposal = world.say(ADA, "proposal.open", body, texts=("A shed", "See the files.", *files.values()))
+    world.say(ADA, "talk.names", {"on": proposal, "names": 0}, (proposal,), texts=("\n".join(files),))
+    world.say(ADA, "comment.write", {"on": proposal, "text": 0}, (proposal,), texts=("Of larch?",))
+    async with open_pages(tmp_path, world) as hall:
+        saved = await download_files(hall)
+        live = await hall.page(ADA, f"/p/{format_operation_id(proposal)}")
+    endings = {data: name.lstrip("0123456789") for name, data in saved.items()}
+    assert [endings[text.encode()] for text in files.values()] == [".odt", "-svg.txt", ""]
+    del saved["check.html"]
+    pages = {name: re.sub("<[^>]*>", " ", data.decode()) for name, data in saved.items() if name.endswith(".html")}
+    assert re.search(r"Ada\s*, on \d+ \w+ \d{4}", pages["texts-1.html"])
+    assert "As known on" not in live
+    for name, page in pages.items():
+        assert "As known on" in page, name
+        assert not re.findall(r"\b(?:yesterday|tomorrow)\b|Ada\W+today", page), name
+
+
+@pytest.mark.parametrize("code", ["en", "de"])
+async def test_full_dates_do_not_depend_on_the_day_of_reading(code: str) -> None:
+    language = with_full_dates(load_language(code, UTC))
+    noon = 1_800_014_400_000
+    for now in (noon - DAY_MS, noon, noon + DAY_MS, noon + 3 * DAY_MS):
+        times = [write(noon, now) for write in (language.day, language.date, language.until, language.format_end)]
+        days = [write("2027-01-15", now) for write in (language.format_near_day, language.format_weekday_date)]
+        assert [text for text in times + days if not re.search("15.*2027", text)] == []
+    assert "2027" not in load_language(code, UTC).date(noon, noon)
 
 
 async def test_every_text_is_saved_even_if_there_are_too_many_pages(

@@ -14,6 +14,7 @@ from node.views.schemas import FileAnswer
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.operations.annotations import NameFiles
+from protocol.council.operations.kinds import OPERATION_KINDS, parse_body
 from protocol.log.operation import ATTACHMENT
 
 _MAX_COMMENT_FILES = 16
@@ -113,6 +114,15 @@ def list_operation_files(service: CouncilSource, council: Council, id: bytes) ->
         return list_ballot_files(service, council, id)
     record = talk.proposals[talk.proposal_of[id]].versions[id] if id in talk.proposal_of else council.talks.said.get(id)
     return [] if record is None else list_attached_files(service, council, id, record.body.files or ())
+
+
+def find_file_name(service: CouncilSource, council: Council, id: bytes, index: int) -> str | None:
+    """Return the name that its author gave a file of any operation, such as an idea or a bill. None if unknown."""
+    files = list_operation_files(service, council, id)
+    envelope = None if files or id in council.without_effect else service.find_envelope(council.id, id)
+    if envelope is not None and envelope.operation.kind in OPERATION_KINDS:
+        files = list_attached_files(service, council, id, getattr(parse_body(envelope.operation), "files", None) or ())
+    return next((file.name for file in files if file.index == index), None)
 
 
 def find_missing_part(service: CouncilSource, council: Council, id: bytes) -> Literal["text", "file"] | None:

@@ -96,9 +96,10 @@ def build_message(visit: Visit, id: bytes) -> LastMessage:
             words = attachment_text(visit.service, council, id, getattr(body, "note", None)) or ""
     time = min(council.time_of(id), reader.now)
     day, today = (datetime.fromtimestamp(one / 1000, language.zone).date() for one in (time, reader.now))
-    when = language.get_weekday_name(day.weekday()) if (today - day).days < 7 else language.date(time, reader.now)
+    shows_hour = day == today and not language.has_full_dates
+    when = language.hour(time) if shows_hour else language.format_near_day(day.isoformat(), reader.now)
     author = visit.names.person(get_writer(council, id))
-    return LastMessage(author, shorten_words(visit, words), language.hour(time) if day == today else when)
+    return LastMessage(author, shorten_words(visit, words), when)
 
 
 def shorten_words(visit: Visit, text: str) -> str:

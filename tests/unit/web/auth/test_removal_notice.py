@@ -48,7 +48,7 @@ async def test_only_devices_that_were_valid_at_the_removal_are_told(garden):
     world.epoch(world.clock)
     page = await ask(FINN, 3)
     assert "He &lt;b&gt;moved" in page
-    for words in ("Finn, you are no longer a member", "removed you today", "Ana gave this reason", "6 of 9 agreed."):
+    for words in ("Finn, you are no longer a member", "removed you on ", "Ana gave this reason", "6 of 9 agreed."):
         assert words in read_part(page)
     assert [who for who in voters if who.name in page] == []
     assert await ask(FINN, signer=BEN) == 403
