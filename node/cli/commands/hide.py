@@ -32,7 +32,7 @@ _HIDEABLE_KINDS = (
 )
 @signs_in_council
 def command(caller: CommandContext, words: str, reason: str | None, show: bool) -> None:
-    """Ask that a comment be hidden. This also works for suggestions, talks, and ideas added with `moot ideas`.
+    """Ask that a comment be hidden. This also works for suggestions, talks, ideas, and notes in a meeting's minutes.
 
     Give your reason with --reason. One request is enough to hide a comment, but other members can ask to show it again.
     The comment stays hidden as long as requests to hide it outnumber requests to show it.
@@ -40,12 +40,12 @@ def command(caller: CommandContext, words: str, reason: str | None, show: bool) 
     Everyone can still open a hidden comment, and read why it was hidden. To delete your own comment, use `moot erase`.
 
     Arguments:
-        COMMENT: The id of the comment, suggestion, talk or idea. The beginning of the id is enough. `moot show` prints
-            the id beside each comment.
+        COMMENT: The id of the comment, suggestion, talk, idea or note. The beginning of the id is enough. `moot show`
+            prints the id beside each comment.
 
     JSON:
         operation: The id under which this action was recorded.
-        on: The id of the comment, suggestion, talk or idea.
+        on: The id of the comment, suggestion, talk, idea or note.
         hidden: True if you asked to hide it, and false if you asked to show it.
     """
     if show == bool(reason and reason.strip()):

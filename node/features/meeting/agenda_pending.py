@@ -1,11 +1,15 @@
 """Build a meeting's agenda from the council's open questions and the points that members have added."""
 
 from collections.abc import Iterator
-from typing import Final, Literal
+from typing import Final, cast
+
+from msgspec.structs import replace
 
 from node.engine.councils.visitor_view import CouncilSource
-from node.features.meeting.queries import find_topic_title
-from node.features.meeting.schemas import PointAnswer
+from node.features.meeting.current_pending import build_closed_point
+from node.features.meeting.numbering_pending import MeetingStart
+from node.features.meeting.queries import find_running_hold, find_topic_title
+from node.features.meeting.schemas import PointAnswer, Sort
 from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.ballot_ends import describe_until
 from node.views.messages.discussion.attachments import title_text
@@ -16,8 +20,9 @@ from node.views.pending.feature import PendingItem
 from node.views.pending.registry import list_pending_items
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.discussion.proposal_status import ProposalStatuses
+from node.views.queries.motions.decisions import list_decisions
 from protocol.council.council import Council
-from protocol.council.operations.meetings import Point
+from protocol.council.operations.meetings import Call, Note, Point
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.time_units import DAY_MS
 
@@ -26,7 +31,6 @@ _INACTIVE_AFTER: Final = 90 * DAY_MS
 _MAX_PROPOSALS: Final = 40
 """The maximum number of proposals on an agenda."""
 
-Sort = Literal["vote", "join", "motion", "text", "again", "point"]
 _POINT_KINDS: Final[dict[str, Sort]] = {
     "vote": "vote",
     "join": "join",
@@ -48,31 +52,92 @@ _POINT_ORDER: Final = ("vote", "join", "motion", "text", "again", "point")
 def build_agenda(
     service: CouncilSource, council: Council, at: int, reader: Reader, meeting_id: bytes = b""
 ) -> list[PointAnswer]:
-    """Return the agenda of a meeting, as far as it is known now.
+    """Return the agenda of a meeting, as far as it is known now. An item's number is its position.
 
     It has the open questions that do not end before `at` (ms), and the points that people added and no meeting has
-    discussed yet.
+    discussed yet. While the meeting is in progress, items that have closed keep their places, and new ones come last.
 
-    meeting_id: added points that this meeting itself has discussed stay on its agenda.
+    meeting_id: added points that this meeting itself has discussed stay on its agenda, and so do open votes that it
+        would have discussed before it was put off.
     """
     names = PeopleNames(service, council)
+    hold = find_running_hold(council, meeting_id, service.clock())
+    start = None if hold is None else MeetingStart(service, council, hold, reader.language.zone)
+    at = at if start is None else start.time
+    earliest = min([at, *_list_planned_times(council, meeting_id)])
+    pending = list_pending_items(service, council, reader.language.zone)
     points = list[PointAnswer]()
-    for item in list_pending_items(service, council, reader.language.zone):
+    for item in pending:
         kind = next((_POINT_KINDS[request.kind] for request in item.requests if request.kind in _POINT_KINDS), None)
         if (
             kind is not None
-            and (item.until is None or item.until > at)
+            and (item.until is None or item.until > earliest)
             and not (kind == "text" and (item.needed is None or _is_inactive(item, at)))
         ):
-            points.append(_build_point(service, council, names, item, kind, reader))
-    texts = [point for point in points if point.sort == "text"]
-    texts.sort(key=lambda point: (point.needed or 0) - (point.agree or 0))  # The closest to adoption come first.
-    points = (
-        [point for point in points if point.sort != "text"]
-        + texts[:_MAX_PROPOSALS]
-        + list(_list_added_points(service, council, names, meeting_id))
-    )
-    return sorted(points, key=lambda point: _POINT_ORDER.index(point.sort))
+            point = _build_point(service, council, names, item, kind, reader)
+            if kind == "vote" and item.until is not None and item.until <= at:
+                warning = reader.language.gettext("This vote ends before we meet.")
+                point = replace(point, words=f"{warning} {point.words}")
+            points.append(point)
+    points += _list_added_points(service, council, names, meeting_id, start)
+    if start is not None:
+        points += _list_closed_points(service, council, names, start, pending, points, reader)
+    points.sort(key=lambda point: _get_position(council, start, point))
+    texts = [point for point in points if point.sort == "text" and _find_late_cause(start, point) is None]
+    # Those closest to adoption are kept. A closed one makes no room, since another would take its number.
+    texts.sort(key=lambda point: (not point.closed, (point.needed or 0) - (point.agree or 0)))
+    surplus = {point.id for point in texts[_MAX_PROPOSALS:]}
+    return [point for point in points if point.sort != "text" or point.id not in surplus]
+
+
+def _list_planned_times(council: Council, meeting_id: bytes) -> list[int]:
+    """List the times for which a meeting was ever called, in ms."""
+    return [
+        operation.body.at
+        for operation in council.meetings.said.values()
+        if isinstance(operation.body, Call)
+        and operation.body.at is not None
+        and meeting_id in (operation.id, operation.body.on)
+    ]
+
+
+def _find_late_cause(start: MeetingStart | None, point: PointAnswer) -> bytes | None:
+    return None if start is None else start.find_late_cause(parse_operation_id(point.id), point.sort)
+
+
+def _get_position(council: Council, start: MeetingStart | None, point: PointAnswer) -> tuple[int, int, bytes]:
+    """Return the sort key of an item. It depends on nothing that changes while people discuss, such as agreement."""
+    cause = _find_late_cause(start, point)
+    id = cause or parse_operation_id(point.id)
+    row = council.dag.rows.get(id)
+    if row is None:  # A council's application is not in the log, and comes and goes without a trace.
+        return len(_POINT_ORDER) + 1, 0, id
+    group = _POINT_ORDER.index(point.sort) if cause is None else len(_POINT_ORDER)
+    return group, council.dag.depth[row], id
+
+
+def _list_closed_points(
+    service: CouncilSource,
+    council: Council,
+    names: PeopleNames,
+    start: MeetingStart,
+    pending: tuple[PendingItem, ...],
+    open_points: list[PointAnswer],
+    reader: Reader,
+) -> list[PointAnswer]:
+    """List the items that have left the agenda since the meeting began."""
+    decisions = list_decisions(service, council, start.time)
+    still_open = {(parse_operation_id(point.id), point.sort) for point in open_points}
+    points = list[PointAnswer]()
+    for key, sort in set(start.list_closable(pending, decisions)) - still_open:
+        id = format_operation_id(key)
+        decision = next((one for one in decisions if one.id == id), None)
+        item = build_closed_point(service, council, names, id, decision, reader)
+        title = item.title or reader.language.gettext("This was deleted.")
+        points.append(
+            PointAnswer(id=id, sort=sort, title=title, words=item.words, page=item.page, about=item.about, closed=True)
+        )
+    return points
 
 
 def _is_inactive(item: PendingItem, now: int) -> bool:
@@ -131,21 +196,32 @@ def _build_point(
 
 
 def _list_added_points(
-    service: CouncilSource, council: Council, names: PeopleNames, meeting_id: bytes
+    service: CouncilSource, council: Council, names: PeopleNames, meeting_id: bytes, start: MeetingStart | None
 ) -> Iterator[PointAnswer]:
+    """Yield the points that members added. Those that were erased or discussed elsewhere since `start` are closed."""
+    language = names.language
+    late = set[bytes]() if start is None else start.late
     noted = council.meetings.noted()
     for operation in council.meetings.points():
-        if not isinstance(operation.body, Point) or noted.get(operation.id, set()) - {meeting_id}:
+        others = noted.get(operation.id, set()) - {meeting_id}
+        notes = (note for other in others for note in council.meetings.meeting(other).notes)
+        ended_by = {note.id for note in notes if cast("Note", note.body).about == operation.id}
+        if not isinstance(operation.body, Point) or not ended_by <= late or (others and not ended_by):
             continue
         title = title_text(service, council, operation.id, operation.body.title)
+        if title is None:  # It was erased, or has not arrived.
+            ended_by.update(council.talk.erasures.get(operation.id, ()))
+            if not ended_by or not ended_by <= late:
+                continue
         author = names.person(operation.author)
-        if title is not None:  # The title is None if its author has erased it.
-            yield PointAnswer(
-                id=format_operation_id(operation.id),
-                sort="point",
-                title=collapse_spaces(title),
-                words=names.language.gettext("%(name)s wants to talk about this.", name=author.name),
-                page="",
-                about=format_operation_id(operation.id),
-                by=author,
-            )
+        words = language.gettext("%(name)s wants to talk about this.", name=author.name)
+        yield PointAnswer(
+            id=format_operation_id(operation.id),
+            sort="point",
+            title=language.gettext("This was deleted.") if title is None else collapse_spaces(title),
+            words=language.gettext("This is no longer open.") if ended_by else words,
+            page="",
+            about=format_operation_id(operation.id),
+            by=author,
+            closed=bool(ended_by),
+        )

@@ -6,7 +6,7 @@ from typing import Final
 
 import click
 
-from node.cli.actions.signing import connect_to_node, unlock_signer
+from node.cli.actions.signing import Signer, connect_to_node, unlock_signer
 from node.cli.terminal.advice import print_advice
 from node.cli.terminal.common_options import in_council, signs_in_council
 from node.cli.terminal.confirmation import confirm as confirm_action
@@ -17,7 +17,7 @@ from node.cli.terminal.output_files import check_new_file, force_option, write_f
 from node.cli.terminal.selection import pick_council
 from node.cli.terminal.typed_times import parse_typed_time
 from node.errors import Refused
-from node.features.meeting.messages import describe_sufficiency
+from node.features.meeting.messages import describe_sufficiency, list_vote_warnings
 from node.features.meeting.schemas import MeetingAnswer, MeetingLine, RepliesAnswer
 from node.features.meeting.selection_command import format_meeting, list_meetings, pick_meeting
 from node.features.meeting.session_command import begin, confirm, end, note
@@ -68,10 +68,14 @@ def call(caller: CommandContext, when: str, where: str | None, instead: str | No
     at = parse_typed_time(None, when, now_ms(), hour=_DEFAULT_START)
     if at < now_ms() - HOUR_MS:
         raise Refused("meeting-over", "That time has passed. Name one in the future.")
-    moved_id = None if instead is None else pick_meeting(signer.client, signer.council.council, instead).meeting
+    moved_id = None if instead is None else _pick_unbegun(signer, instead).meeting
+    votes = [] if moved_id is None else _list_votes(signer, moved_id)
     _confirm_same_start(caller, list_meetings(signer.client, signer.council.council), at, moved_id)
     operation = signer.sign("meet.call", at=at, title=None if where is None else collapse_spaces(where), on=moved_id)
     line = signer.client.get(f"{signer.path}/meetings/{moved_id or operation}", MeetingAnswer).line
+    if moved_id is not None:
+        done = f"You changed the meeting, and the others are notified: {format_meeting(line)}"
+        return caller.print_answer(line, [done, *votes])
     return caller.print_answer(
         line,
         [
@@ -79,6 +83,22 @@ def call(caller: CommandContext, when: str, where: str | None, instead: str | No
             "The agenda is filled in automatically. To see it: moot meeting show",
         ],
     )
+
+
+def _pick_unbegun(signer: Signer, query: str | None) -> MeetingLine:
+    """Return the meeting to move or cancel. Raises `Refused` if it has begun, since neither would undo that."""
+    line = pick_meeting(signer.client, signer.council.council, query)
+    if line.stage in ("on", "held"):
+        raise Refused(
+            "meeting", f"This meeting has already begun, so you cannot move or cancel it: {format_meeting(line)}"
+        )
+    return line
+
+
+def _list_votes(signer: Signer, meeting: str) -> list[str]:
+    """Return a line for each vote on a meeting's agenda, which says that its deadline stays."""
+    points = signer.client.get(f"{signer.path}/meetings/{meeting}", MeetingAnswer).points
+    return [clean_text(one_line(warning, 300)) for warning in list_vote_warnings(points, TERMINAL_LANGUAGE)]
 
 
 def _confirm_same_start(caller: CommandContext, meetings: Sequence[MeetingLine], at: int, moved_id: str | None) -> None:
@@ -107,6 +127,8 @@ def answer(caller: CommandContext, answer: str, meeting: str | None) -> None:
     """
     signer = unlock_signer(caller, members_only=True)
     line = pick_meeting(signer.client, signer.council.council, meeting)
+    if line.stage != "called":
+        raise Refused("meeting", f"You can no longer answer: {format_meeting(line)}{_STAGE_TEXTS[line.stage]}")
     operation = signer.sign("meet.say", on=line.meeting, at=line.at, says=answer.replace("-", " "))
     return caller.print_answer({"operation": operation}, f"The others can see your answer: {format_meeting(line)}")
 
@@ -124,11 +146,11 @@ def off(caller: CommandContext, meeting: str | None) -> None:
         operation: The id under which this action was recorded.
     """
     signer = unlock_signer(caller, members_only=True)
-    line = pick_meeting(signer.client, signer.council.council, meeting)
+    line = _pick_unbegun(signer, meeting)
+    votes = _list_votes(signer, line.meeting)
     operation = signer.sign("meet.call", on=line.meeting)
-    return caller.print_answer(
-        {"operation": operation}, f"You cancelled this meeting, and the others are notified: {format_meeting(line)}"
-    )
+    done = f"You cancelled this meeting, and the others are notified: {format_meeting(line)}"
+    return caller.print_answer({"operation": operation}, [done, *votes])
 
 
 @command.command("point")

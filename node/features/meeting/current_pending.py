@@ -66,10 +66,10 @@ def build_current_point(
     decisions: those made since the meeting began.
     """
     names = PeopleNames(service, council)
-    point = next((entry for entry in points if entry.id == id), None)
+    point = next((entry for entry in points if entry.id == id and not entry.closed), None)
     key = parse_operation_id(id)
     if point is None:
-        return _build_closed_point(
+        return build_closed_point(
             service, council, names, id, next((entry for entry in decisions if entry.id == id), None), reader
         )
     pending = next(
@@ -103,7 +103,7 @@ def build_current_point(
     )
 
 
-def _build_closed_point(
+def build_closed_point(
     service: CouncilSource,
     council: Council,
     names: PeopleNames,

@@ -9,5 +9,6 @@ KIND_RULES: Final = kind_hooks.kind_rules.provide(
         repeatable_groups=("meet",),
         unrepeatable=("meet.attest",),
         program_work={"minutes": ("meet.note", "meet.point")},
+        hidden_by={"meet.note": "talk.hide"},
     )
 )

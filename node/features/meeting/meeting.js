@@ -12,8 +12,10 @@ import { oneLine } from "./typed_text.js";
 export async function callMeeting({ path, say }, { meeting }, formData, form) {
   const title = oneLine(formData.get("title")), at = Number(formData.get("day")) + Number(formData.get("hour"));
   warnOfSameStart(form, at);
-  const body = { at, ...(title && { title: 0 }), ...(meeting && { on: parseOperation(meeting) }) };
-  const id = await say("meet.call", body, { needs: meeting ? [meeting] : [], texts: title ? [title] : [] });
+  // A change without a title would keep the old place, although the field was emptied.
+  const texts = title || meeting ? [title] : [];
+  const body = { at, ...(texts.length > 0 && { title: 0 }), ...(meeting && { on: parseOperation(meeting) }) };
+  const id = await say("meet.call", body, { needs: meeting ? [meeting] : [], texts });
   return { go: `${path}/meet/${meeting ?? id}` };
 }
 

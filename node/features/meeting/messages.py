@@ -1,8 +1,9 @@
 """Format the texts about a meeting: its time and place, who comes, and who confirms its minutes."""
 
+from collections.abc import Iterable
 from typing import Final
 
-from node.features.meeting.schemas import HoldAnswer, MeetingLine, MinutesAnswer, RepliesAnswer
+from node.features.meeting.schemas import HoldAnswer, MeetingLine, MinutesAnswer, PointAnswer, RepliesAnswer
 from node.formats.i18n.languages import Language, gettext_noop
 from node.formats.parsing.dates import today
 from node.views.messages import hooks
@@ -97,6 +98,15 @@ def describe_sufficiency(replies: RepliesAnswer, language: Language) -> str:
         missing,
         number=language.number(missing),
     )
+
+
+def list_vote_warnings(points: Iterable[PointAnswer], language: Language) -> list[str]:
+    """Name the votes on an agenda, for whoever moves or cancels its meeting. Their deadlines cannot follow."""
+    return [
+        language.gettext("The vote “%(title)s” keeps its deadline.", title=point.title)
+        for point in points
+        if point.sort == "vote"
+    ]
 
 
 def describe_attendance(record: HoldAnswer, roll: int, language: Language) -> str:

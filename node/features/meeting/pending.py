@@ -25,6 +25,7 @@ from node.views.pending.feature import (
     CouncilSnapshot,
     Feature,
     ItemKind,
+    MemberSet,
     PendingItem,
     Responsibility,
 )
@@ -65,10 +66,14 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         }
         yield PendingItem(format_operation_id(meeting.id), can=can, is_optional=True)
         recipients = snapshot.members - ({meeting.said.author} if base_kind == "uncalled" else NO_MEMBERS)
+        asked = NO_MEMBERS
         if is_ahead:
             replies = collect_replies(snapshot.council, meeting, snapshot.zone)
             yield _build_invitation(snapshot, meeting, when, replies)
+            asked = replies.missing
             recipients = replies.yes | replies.from_home
+        if line.stage == "called" and meeting.said.id != meeting.id:
+            yield _build_change_notice(snapshot, meeting, when, asked)
         if base_kind != "called":
             # Of several meetings in progress, the one that began last is listed first.
             kind = "today" if meeting in in_progress and meeting is not last else base_kind
@@ -111,6 +116,30 @@ def _build_invitation(snapshot: CouncilSnapshot, meeting: Meeting, when: str, re
         is_optional=not replies.missing,
         how=f"yes|from-home|no {today(meeting.at, snapshot.zone).isoformat()}",
     )
+
+
+def _build_change_notice(snapshot: CouncilSnapshot, meeting: Meeting, when: str, asked: MemberSet) -> PendingItem:
+    """Build the news of a meeting's new time or place. An answer outlasts a change of place, so no one asks again.
+
+    when: the time and the place, as text.
+    asked: the members who learn of it from the invitation.
+    """
+    dag = snapshot.council.dag
+    change = dag.rows[meeting.said.id]
+    later = [reply for reply in meeting.replies if reply.depth > meeting.said.depth]
+    pasts = dag.map_pasts([dag.rows[reply.id] for reply in later], [change])
+    informed = {meeting.said.author, *(reply.author for reply in later if pasts[dag.rows[reply.id]])}
+    is_urgent = _is_today(snapshot, meeting.before) or _is_today(snapshot, meeting.at)
+    request = ActionRequest(
+        "meeting-moved",
+        snapshot.members - asked - informed,
+        meeting.said.time,
+        meeting.said.author,
+        when,
+        fresh=True,
+        urgency=2 if is_urgent else None,
+    )
+    return PendingItem(format_operation_id(meeting.said.id), (request,), is_optional=True)
 
 
 def _build_title(snapshot: CouncilSnapshot, meeting: Meeting, line: MeetingLine) -> str:
@@ -171,6 +200,7 @@ FEATURE: Final = hooks.pending_items.provide(Feature(
         "meeting": ItemKind(1, gettext_noop("Join us in the room, or follow from where you are."), ("look",), "meet/{id}", "moot meeting show {id}", section="day"),
         "today": ItemKind(6, gettext_noop("We meet today: %(words)s."), ("look",), "meet/{id}", "moot meeting show {id}", section="day"),
         "called": ItemKind(6, gettext_noop("%(name)s has called a meeting: %(words)s."), ("look",), "meet/{id}", "moot meeting answer {how}", is_question=True),
+        "meeting-moved": ItemKind(6, _MOVED_TEXT, ("look",), "meet/{id}", "moot meeting show {id}"),
         "unheld": ItemKind(7, gettext_noop("Did we meet? %(words)s."), ("look",), "meet/{id}", "moot meeting show {id}"),
         "uncalled": ItemKind(6, gettext_noop("This meeting is cancelled: %(words)s."), ("look",), "meet/{id}", "moot meeting show {id}"),
     },

@@ -23,7 +23,7 @@ from node.views.queries.motions.redundant_actions import list_absent_members
 from node.views.queries.news_times import NewsTimes
 from node.views.schemas.news import NewsAnswer
 from protocol.council.council import Council
-from protocol.council.household.meetings import Meeting
+from protocol.council.household.meetings import Meeting, MeetingOperation
 from protocol.council.operations.meetings import Call, Hold, Point, Reply
 from protocol.ids import Membership, format_operation_id
 from protocol.time_units import HOUR_MS
@@ -100,6 +100,16 @@ def get_stage(meeting: Meeting, now: int) -> Literal["called", "on", "held", "of
     if meeting.off:
         return "off"
     return "called" if meeting.at + MAX_DELAY > now else "missed"
+
+
+def find_running_hold(council: Council, id: bytes, now: int) -> MeetingOperation | None:
+    """Return the operation that began the meeting `id`. None if there is no such meeting in progress."""
+    if id not in council.meetings.said:
+        return None
+    meeting = ignore_mistaken_start(council.meetings.meeting(id), now)
+    if get_stage(meeting, now) != "on":
+        return None
+    return next(one for one in meeting.begun if abs(cast("Hold", one.body).begun - now) < MAX_DURATION)
 
 
 def _find_hold(meeting: Meeting) -> Hold | None:

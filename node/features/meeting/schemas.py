@@ -7,6 +7,8 @@ from node.views.schemas.base import Answer
 from node.views.schemas.news import DecidedAnswer
 from node.views.schemas.people import PersonAnswer
 
+Sort = Literal["vote", "join", "motion", "text", "again", "point"]
+
 
 class MeetingLine(Answer, frozen=True):
     """A meeting's summary for lists: its time and place, who called it, and whether it is upcoming, running or over."""
@@ -50,7 +52,7 @@ class PointAnswer(Answer, frozen=True):
 
     id: str
     """The id of what is discussed: a ballot, a request to join, a motion, a proposal, or a `meet.point` operation."""
-    sort: Literal["vote", "join", "motion", "text", "again", "point"]
+    sort: Sort
     title: str
     words: str
     """The present state of the point, as a sentence."""
@@ -67,6 +69,8 @@ class PointAnswer(Answer, frozen=True):
     needed: int | None = None
     author: PersonAnswer | None = None
     """For a proposal, the author of the version `about`."""
+    closed: bool = False
+    """True if the point was decided or withdrawn during the meeting. It stays, so that all keep their numbers."""
 
 
 class NoteAnswer(Answer, frozen=True):
@@ -106,11 +110,11 @@ class HoldAnswer(Answer, frozen=True):
 
 
 class AttestAnswer(Answer, frozen=True):
-    """A participant who has confirmed a meeting's minutes as correct, and whether the notes have changed since."""
+    """A participant who has confirmed a meeting's minutes as correct, and whether they have changed since."""
 
     who: PersonAnswer
     since: bool
-    """True if a note was added or changed after their confirmation."""
+    """True if a note, a decision, its assignment or the place was added or changed after their confirmation."""
 
 
 class MinutesAnswer(Answer, frozen=True):

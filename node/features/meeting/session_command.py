@@ -5,11 +5,13 @@ import click
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import format_deadline, now_ms
+from node.cli.terminal.formatting import clean_text, format_deadline, now_ms, one_line, short_id
 from node.cli.terminal.typed_times import parse_typed_time
 from node.errors import Refused
-from node.features.meeting.schemas import MeetingAnswer
+from node.features.meeting.schemas import MeetingAnswer, MeetingLine
 from node.features.meeting.selection_command import format_meeting, pick_meeting
+from node.formats.parsing.durations import format_local_time
+from protocol.time_units import DAY_MS, HOUR_MS
 
 
 def _get_meeting(signer: Signer, query: str | None) -> MeetingAnswer:
@@ -19,6 +21,27 @@ def _get_meeting(signer: Signer, query: str | None) -> MeetingAnswer:
     """
     line = pick_meeting(signer.client, signer.council.council, query)
     return signer.client.get(f"{signer.path}/meetings/{line.meeting}", MeetingAnswer)
+
+
+def _check_near(line: MeetingLine, now: int) -> None:
+    """Raise `Refused` if a meeting is so far ahead that the council's log would ignore its start."""
+    if line.at - now > DAY_MS:
+        raise Refused(
+            "meeting",
+            f'This meeting is more than a day away: {format_meeting(line)}. To meet now, call another one: moot meeting call "{format_local_time(now)}"',
+        )
+
+
+def _build_unbegun_refusal(line: MeetingLine) -> Refused:
+    """Return the refusal for a meeting that has no minutes, with a next step that works."""
+    if line.stage == "off":
+        return Refused("meeting", f"This meeting was cancelled: {format_meeting(line)}")
+    if line.stage == "missed":
+        return Refused(
+            "meeting",
+            f"No one recorded this meeting. If it took place: moot meeting end --meeting {short_id(line.meeting)} --room 12 --at 22:30",
+        )
+    return Refused("meeting", "This meeting has not begun yet. To begin it: moot meeting begin")
 
 
 @click.command("begin")
@@ -39,7 +62,9 @@ def begin(caller: CommandContext, meeting: str | None) -> None:
         raise Refused(
             "meeting", f"You cannot begin this meeting. It has already begun, or was cancelled: {format_meeting(line)}"
         )
-    operation = signer.sign("meet.hold", on=line.meeting, begun=now_ms())
+    now = now_ms()
+    _check_near(line, now)
+    operation = signer.sign("meet.hold", on=line.meeting, begun=now)
     return caller.print_answer(
         {"operation": operation},
         'The meeting has begun. To add something to the minutes: moot meeting note "Quiet after ten."',
@@ -73,13 +98,16 @@ def note(caller: CommandContext, sentence: str, about: int | None, meeting: str 
     """
     signer = unlock_signer(caller, members_only=True)
     details = _get_meeting(signer, meeting)
+    if details.minutes is None:
+        raise _build_unbegun_refusal(details.line)
     if about is not None and about > len(details.points):
         raise Refused("meeting-note", f"The agenda has no point {about}. To see them all: moot meeting show")
     if not sentence.strip():
         raise click.UsageError("The note is empty. Say what to add to the minutes.")
-    point = None if about is None else details.points[about - 1].about
-    operation = signer.sign("meet.note", on=details.line.meeting, text=sentence.strip(), about=point)
-    return caller.print_answer({"operation": operation}, "Added to the minutes.")
+    point = None if about is None else details.points[about - 1]
+    operation = signer.sign("meet.note", on=details.line.meeting, text=sentence.strip(), about=point and point.about)
+    place = "" if point is None else f", under item {about}: {clean_text(one_line(point.title, 200))}"
+    return caller.print_answer({"operation": operation}, f"Added to the minutes{place or '.'}")
 
 
 @click.command("end")
@@ -107,15 +135,25 @@ def end(caller: CommandContext, room: int, elsewhere: int, at: str | None, meeti
     # This computer may have been off that evening, so that no one started the meeting here.
     begun = line.at if line.stage == "missed" else line.begun
     if begun is None:
-        raise Refused("meeting", "This meeting has not begun yet. To begin it: moot meeting begin")
+        raise _build_unbegun_refusal(line)
     ended = line.ended or now_ms() if at is None else parse_typed_time(None, at, begun)
     if at is None and line.ended is None and line.stage != "on":
         raise Refused("meeting-end", "This meeting is no longer in progress. Say when it ended, such as --at 22:30")
+    if ended >= now_ms() + HOUR_MS:
+        raise Refused(
+            "meeting-end", f"That time is still to come: {format_deadline(ended)}. Say when the meeting ended."
+        )
     operation = signer.sign("meet.hold", on=line.meeting, begun=begun, ended=ended, people=(room, elsewhere))
-    return caller.print_answer(
-        {"operation": operation},
-        "The meeting has ended. Its decisions are already in the minutes. To find them: moot meeting list",
-    )
+    return caller.print_answer({"operation": operation}, _describe_end(_get_meeting(signer, line.meeting), operation))
+
+
+def _describe_end(details: MeetingAnswer, operation: str) -> str:
+    """Say what the record of a meeting's end (`operation`) has changed."""
+    if details.minutes is None:
+        return f"One person alone cannot hold a meeting early, so it still takes place: {format_meeting(details.line)}"
+    if any(other.held == operation for other in details.minutes.others):
+        return "The minutes keep an earlier record of the end. Yours replaces it if more people confirm it on the meeting's page."
+    return "The meeting has ended. Its decisions are already in the minutes. To find them: moot meeting list"
 
 
 @click.command("confirm", short_help="Confirm that the minutes of a meeting are correct.")

@@ -96,11 +96,10 @@ def _build_minutes_sheet(
             details.append(describe_assignment(decision.deed, reader))
         details += list_decided_lines(decision, reader.language)
         decisions.append(Entry(_join_lines(title), tuple(details)))
+    topics = tuple(_build_topic_entry(topic, is_alone=len(minutes.topics) == 1) for topic in minutes.topics)
     parts = [
         Part("What we decided", tuple(decisions) or (Entry("", ("Nothing was decided during the meeting.",)),)),
-        Part(
-            "What was said", tuple(map(_build_topic_entry, minutes.topics)) or (Entry("", ("No notes were taken.",)),)
-        ),
+        Part("What was said", topics or (Entry("", ("No notes were taken.",)),)),
     ]
     if minutes.attests:
         parts.append(Part("Confirmed by", (Entry("", tuple(list_confirming_members(minutes, reader))),)))
@@ -115,7 +114,8 @@ def _build_minutes_sheet(
     )
 
 
-def _build_topic_entry(topic: TopicAnswer) -> "SheetEntry":
+def _build_topic_entry(topic: TopicAnswer, *, is_alone: bool) -> "SheetEntry":
+    """Build a topic's entry. It always has a title if there are others, or its notes would continue the one above."""
     from node.formats.documents.meeting_sheet import SheetEntry as Entry
 
     notes: list[str] = []
@@ -123,9 +123,12 @@ def _build_topic_entry(topic: TopicAnswer) -> "SheetEntry":
         if note.folding and note.folding.folded:
             text = "Hidden, as most of us agreed. It can still be read in the log."
         else:
-            text = note.text or "This was deleted."
+            text = note.text or ("This was deleted." if note.erased else "This has not arrived yet.")
         notes.append(f"{text} ({note.by.name})")
-    return Entry(_join_lines(topic.title or "") if topic.about else "", tuple(notes) or ("We talked about it.",))
+    title = "" if is_alone else "Something else"
+    if topic.about:
+        title = _join_lines(topic.title or "") or "An item whose title is not available"
+    return Entry(title, tuple(notes) or ("We talked about it.",))
 
 
 def _join_lines(text: str) -> str:

@@ -18,7 +18,8 @@ from node.views.queries.motions.rules_and_tasks import find_subject, is_rule
 from protocol.council.operations.annotations import Undertake
 from protocol.ids import format_operation_id
 
-_REVIEW_PERIOD: Final = timedelta(days=14)
+REVIEW_PERIOD: Final = timedelta(days=14)
+"""For how long members are asked to look at a decision again."""
 _NOBODY_ASSIGNED: Final = gettext_noop("What we decided is due, and no one is doing it. Could you?")
 
 
@@ -46,7 +47,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
                 says=None if people else _NOBODY_ASSIGNED,
             )
             yield _build_decision_item(snapshot, decision)._replace(requests=(request,))
-        if body.again is not None and snapshot.day - _REVIEW_PERIOD < date.fromisoformat(body.again) <= snapshot.day:
+        if body.again is not None and snapshot.day - REVIEW_PERIOD < date.fromisoformat(body.again) <= snapshot.day:
             time = _get_day_start(snapshot, body.again)
             contributors = list_contributors_since(snapshot.council, decision, time)
             if awaited := snapshot.members - contributors:

@@ -90,3 +90,38 @@ def test_a_second_meeting_at_the_same_time_is_questioned(tmp_path: Path) -> None
         second = home.sign(*call)
         assert "A meeting is already planned for that time" in second.err
         assert second.json["meeting"] != first.json["meeting"]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("midday")
+def test_commands_say_what_they_did_and_refuse_what_has_no_effect(tmp_path: Path) -> None:
+    with run_in_thread(tmp_path / "home") as node:
+        home = node.home
+        home.moot("council", "found", "--name", "Mill", "ana", "ben", passphrase=f"{PASSPHRASE}\n{PASSPHRASE}")
+
+        def sign(*words: str) -> str:
+            return home.sign(*words, "--as", "ana").out
+
+        def refuse(*words: str) -> str:
+            result = home.moot(*words, "--as", "ana", passphrase=PASSPHRASE)
+            assert result.code == 1
+            return result.err
+
+        meeting = home.sign("meeting", "call", "31.12.2098 19:00", "--as", "ana", "--json").json["meeting"]
+        assert "more than a day away" in refuse("meeting", "begin")
+        assert "has not begun yet" in refuse("meeting", "note", "Too early.")
+        sign("meeting", "call", format_local_time(time.time_ns() // 1_000_000), "--instead", meeting)
+        sign("meeting", "point", "The noise")
+        sign("meeting", "begin")
+        assert "has already begun" in refuse("meeting", "off")
+        assert "has already begun" in refuse("meeting", "call", "31.12.2098 19:00", "--instead", meeting)
+        assert "no longer answer" in refuse("meeting", "answer", "no")
+        assert "under item 1: The noise" in sign("meeting", "note", "Quiet after ten.", "--about", "1")
+        note = home.sign("meeting", "note", "Ana is slow.", "--as", "ben", "--json").json["operation"]
+        assert "Quiet after ten. (ana)\nSomething else\n    Ana is slow." in home.moot("minutes", meeting).out
+        sign("hide", note, "--reason", "An insult")
+        assert "Ana is slow." not in home.moot("minutes", meeting).out
+        assert re.search(r"is a meeting, but this command needs [\w ]+\. ", refuse("hide", meeting, "--reason", "No"))
+        assert "still to come" in refuse("meeting", "end", "--room", "2", "--at", "23:00")
+        assert "has ended" in sign("meeting", "end", "--room", "2")
+        assert "keep an earlier record" in sign("meeting", "end", "--room", "1", "--meeting", meeting)

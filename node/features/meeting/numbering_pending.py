@@ -1,0 +1,164 @@
+"""Keep the numbers of an agenda's items while their meeting is in progress.
+
+An item that closes keeps its place, and a new one goes to the end. Both follow from the log, so the numbers are the
+same on all computers, and after a restart.
+"""
+
+from collections.abc import Iterator
+from datetime import date, tzinfo
+from typing import cast
+
+from node.engine.councils.history_index import get_version, list_entries
+from node.engine.councils.visitor_view import CouncilSource
+from node.features.meeting.schemas import Sort
+from node.formats.parsing.dates import today
+from node.views.pending.assignments import REVIEW_PERIOD
+from node.views.pending.feature import PendingItem
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.ballots.text_votes import MAX_VOTE_WAIT_MS
+from node.views.queries.discussion.drafts import is_draft
+from node.views.queries.federation.answer_ballots import is_part_of_question
+from node.views.queries.federation.tier_ballots import is_step_of_question
+from node.views.schemas.news import DecidedAnswer
+from protocol.council.council import Council
+from protocol.council.household.meetings import MeetingOperation
+from protocol.council.operations.annotations import MarkDraft, Undertake
+from protocol.council.operations.kinds import Admit, Adopt
+from protocol.council.operations.meetings import Hold
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import parse_operation_id
+
+
+class MeetingStart:
+    """Tells what happened before a meeting began from what happened since.
+
+    hold: the operation that began it. Whatever that does not build on is late, whichever date it has.
+    zone: the time zone in which days begin.
+    """
+
+    def __init__(self, service: CouncilSource, council: Council, hold: MeetingOperation, zone: tzinfo | None) -> None:
+        self._zone = zone
+        self._service = service
+        self._council = council
+        self.time = cast("Hold", hold.body).begun
+        dag = council.dag
+        start = dag.rows[hold.id]
+        self._epoch = council.branch.links[dag.epoch[start]]
+        recent = {row for row, number in enumerate(dag.absorbed) if number > self._epoch.number}
+        self.late: set[bytes] = {dag.ids[row] for row in recent - dag.past_among([start], recent)}
+        adoptions = list_entries(council, "adopt")
+        self._adopted = {get_version(entry) for number, entry in adoptions if number <= self._epoch.number}
+
+    def find_late_cause(self, id: bytes, sort: Sort) -> bytes | None:
+        """Return the operation that put an item on the agenda during the meeting. None if it was there before."""
+        proposal = self._council.talk.proposals.get(id)
+        if sort != "text" or proposal is None:
+            return id if id in self.late else None
+        for version in proposal.versions:
+            for ballot in self._council.box.adopting.get(version, ()):
+                if (end := self._find_late_end(self._council.box.ballots[ballot])) is not None:
+                    return end
+        depth = max((one.depth for one in proposal.versions.values() if one.id in self._adopted), default=-1)
+        cause = next((version.id for version in proposal.ordered() if version.depth > depth), id)
+        return cause if cause in self.late else None
+
+    def _find_late_end(self, ballot: Ballot) -> bytes | None:
+        """Return the operation that ended a ballot which stood in for its proposal when the meeting began."""
+        if ballot.id in self.late or not self._was_open(ballot):
+            return None
+        standing = find_standing(self._service, self._council, ballot)
+        if standing.takes_votes or standing.end > self.time + MAX_VOTE_WAIT_MS:
+            return None
+        return min(self.late.intersection((*ballot.certificates, *ballot.withdrawals)), default=None)
+
+    def list_closable(
+        self, pending: tuple[PendingItem, ...], decisions: list[DecidedAnswer]
+    ) -> Iterator[tuple[bytes, Sort]]:
+        """Yield the items that were on the agenda during the meeting, and may have closed. Some come twice.
+
+        pending: the council's pending items.
+        decisions: those made since the meeting began.
+        """
+        council = self._council
+        decided = {
+            parse_operation_id(one.id)
+            for one in decisions
+            if one.sort == "proposal" or (one.sort == "motion" and one.kind != "instruct")
+        }
+        answered = set(self._list_answered())
+        stuck = {parse_operation_id(item.id) for item in pending if any(one.kind == "stuck" for one in item.requests)}
+        for id in decided | (stuck & answered) | set(self._list_withdrawn()):
+            if id in council.talk.proposals:
+                yield id, "text"
+            elif id in council.motions:
+                yield id, "motion"
+            elif id in council.pending().requests:
+                yield id, "join"
+        for id, member in council.head.members.items():
+            if id not in self._epoch.members and member.seat is None:
+                yield id, "join"
+        for ballot in council.box.ballots.values():
+            if self._was_open(ballot):
+                yield ballot.id, "vote"
+                if ballot.id in self.late and ballot.adopts in council.talk.proposal_of:
+                    yield council.talk.proposal_of[ballot.adopts], "text"
+        for decision in council.beside.undertaken:
+            id = council.talk.proposal_of.get(decision, decision)
+            if (id in answered or id in decided) and self._was_under_review(decision):
+                yield id, "again"
+
+    def _list_answered(self) -> Iterator[bytes]:
+        """Yield the items to which someone has agreed, or about which someone has written, during the meeting."""
+        talk = self._council.talk
+        for id in self.late:
+            if id in talk.remarks:
+                yield talk.proposal_of.get(talk.remarks[id].on, talk.remarks[id].on)
+            elif (annotation := self._council.beside.said.get(id)) is not None:
+                yield talk.proposal_of.get(annotation.body.on, annotation.body.on)
+        for motion in self._council.pending().motions.values():
+            if self.late.isdisjoint(motion.assents):
+                continue
+            match motion.effect:
+                case Adopt(proposal=subject) | Admit(request=subject):
+                    yield subject
+                case _:
+                    yield motion.id
+
+    def _list_withdrawn(self) -> Iterator[bytes]:
+        """Yield the proposals and motions that were taken back, wholly or in part, during the meeting."""
+        council = self._council
+        for proposal in council.talk.proposals.values():
+            if proposal.withdrawn and proposal.withdrawn <= self.late and not is_draft(council, proposal.id):
+                yield proposal.id
+        for version, erasures in council.talk.erasures.items():
+            if version in council.talk.proposal_of and erasures and erasures.keys() <= self.late:
+                yield council.talk.proposal_of[version]
+        for id in self.late & council.beside.said.keys():
+            body = council.beside.said[id].body
+            if isinstance(body, MarkDraft) and body.on not in self.late and is_draft(council, body.on):
+                yield body.on
+        for motion in council.pending().motions.values():
+            withdrawals = (id for assent in motion.assents for id in council.fold.withdrawals.get(assent, ()))
+            if not isinstance(motion.effect, Admit | Adopt | Instruct) and not self.late.isdisjoint(withdrawals):
+                yield motion.id
+
+    def _was_open(self, ballot: Ballot) -> bool:
+        """Return whether members were asked to vote in a ballot at some time during the meeting."""
+        if ballot.drawn or ballot.endorsing or (ballot.final is not None and ballot.final.time <= self.time):
+            return False
+        standing = find_standing(self._service, self._council, ballot)
+        if standing.end <= self.time or standing.never_opened or standing.phase == "waiting":
+            return False
+        if ballot.final is None and ballot.withdrawals and self.late.isdisjoint(ballot.withdrawals):
+            return False
+        return not any(
+            is_helper(self._service, self._council, ballot) for is_helper in (is_part_of_question, is_step_of_question)
+        )
+
+    def _was_under_review(self, decision: bytes) -> bool:
+        """Return whether members were asked to look at a decision again when the meeting began."""
+        bodies = [one.body for one in self._council.beside.about(decision) if one.id not in self.late]
+        again = next((body.again for body in reversed(bodies) if isinstance(body, Undertake) and body.again), None)
+        day = today(self.time, self._zone)
+        return again is not None and day - REVIEW_PERIOD < date.fromisoformat(again) <= day

@@ -1,0 +1,210 @@
+"""Tests of what stays and who is told when a meeting, its agenda or its minutes change."""
+
+import re
+from collections.abc import Callable
+from datetime import UTC, datetime
+from pathlib import Path
+
+import pytest
+
+from node.features.meeting.agenda_pending import build_agenda
+from node.features.meeting.minutes_queries import build_minutes
+from node.features.meeting.schemas import MinutesAnswer
+from node.formats.parsing.dates import today
+from node.views.messages.reader_context import Reader
+from node.views.pending.inbox import list_inbox_items
+from node.web.notifications.email_delivery import Mailbox
+from node.web.notifications.email_digests import build_digest
+from protocol.council.household.meetings import compute_minutes_digest
+from protocol.council.teller_tasks.next_action import TellerTasks
+from protocol.ids import format_operation_id
+from protocol.time_units import DAY_MS, HOUR_MS
+from tests.attacks.councils import membership
+from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
+from tests.support.councils.small_councils import Person, World
+from tests.support.pages.page_client import PageClient, open_pages, plain_page_text
+from tests.vectors.council_histories import PunctualWitness, run_tellers
+
+pytestmark = pytest.mark.trio
+
+
+def call(world: World, after: int) -> bytes:
+    return world.say(ADA, "meet.call", {"at": world.clock + after, "title": 0}, texts=("At the barn",))
+
+
+def adopt(world: World, proposal: bytes) -> None:
+    world.assent(ADA, world.move(BEN, {"kind": "adopt", "proposal": proposal, "version": proposal}, (proposal,)))
+    world.clock += 1000
+    world.epoch(world.clock)
+
+
+def open_vote(world: World, deadline: int) -> bytes:
+    body = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "deadline": deadline}
+    ballot = world.say(ADA, "ballot.open", {**body, "title": 0}, texts=("Buy the barn?",))
+    run_tellers(world, [TellerTasks(world.council, world.teller.seed, PunctualWitness())], 1)
+    return ballot
+
+
+async def list_agenda(hall: PageClient, meeting: bytes) -> list[tuple[str, bool]]:
+    await hall.hears()
+    service = hall.node.service
+    council = service.councils[hall.world.council.id]
+    at = council.meetings.meeting(meeting).at
+    points = build_agenda(service, council, at, Reader(hall.world.clock), meeting)
+    return [(point.id, point.closed) for point in points]
+
+
+async def test_items_keep_their_numbers_whatever_becomes_of_them(tmp_path: Path) -> None:
+    world, _ = make_council()
+    old = world.proposal(BEN, "Quiet hours")
+    reviewed = world.proposal(BEN, "Guests")
+    adopt(world, old)
+    adopt(world, reviewed)
+    world.say(BEN, "talk.deed", {"on": reviewed, "again": today(world.clock).isoformat()}, (reviewed,))
+    vote = open_vote(world, world.clock + HOUR_MS)
+    request = world.request(world.invite(ADA), Person("Dov"))
+    motion = world.move(ADA, {"kind": "remove", "membership": membership(world, CYD)}, ())
+    bees, boat, shed, roof = (world.proposal(BEN, title) for title in ("Bees", "Boat", "Shed", "Roof"))
+    noise, party = (world.say(CYD, "meet.point", {"title": 0}, texts=(title,)) for title in ("Noise", "Party"))
+    meeting = call(world, 0)
+
+    def refuse(subject: bytes, *people: Person) -> None:
+        for who in people:
+            world.say(who, "comment.write", {"on": subject, "text": 0}, (subject,), texts=("✗ No.",))
+
+    def wait_for_the_deadline() -> None:
+        world.clock += 2 * HOUR_MS
+
+    def admit() -> None:
+        world.assent(BEN, world.move(ADA, {"kind": "admit", "request": request}, (request,)))
+        world.epoch(world.clock)
+
+    closings: dict[bytes, Callable[[], object]] = {
+        bees: lambda: adopt(world, bees),
+        boat: lambda: world.say(BEN, "proposal.withdraw", {"proposal": boat}, (boat,)),
+        shed: lambda: refuse(shed, ADA, BEN, CYD),
+        motion: lambda: refuse(motion, BEN, CYD),
+        reviewed: lambda: world.say(BEN, "talk.deed", {"on": reviewed, "again": "2030-01-01"}, (reviewed,)),
+        noise: lambda: world.say(CYD, "talk.erase", {"operation": noise, "attachments": [0]}, (noise,)),
+        vote: wait_for_the_deadline,
+    }
+    order = [vote, request, motion, bees, boat, shed, roof, reviewed, noise, party]
+    closed = set[bytes]()
+    async with open_pages(tmp_path, world) as hall:
+
+        async def check() -> None:
+            assert await list_agenda(hall, meeting) == [(format_operation_id(id), id in closed) for id in order]
+
+        await check()
+        world.say(ADA, "meet.hold", {"on": meeting, "begun": world.clock}, (meeting,))
+        world.move(BEN, {"kind": "adopt", "proposal": roof, "version": roof}, (roof,))
+        order.append(world.proposal(CYD, "A pond"))
+        world.say(CYD, "proposal.amend", {"proposal": old, "replaces": old, "text": 0}, (old,), texts=("From ten.",))
+        order.append(old)
+        await check()
+        for id, close in closings.items():
+            close()
+            closed.add(id)
+            await check()
+        admit()
+        closed = closed - {motion, shed} | {request}  # Dov has yet to answer these two.
+        await check()
+
+
+@pytest.mark.parametrize("answer", ["yes", "from home", "no"])
+async def test_those_who_have_answered_hear_of_a_new_place(tmp_path: Path, answer: str) -> None:
+    world, _ = make_council()
+    meeting = call(world, 3 * DAY_MS)
+    at = world.council.meetings.meeting(meeting).at
+    reply = {"on": meeting, "at": at, "says": answer}
+    world.say(BEN, "meet.say", reply, (meeting,))
+    world.say(ADA, "meet.call", {"on": meeting, "at": at, "title": 0}, (meeting,), texts=("At the school",))
+    world.say(CYD, "meet.say", reply, (meeting,))
+    async with open_pages(tmp_path, world) as hall:
+        inboxes = [
+            list_inbox_items(hall.node.service, world.council, membership(world, who)) for who in (ADA, BEN, CYD)
+        ]
+        assert [[item.kind for item in inbox] for inbox in inboxes] == [[], ["meeting-moved"], []]
+        assert re.search("The meeting has been moved to [^.]*At the school", plain_page_text(await hall.page(BEN)))
+        box = Mailbox(world.council.id, "ben@example.org", "en")
+        digest = build_digest(hall.hall, "hall@example.org", membership(world, BEN), box)
+        assert digest is not None
+        assert "At the school" in digest[0].get_content()
+
+
+async def test_a_vote_that_cannot_follow_its_meeting_is_named(tmp_path: Path) -> None:
+    world, _ = make_council()
+    meeting = call(world, 3 * DAY_MS)
+    open_vote(world, world.clock + 3 * DAY_MS + 2 * HOUR_MS)
+    id = format_operation_id(meeting)
+    warning = "The vote “Buy the barn?” keeps its deadline."
+    async with open_pages(tmp_path, world) as hall:
+        assert warning in await hall.page(ADA, f"/meet?move={id}")
+        assert warning in await hall.page(ADA, f"/meet/{id}")
+        assert "ends before we meet" not in await hall.page(BEN, f"/meet/{id}")
+        world.say(ADA, "meet.call", {"on": meeting, "at": world.clock + 10 * DAY_MS}, (meeting,))
+        await hall.hears()
+        assert "Buy the barn? This vote ends before we meet." in plain_page_text(await hall.page(BEN, f"/meet/{id}"))
+        world.say(ADA, "meet.call", {"on": meeting}, (meeting,))
+        await hall.hears()
+        assert warning in await hall.page(BEN, f"/meet/{id}")
+
+
+async def test_a_confirmation_covers_all_that_the_minutes_show(tmp_path: Path) -> None:
+    world, _ = make_council()
+    bees = world.proposal(BEN, "Bees")
+    meeting = call(world, 0)
+    begun = world.clock
+    note = world.say(CYD, "meet.note", {"on": meeting, "text": 0}, (meeting,), texts=("We have honey.",))
+    world.say(CYD, "meet.note", {"on": meeting, "about": bees}, (meeting, bees))
+    held = world.say(ADA, "meet.hold", {"on": meeting, "begun": begun, "ended": world.clock}, (meeting,))
+    saw = compute_minutes_digest(world.council.meetings.meeting(meeting).notes)
+    changes: list[Callable[[], object]] = [
+        lambda: adopt(world, bees),
+        lambda: world.say(CYD, "talk.deed", {"on": bees, "by": "2030-01-01"}, (bees,)),
+        lambda: world.say(ADA, "meet.call", {"on": meeting, "at": begun, "title": 0}, (meeting,), texts=("Inn",)),
+        lambda: world.say(ADA, "talk.hide", {"on": note, "hidden": True, "reason": 0}, (note,), texts=("Rude",)),
+        lambda: world.say(CYD, "talk.erase", {"operation": note, "attachments": [0]}, (note,)),
+    ]
+    async with open_pages(tmp_path, world) as hall:
+
+        async def read_minutes() -> MinutesAnswer:
+            await hall.hears()
+            council = hall.node.service.councils[world.council.id]
+            minutes = build_minutes(hall.node.service, council, council.meetings.meeting(meeting), world.clock)
+            assert minutes is not None
+            return minutes
+
+        sheet = plain_page_text(await hall.page(BEN, f"/meet/{format_operation_id(meeting)}/sheet"))
+        assert "Something else We have honey." in sheet
+        world.clock += 1000
+        for change in changes:
+            world.say(BEN, "meet.attest", {"on": meeting, "held": held, "saw": saw}, (meeting, held))
+            assert not (await read_minutes()).attests[0].since
+            change()
+            assert (await read_minutes()).attests[0].since
+        adopt(world, world.proposal(BEN, "A boat"))
+        assert [decision.title for decision in (await read_minutes()).decided] == ["Bees"]
+
+
+def read_start(page: str) -> int:
+    """Return the time for which the form would call a meeting, in ms."""
+    noon, offset = re.findall(r'<option value="(-?\d+)" selected>', page)
+    return int(noon) + int(offset)
+
+
+@pytest.mark.parametrize("start", ["2027-03-28 19:00", "2026-10-02 18:45", "2026-10-02 06:00", "2026-10-02 23:30"])
+async def test_the_form_keeps_a_time_that_was_chosen_before(tmp_path: Path, start: str) -> None:
+    world, _ = make_council()
+    at = round(datetime.fromisoformat(start).replace(tzinfo=UTC).timestamp() * 1000)
+    meeting = world.say(ADA, "meet.call", {"at": at})
+    body = {"title": 0, "until": world.clock + HOUR_MS, "answers": [start, "2028-01-01"], "days": True}
+    ask = world.say(ADA, "quick.ask", body, texts=("When?",))
+    world.say(BEN, "quick.say", {"ask": ask, "says": [[0, "yes"]]}, (ask,))
+    found = f"/meet?quick={format_operation_id(ask)}"
+    async with open_pages(tmp_path, world) as hall:
+        hall.hall.save_time_zone("UTC")
+        assert read_start(await hall.page(ADA, found)) == at
+        assert read_start(await hall.page(ADA, f"/meet?move={format_operation_id(meeting)}")) == at
+        world.clock = at + 2 * DAY_MS
+        assert 'required><option value="">Choose a day<' in await hall.page(ADA, found)
