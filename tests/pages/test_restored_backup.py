@@ -90,7 +90,7 @@ def download_backup(ana: Page, url: str, file: Path, passphrase: str = "") -> No
     if passphrase:
         ana.get_by_label("Passphrase (recommended)").fill(passphrase)
         ana.get_by_role("button", name="Make a backup").click()
-        expect(ana.get_by_text("The two passphrases are different")).to_be_visible()
+        expect(ana.get_by_text("The two passphrases are different")).to_have_class("wrong")
         ana.get_by_label("The same again").fill(passphrase)
     with ana.expect_download() as download:
         ana.get_by_role("button", name="Make a backup").click()

@@ -13,6 +13,7 @@ RECENT_BACKUP_MS: Final = 30 * DAY_MS
 """The age up to which a backup counts as recent, in ms."""
 _COPY_FILE: Final = "copied"
 _BACKUP_FILE: Final = "backed-up"
+_FLAW_FILE: Final = "backup-flawed"
 
 
 def record_copy(config: Config, now: int) -> None:
@@ -31,6 +32,22 @@ def find_last_copy_time(config: Config) -> int | None:
 def record_backup(config: Config, now: int) -> None:
     """Record that a backup was written at `now` (ms since 1970), to whatever disk."""
     _write_time(config.home / _BACKUP_FILE, now)
+
+
+def forget_flawed_backup(config: Config) -> None:
+    """Undo `record_flawed_backup`, since a complete backup has followed."""
+    with contextlib.suppress(OSError):  # The disk may be read-only, as in `_write_time`.
+        (config.home / _FLAW_FILE).unlink(missing_ok=True)
+
+
+def record_flawed_backup(config: Config, now: int) -> None:
+    """Record that the backup at `now` (ms since 1970) is not complete."""
+    _write_time(config.home / _FLAW_FILE, now)
+
+
+def is_last_backup_flawed(config: Config) -> bool:
+    """Return whether no complete backup has followed one that lacked records or keys."""
+    return _read_time(config.home / _FLAW_FILE) is not None
 
 
 def find_last_backup_time(config: Config) -> int | None:

@@ -21,7 +21,7 @@ from node.client import HOST, Client, process_of
 from node.client.connection import find_start_progress
 from node.engine.councils.waiting_bundles import BUNDLE_PATTERN
 from node.engine.home import config as configs
-from node.engine.home.backup_reminder import RECENT_BACKUP_MS, find_last_backup_time
+from node.engine.home.backup_reminder import RECENT_BACKUP_MS, find_last_backup_time, is_last_backup_flawed
 from node.engine.home.config import Config
 from node.engine.home.keystore import FIRST_KEY_ADVICE, Keystore
 from node.engine.home.start_record import check_database_present, check_node_keys
@@ -83,6 +83,12 @@ def examine_home(home: Path | None = None) -> Iterator[Finding]:
     yield from _examine_clock()
     client = _connect_to_node(config)
     yield from _examine_database(config)
+    if is_last_backup_flawed(config):
+        yield build_problem_finding(
+            "backup",
+            "The last backup is not complete: records were damaged, or this computer's keys were lost.",
+            "Keep your older backups. Once that is repaired, make a new one: moot backup FILE",
+        )
     yield from examine_hall_address(config)
     if client is None:
         yield from _examine_stopped_node(config)

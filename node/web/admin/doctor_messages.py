@@ -34,6 +34,10 @@ _MESSAGES: Final = {
         gettext_noop("The data stored here is damaged."),
         gettext_noop("The disk may be failing. Make a backup now, and ask someone who knows about computers."),
     ),
+    ("backup", "bad"): (
+        gettext_noop("The last backup is not complete."),
+        gettext_noop("Keep your older backups. Ask someone who knows about computers to repair the data, and then make a new backup."),
+    ),
     ("keys", "bad"): (gettext_noop("Something is wrong with the keys on this computer."), _ASK_EXPERT),
     ("home", "bad"): (gettext_noop("Nothing new can be saved here."), _ASK_EXPERT),
     ("settings", "bad"): (gettext_noop("Something is wrong with Folkmoot’s settings."), _ASK_EXPERT),
