@@ -138,7 +138,12 @@ def test_assembly_waits_for_its_gate_and_counts_the_votes_that_waited(tmp_path: 
                 return False
             return True
 
+        def read_chairs_page() -> str:
+            address = f"/c/{name}/assembly/{format_operation_id(call)}"
+            return send_request(room, "GET", address, **sign_in_headers(room, ADA)).said.decode()
+
         assert vote(hall, ADA, "yes")
+        assert "lost the connection to its gate" not in read_chairs_page()
         # A new gate is only missed if it was connected for most of the time.
         outage = read().deadline / 1000 - 10
         assert any(time.time() >= outage for _ in pace_attempts(time.monotonic() + 90))
@@ -149,6 +154,8 @@ def test_assembly_waits_for_its_gate_and_counts_the_votes_that_waited(tmp_path: 
             page = send_request(room, "GET", f"/c/{name}/b/{ballot}", **headers["Ben"]).said.decode()
             assert "The count is waiting." in page
             assert "is on its way." in page
+            attempts = pace_attempts(time.monotonic() + 120)
+            assert any("lost the connection to its gate" in read_chairs_page() for _ in attempts)
         finally:
             os.kill(gate.pid, signal.SIGCONT)
         assert any(vote(hall, CYD, "no") for _ in pace_attempts(time.monotonic() + 70))

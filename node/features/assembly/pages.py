@@ -19,6 +19,7 @@ from node.views.messages.ballots.vote_counts import ANSWER_LABELS
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.reader_context import Reader
 from node.views.queries.ballots import proxies
+from node.views.queries.ballots.turnout import add_door_minimum
 from node.views.queries.tellers.seals import compute_council_seal
 from node.web import hooks
 from node.web.components.ballots.voted_texts import make_impersonal
@@ -99,12 +100,10 @@ async def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Resp
         **context,
         votes=votes,
         results=results,
-        last=queries.find_last_ended(items),
+        ended=queries.list_last_ended(visit.council, items),
         ready=ready,
         repeats={item.place for item in ready if queries.needs_repetition(item)},
-        second=None
-        if rules.second is None or rules.second.of in ("shares", "both")
-        else rules.second.quorum.needed(sum(member.has_vote for member in visit.council.head.members.values())),
+        second=_count_second_turnout(visit, called),
         second_ends=max((item.after for item in ready), default=0),
         winners={item.place: _list_winners(visit, item) for item in ready},
         is_chair=is_chair,
@@ -119,6 +118,15 @@ async def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Resp
         members=visit.people,
         secret=visit.council.charter.secret,
     )
+
+
+def _count_second_turnout(visit: Visit, assembly: Assembly) -> int | None:
+    """Return how many members have to take part in a second vote. None without one, or if it counts shares."""
+    second = queries.get_rules(visit.council, assembly).second
+    if second is None or second.of in ("shares", "both"):
+        return None
+    people = sum(member.has_vote for member in visit.council.head.members.values())
+    return add_door_minimum(visit.council.charter, people, second.quorum.needed(people))
 
 
 def _list_winners(visit: Visit, status: ItemStatus) -> list[str]:

@@ -19,13 +19,13 @@ from protocol.ids import parse_operation_id
 
 @get("/c/{council:str}/assembly/{assembly:str}/wall", sync_to_thread=False)
 def show_assembly_wall(visit: VisitDependency, assembly: FromPath[str]) -> Response[str]:
-    """Show the page for the big screen at an assembly: the open vote that ends first, or else the latest result."""
+    """Show the page for the big screen at an assembly: the open vote that ends first, or else the latest results."""
     called = queries.get_assembly(visit.council, parse_operation_id(assembly))
     reader = get_reader(visit)
     items = queries.list_items(visit.service, visit.council, called)
     votes = list_open_votes(visit, called, items)
     address = visit.hall.public_address
-    last = queries.find_last_ended(items)
+    ended = queries.list_last_ended(visit.council, items)
     text = votes[0].text if votes else None
     return render_page(
         visit,
@@ -34,10 +34,9 @@ def show_assembly_wall(visit: VisitDependency, assembly: FromPath[str]) -> Respo
         vote=votes[0] if votes else None,
         changed=text and make_impersonal(build_quick_change(visit, parse_operation_id(text.version))),
         others=votes[1:],
-        last=last,
+        ended=[(item, build_result_text(visit, item)) for item in ended],
         problem=describe_notice_problem(visit.council, called, reader.now, reader.language),
-        voted=None if last is None else find_voted_text(visit, last),
-        result=None if last is None else build_result_text(visit, last),
+        voted=find_voted_text(visit, ended[0]) if ended else None,
         poster={"address": address.host, "code": render_address_code(address.origin)} if address.secure else None,
     )
 

@@ -65,7 +65,7 @@ async def test_an_assembly_goes_from_the_invitation_to_the_minutes(tmp_path: Pat
         await hall.hears()
         page = plain_page_text(await hall.page(CYD, address))
         assert "1 item is open" in page
-        assert "0 of 4 voted." in page
+        assert "0 of 4 voted. 2 are needed." in page
         assert f'href="/c/{format_operation_id(us.world.council.id)}{address}"' in await hall.page(CYD), (
             "asked under Now"
         )
@@ -79,7 +79,7 @@ async def test_an_assembly_goes_from_the_invitation_to_the_minutes(tmp_path: Pat
         seal = compute_seal(record["council"], record["tellers"])
         for part in ("/minutes", "/sheet", f"/letters?who={format_operation_id(us.member(DOV))}"):
             assert f"Seal, for checking our proofs: {seal}" in plain_page_text(await hall.page(DOV, address + part))
-        assert "3 of 4 members took part. Needed: 1." in page, "by the assembly's quorum, not that of other votes"
+        assert "3 of 4 members took part. Needed: 2." in page, "as during the vote, and not as for other votes"
         assert "Approved. 2 yes, 1 no" in plain_page_text(await hall.page(DOV, f"{address}/wall"))
         assert "No vote is open now. 1. A new roof Approved. 2 yes, 1 no" in plain_page_text(
             await hall.page(DOV, address)
@@ -244,7 +244,7 @@ async def test_too_few_votes_lead_to_a_second_vote_with_a_lower_quorum(tmp_path:
         assert "Too few took part, so there is no result." in page
         recount = f"{build_assembly_path(call)}/minutes?item=0&without={format_operation_id(us.member(BEN))}"
         assert "Without Ben: 1 yes, 0 no. Too few took part" in plain_page_text(await hall.page(ADA, recount))
-        assert "Second vote. Needed: 1" in page
+        assert "Second vote. Needed: 2" in page
         own_page = await hall.page(ADA, f"/b/{format_operation_id(first)}")
         assert ("Nothing was decided." in own_page, "Ask once more" in own_page) == (True, False)
         (draft,) = (await hall.press(ADA, f"{build_assembly_path(call)}/openings", {"items": [0]}))[1]
@@ -434,7 +434,7 @@ async def test_a_second_vote_can_be_opened_on_the_next_day(tmp_path: Path) -> No
     us.wait(DAY)
     async with open_pages(tmp_path, us.world) as hall:
         page = plain_page_text(await hall.page(ADA, build_assembly_path(call)))
-        assert "Second vote. Needed: 1" in page
+        assert "Second vote. Needed: 2" in page
         assert "How long can people vote? 10 minutes Open" in page, "shorter votes would be declined"
 
 
@@ -462,3 +462,20 @@ async def test_votes_whose_ids_end_alike_share_no_part_of_the_page(
         page = await hall.page(CYD, build_assembly_path(call))
     assert len(set(re.findall(r'id="(\w+)" data-live data-ballots=', page))) == 2, "updates find these parts by id"
     assert len(set(re.findall(r'type="radio" name="(\w+)" value="yes"', page))) == 2
+
+
+async def test_items_that_were_open_together_show_their_results_together(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    call = us.call(*[(title, "ordinary", None, None, False) for title in ("Roof", "Gate", "Well")])
+    us.reach(call)
+    for places in ((0,), (1, 2)):
+        for place in places:
+            vote = us.open(call, place)
+            for who in (ADA, BEN):
+                cast_in_ballot(us.world, vote, who, "no" if place == 1 else "yes")
+            us.wait(MINUTE // 2)
+        us.wait(5 * MINUTE)
+    async with open_pages(tmp_path, us.world) as hall:
+        for part in ("", "/wall"):
+            top = plain_page_text(await hall.page(DOV, build_assembly_path(call) + part)).partition("Agenda")[0]
+            assert re.findall(r"\d\. (\w+)\W+(Approved|Rejected)", top) == [("Gate", "Rejected"), ("Well", "Approved")]

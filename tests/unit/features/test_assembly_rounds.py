@@ -222,7 +222,7 @@ async def test_second_call_covers_the_other_items_unless_the_chair_declines_it(t
     cast_in_ballot(us.world, us.open(call, 0), ADA, "yes")
     us.wait(3 * MINUTE)
     async with open_pages(tmp_path, us.world) as hall:
-        assert "2. A new roof Second vote. Needed: 1" in await read(hall, ADA, build_assembly_path(call))
+        assert "2. A new roof Second vote. Needed: 2" in await read(hall, ADA, build_assembly_path(call))
         (second, late), (first, soon) = (
             await draft(hall, call, items=[1]),
             await draft(hall, call, items=[1], second=False),

@@ -41,6 +41,7 @@ from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import COUNTED, capitalize
 from node.views.queries.ballots.lapsed_votes import has_lacked_earlier_voters, has_lapsed_at_assembly
 from node.views.queries.ballots.turnout import (
+    add_door_minimum,
     count_needed_voters,
     count_share_turnout,
     find_quorum,
@@ -370,6 +371,9 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
     is_final = ballot.id in council.head.decided
     totals = sum_pledges(question, data)
     heads = get_required_result_by_heads(fields)
+    needed = count_needed_voters(ballot, fields["people"])
+    if ballot.assembly is not None:
+        needed = add_door_minimum(ballot.charter, fields["people"], needed)
     return ResultLine(
         outcome=read_outcome(fields),
         adopted=_is_adopted(ballot, fields),
@@ -381,7 +385,7 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         voted=fields["voted"],
         people=fields["people"],
         left=ballot.gone(),
-        needed=count_needed_voters(ballot, fields["people"]),
+        needed=needed,
         final=is_final,
         lapsed=_find_lapse_reason(council, ballot, certified, epoch_effect),
         ended=None if epoch_effect is None else find_end_reason(council, names, *epoch_effect),

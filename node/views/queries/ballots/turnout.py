@@ -4,7 +4,8 @@ from collections.abc import Iterable
 
 from node.views.schemas.ballots import ShareTurnout
 from protocol.council.assembly.item_ballot import ItemBallot
-from protocol.council.charter import Threshold
+from protocol.council.charter import Charter, Threshold
+from protocol.council.epoch.door import count_fewest_at_assembly
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership
 from protocol.tellers.secret_votes import MIN_VOTES
@@ -29,6 +30,11 @@ def count_needed_voters(ballot: Ballot, people: int) -> int:
     earlier = ballot.earlier if isinstance(ballot, ItemBallot) else None
     quorum = 1 if rules is not None and rules.of == "shares" else find_quorum(ballot, people).needed(people)
     return max(quorum, MIN_VOTES if ballot.secret else 0, 0 if earlier is None else earlier.needed_votes)
+
+
+def add_door_minimum(charter: Charter, people: int, needed: int) -> int:
+    """Return how many of `people` have to vote for an assembly's result to take effect. needed: for any result."""
+    return max(needed, count_fewest_at_assembly(charter, people)) if charter.behaviour.one_door else needed
 
 
 def count_share_turnout(ballot: Ballot, voters: Iterable[bytes]) -> ShareTurnout | None:
