@@ -8,7 +8,17 @@ from playwright.sync_api import Locator, Page, expect
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.clipboards import SAMPLES, WITH_PLAIN_TEXT, WORD, WORD_TEXT, generate_document
 from tests.pages.editor import open_preview, sign_text
-from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_idle
+from tests.pages.halls import (
+    ADA,
+    BEN,
+    CLEO,
+    Phones,
+    RunningHall,
+    drop_response,
+    find_barriers,
+    intercept_next,
+    wait_until_idle,
+)
 from tests.pages.shortcuts import sign_in_phone
 from tests.pages.signatures import sign_assents, split_address
 
@@ -173,3 +183,15 @@ def test_a_paragraph_in_force_is_amended_in_six_presses(phones: Phones, hall: Ru
     expect(ben.locator(".unsent")).to_have_count(0)
     ben.goto(address)
     expect(ben.locator("#talk")).to_contain_text("No drilling.")
+
+
+def test_proposal_whose_reply_was_lost_opens_once_it_is_sent(phones: Phones, hall: RunningHall) -> None:
+    ada = phones.of(ADA, fresh=True)
+    ada.goto(f"{hall.path}/new?what=proposal")
+    ada.get_by_label("What should happen?").fill("A second rain barrel")
+    open_preview(ada)
+    expect(ada.locator("#bar")).to_have_text("Propose a text")
+    intercept_next(ada, "**/operations", drop_response)
+    sign_text(ada)
+    expect(ada.get_by_role("heading", level=1)).to_have_text("A second rain barrel")
+    assert [len(one["agree"]) for one in load_versions(hall, ada.url)] == [1]

@@ -72,6 +72,9 @@ def start_group(phones: Phones, group: str) -> Page:
 def test_friends_let_each_other_in_and_ask_a_first_question(phones: Phones) -> None:
     ana = start_group(phones, "Larch House")
     expect(ana.get_by_role("link", name="See the vote")).to_be_visible()
+    expect(ana.locator("#signed")).to_contain_text("You voted")
+    expect(ana.locator("#invitation + #signed")).to_be_visible()
+    expect(ana.get_by_role("button", name="Send the link")).to_be_in_viewport(ratio=1)
     expect(ana.get_by_text("recovery words")).to_be_hidden()
     assert find_barriers(ana) == []
     with share_link(ana, "Send the link") as (link,):

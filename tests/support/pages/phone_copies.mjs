@@ -101,6 +101,11 @@ const CALLS = {
   isConfirmed,
   listFindings: (copy, device, { sent = null, certificate = null, isOffline, ...options }) =>
     listFindings(copy, device, { ...options, loadSent: () => sent, loadCertificate: isOffline ? null : () => certificate && fromHex(certificate) }),
+  async countProofRequests(copy, device, { sent, now }) {
+    let requests = 0;
+    await listFindings(copy, device, { now, loadSent: () => sent, loadCertificate: () => void requests++ });
+    return requests;
+  },
   share: async (copy) => formatSeen((await copy.getState()).epoch),
   compareSeen,
   contains: ({ store }, text) => [...store.records.values()].some((value) => value instanceof Uint8Array && Buffer.from(value).includes(text)),

@@ -116,3 +116,31 @@ async def test_joining_a_council_does_not_reveal_its_founding(tmp_path, mill):
         await pages.node.service.submit([wire(one) for one in other.world.said])
         await pages.page(RAE, f"/foreign/{format_operation_id(other.id)}")
         assert pages.data == encode({})
+
+
+async def test_withdrawal_is_named_by_the_agreement_that_replaces_it(mill, valley, read):
+    world, ada = mill.world, mill.people[0]
+
+    def agree(proposal, version):
+        return world.move(
+            ada, {"kind": "adopt", "proposal": proposal, "version": version, "replaces": None}, (version,)
+        )
+
+    def withdraw(assent):
+        return world.say(ada, "motion.withdraw", {"assent": assent}, (assent,))
+
+    bench, pump = world.proposal(ada, "A bench", "Of oak."), world.proposal(ada, "A pump", "Of iron.")
+    withdrawn = withdraw(agree(bench, bench))
+    body = {"proposal": bench, "replaces": bench, "text": 0}
+    larch = agree(bench, world.say(ada, "proposal.amend", body, (bench,), texts=("Of larch.",)))
+    ferry = valley.ask(valley.adopt()[1])
+    not_no = withdraw(world.move(ada, instruct(valley, ferry, "no")))
+    yes = world.move(ada, instruct(valley, ferry, "yes"))
+    text, answer, *apart = await read(
+        [withdrawn, larch], [not_no, yes], [withdrawn, agree(pump, pump)], [larch, withdraw(larch)]
+    )
+    (line,) = text
+    assert line.startswith("You agreed: Approve “A bench”.")
+    assert line.endswith("This replaces your earlier agreement.")
+    assert answer == ["You agreed: Answer “Yes” to “Heat the hall” in Valley. This replaces your earlier agreement."]
+    assert [len(lines) for lines in apart] == [2, 2]

@@ -71,12 +71,23 @@ def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, a
     for objection in _list_objections(visit, (vote and vote.adopts) or id, vote, also):
         add(*objection)
     proposer = get_writer(council, subject)
+    start = _find_first_row(visit, (vote and vote.adopts) or id)
     for one in sorted(messages, key=council.dag.rows.__getitem__, reverse=True):
-        if found:
+        if found or council.dag.rows[one] < start:
             break
         if remarks[one].author != proposer and is_editable(comment_text(visit.service, council, one)):
             add(remarks[one].author, "message", one, read_words(visit.service, council, one))
     return arrange_voices(found.values(), len(messages))
+
+
+def _find_first_row(visit: Visit, id: bytes) -> int:
+    """Return the row of the log from which messages can be about a version or ballot.
+
+    A decided text shares its discussion with all later changes, which earlier messages cannot be about.
+    """
+    council = visit.council
+    proposal = council.talk.proposal_of.get(id)
+    return council.dag.rows[id] if proposal in council.head.adopted else 0
 
 
 def arrange_voices(found: Iterable[Voice], messages: int = 0) -> Voices:

@@ -125,6 +125,12 @@ class BallotRecords {
     return isSame(asked?.tellers, epoch.tellers) ? delay : null;
   }
 
+  // Whether the tellers have only asked for more time so far.
+  get isExtended() {
+    const closes = this.list("teller.close");
+    return closes.length > 0 && closes.every(({ body }) => body.attended === false);
+  }
+
   async hasResult() {
     return Boolean(this.isAbsorbed) || (await this.listResults()).length > 0;
   }
@@ -275,7 +281,7 @@ export async function isConfirmed(copy, ballot, device, sent = null) {
 // loadCertificate: returns the certificate of a ballot in which this phone has voted, or null. Pass null while the server
 // cannot be reached. There are no notices then.
 export async function listFindings(copy, device, { dismissed = null, loadSent, loadCertificate, now = Date.now() }) {
-  const state = await copy.getState(), alarms = [], notices = [], watched = [], awaited = {};
+  const state = await copy.getState(), alarms = [], notices = [], watched = [], awaited = {}, refused = {};
   let allowance = MAX_OLD_CERTIFICATES;
   for (const ballot of state.watched.filter((other) => other !== dismissed).reverse()) {
     const sent = await loadSent(ballot);
@@ -284,7 +290,11 @@ export async function listFindings(copy, device, { dismissed = null, loadSent, l
     // A server may keep the end of a vote from this phone's copy.
     const records = sent && (await BallotRecords.load(copy, ballot, device, sent)), delay = records ? await records.findDelay(now) : null;
     const isOverdue = delay > OVERDUE_MS && (delay > EXTENSION_MS || !records.list("teller.close").length);
-    const certificate = (notice || delay > PATIENCE_MS) && (await loadCertificate?.(ballot));
+    // Such a vote usually just runs longer, and each update would ask again.
+    if (!notice && Math.abs(now - state.refused?.[ballot]) < PATIENCE_MS) refused[ballot] = state.refused[ballot];
+    const isDue = delay > PATIENCE_MS && !(ballot in refused) && (isOverdue || !records.isExtended);
+    const certificate = (notice || isDue) && (await loadCertificate?.(ballot));
+    if (isDue && loadCertificate && !certificate) refused[ballot] = now;
     if (certificate) ({ alarm, notice } = await checkResult(copy, ballot, device, { sent, certificate }));
     if (isOverdue) notice ??= "overdue";
     if (alarm || notice || delay !== null) watched.unshift(ballot);
@@ -294,7 +304,8 @@ export async function listFindings(copy, device, { dismissed = null, loadSent, l
     else if (loadCertificate && notice !== "listed") notices.push([ballot, notice]);
     else if (loadCertificate && now - awaited[ballot] >= PATIENCE_MS) notices.push([ballot, "unproven"]);
   }
-  if (watched.length < state.watched.length || JSON.stringify(awaited) !== JSON.stringify(state.awaited ?? {})) await new CopyChange(copy.store, { ...state, watched, awaited }).save();
+  const hasNewTimes = JSON.stringify([awaited, refused]) !== JSON.stringify([state.awaited ?? {}, state.refused ?? {}]);
+  if (watched.length < state.watched.length || hasNewTimes) await new CopyChange(copy.store, { ...state, watched, awaited, refused }).save();
   return [...alarms, ...notices];
 }
 

@@ -52,9 +52,10 @@ async function createEntries(signed) {
 }
 
 // Put the receipt above the page. If the reader has scrolled away from there, put it below the part that was pressed.
+// It also leaves the first screen to a page's only next step, `data-above-receipt`.
 function place() {
   const hasRoom = (part) => part?.offsetHeight && !part.matches("li, [data-rows] > *") && getComputedStyle(part.parentElement).display === "block";
-  const part = surroundings.map((id) => document.getElementById(id)).find(hasRoom);
+  const part = [...surroundings.map((id) => document.getElementById(id)), document.querySelector("[data-above-receipt]")].find(hasRoom);
   if (part) part.after(receipt);
   else document.getElementById("main").before(receipt);
 }

@@ -1,7 +1,7 @@
 // Run the action of a form, so that what it sends is in the outbox before the first request.
 import * as drafts from "./drafts.js";
 import { hex } from "../base/ids.js";
-import { createName, isBegun, noteFailure, recallFrom, remove, ruleOf, runWork, sendItem, store } from "./outbox.js";
+import { createName, followed, isBegun, noteFailure, recallFrom, remove, ruleOf, runWork, sendItem, store } from "./outbox.js";
 import { isTemporary, withLock } from "./retries.js";
 import { Away, isUnanswered, warnOnLeaving } from "./submit_operation.js";
 
@@ -13,6 +13,7 @@ const SLOW_MS = 5000;
 export const awaited = new Map();
 // What tasks recall from one press to the next, where nothing can be stored.
 let unstoredNotes = {};
+for (const type of ["input", "submit"]) addEventListener(type, () => followed.clear(), true);
 
 function createItem({ context, owner }, form, work) {
   const text = drafts.written(form), shown = work.shown ?? form.dataset.words ?? (text?.texts[0]?.[1] || work.texts?.[0]);
@@ -64,6 +65,7 @@ export async function press(sender, form, act) {
       withLock(name, () => storeAndSend(sender, form, name, item, () => {
         // Neither the draft nor the browser's history may offer these words again.
         isStored = true;
+        if (!item.isMessage) followed.add(name);
         drafts.said(owner, form);
         addEventListener("pagehide", emptyForm);
         endWarning?.();

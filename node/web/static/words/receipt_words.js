@@ -24,7 +24,7 @@ async function describeMotion(verb, records, operation) {
   const version = await records.find(effect.version), text = readText(version, version.body.text);
   const key = JSON.stringify([verb, title, effect.matter || "", text ?? version.id]);
   const answers = isPlainText(effect, wording) ? effect.proposal : null;
-  return { verb, title, sentences, text, key, answers, page: `p/${operationText(effect.proposal)}?text=${operationText(effect.version)}` };
+  return { verb, title, sentences, text, effect, key, answers, page: `p/${operationText(effect.proposal)}?text=${operationText(effect.version)}` };
 }
 
 async function describeBallot(verb, records, id) {
@@ -107,6 +107,26 @@ async function findAnswer(records, ballot, entries) {
   return entries.find(({ operation, effect: own }) => operation.kind !== "motion.withdraw" && own?.kind === "instruct" && isSame([own.parent, own.ballot], [effect.parent, effect.ballot]));
 }
 
+// Return the later agreement of a press that takes the place of a withdrawn one: to the same proposal, the same question
+// or the same effect.
+function findReplacement(withdrawal, entries) {
+  const subjectOf = ({ effect }) => ({ adopt: [effect.kind, effect.proposal], instruct: [effect.kind, effect.parent, effect.ballot] })[effect.kind] ?? effect;
+  const later = entries.slice(entries.indexOf(withdrawal) + 1).filter(({ operation, effect }) => effect && operation.kind !== "motion.withdraw");
+  return later.find((entry) => isSame(subjectOf(entry), subjectOf(withdrawal)));
+}
+
+// Let each agreement name the withdrawal that came with it, which alone would read like the opposite of the press.
+function mergeWithdrawals(entries) {
+  const all = [...entries], sentence = gettext("This replaces your earlier agreement.");
+  for (const withdrawal of all.filter(({ operation, effect }) => effect && operation.kind === "motion.withdraw")) {
+    const main = findReplacement(withdrawal, all);
+    if (!main) continue;
+    entries.delete(withdrawal);
+    main.answers = null;
+    if (!main.sentences.includes(sentence)) main.sentences.push(sentence);
+  }
+}
+
 // Return [the entry of which an operation is only a step, the sentence that says so there]. Without such an entry, the
 // operation keeps its own.
 async function findMainEntry(records, { id, kind, body }, entries) {
@@ -139,6 +159,7 @@ export async function describePress(records, operations) {
     const [main, sentence] = tierEntry ?? (await findMainEntry(records, entry.operation, readable()).catch(() => []));  // it then keeps its own line
     if (main && entries.delete(entry) && !main.sentences.includes(sentence)) main.sentences.push(sentence);
   }
+  mergeWithdrawals(entries);
   await mergeAdmissions(records, entries).catch(() => null);  // each then keeps its own line
   return [...entries].map(({ verb, title = "", sentences, page, text, answers }) => ({ verb, title, details: joinSentences(title, sentences).slice(title.length), page, text, answers }));
 }

@@ -237,3 +237,19 @@ async def test_vote_that_shares_its_key_with_an_opened_page_keeps_its_card(tmp_p
 
 async def test_cookie_of_opened_pages_may_have_minutes_or_damage():
     assert parse_opened_pages("0123abc10.0123abd-ff.0123abe-.x") == {"0123abc": 36 * 60_000, "0123abd": 255}
+
+
+@pytest.mark.parametrize(("voters", "heading"), [((), "news-other"), ((ADA, BEN), "news-decided")])
+async def test_vote_without_a_result_is_news_but_no_decision(tmp_path, voters, heading):
+    world = Street(charter=small_charter(durations={"notice": 0, "discussion": 0}))
+    ballot = world.vote()
+    tellers = [TellerTasks(world.council, world.teller.seed, PunctualWitness())]
+    run_tellers(world, tellers, 0, "teller.accept")
+    for who in voters:
+        cast_in_ballot(world, ballot, who, "no")
+    world.clock += 5 * DAY
+    run_tellers(world, tellers, 0)
+    world.epoch(world.clock)
+    async with open_pages(tmp_path, world) as house:
+        parts = re.findall(r'<h2 id="(news-\w+)">(.*?)</ul>', await Phone(house, CLEO).open(), re.DOTALL)
+        assert [id for id, rows in parts if "A pond?" in rows] == [heading]
