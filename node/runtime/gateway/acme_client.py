@@ -9,14 +9,16 @@ import urllib.error
 import urllib.request
 from collections.abc import Callable
 from hashlib import sha256
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
+import msgspec
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.hazmat.primitives.asymmetric.utils import decode_dss_signature
 
 from node.errors import Refused
+from node.support.http_times import parse_http_date, parse_retry_after
 from node.support.tls import create_verifying_context
 
 log: Final = logging.getLogger("folkmoot.gate")
@@ -26,6 +28,74 @@ _TIMEOUT_SECONDS: Final = 30.0
 """Time limit for one response, in seconds."""
 _DECISION_SECONDS: Final = 90.0
 """Time limit for an authority to validate a name or issue a certificate, in seconds."""
+_MAX_SHORT_PAUSE_SECONDS: Final = 20.0
+"""The longest `Retry-After` of an error after which the same request is sent again, in seconds."""
+_MAX_REPEATS: Final = 4
+"""How often a request is sent again. An authority may ask for a fresh nonce or a pause several times in a row."""
+_INVALID_ANSWER: Final = "the authority sent an invalid answer"
+
+
+class _Problem(msgspec.Struct):
+    """The reason for an error (RFC 8555, 6.7)."""
+
+    type: str = ""
+    detail: str | None = None
+    subproblems: "list[_Problem] | None" = None
+
+
+class _Challenge(msgspec.Struct):
+    type: str = ""
+    url: str = ""
+    token: str = ""
+    error: _Problem | None = None
+
+
+class _Resource(msgspec.Struct):
+    """An order, an authorization or a challenge (RFC 8555, 7.1). The fields of the other kinds are empty."""
+
+    status: str = ""
+    authorizations: list[str] | None = None
+    finalize: str = ""
+    certificate: str | None = None
+    challenges: list[_Challenge] | None = None
+    error: _Problem | None = None
+
+
+class _Response(NamedTuple):
+    """An authority's response to a request that it has accepted.
+
+    pause: the seconds that its `Retry-After` asks for, or 0.
+    """
+
+    body: bytes
+    location: str
+    pause: float
+
+    def read_resource(self) -> _Resource:
+        """Return the object in the body. Raise `Refused` if it is invalid."""
+        try:
+            return msgspec.json.decode(self.body, type=_Resource)
+        except (msgspec.MsgspecError, UnicodeDecodeError) as error:
+            raise Refused("certificate", _INVALID_ANSWER) from error
+
+
+class AuthorityRefusal(Refused):
+    """Raised if an authority reports problems. The rule is `caa` if a CAA record forbids the certificate.
+
+    status: the HTTP status, or 0 if the problems are part of an order or authorization.
+    pause: the seconds for which the authority does not want to be asked again (RFC 8555, 6.6), or 0.
+    """
+
+    def __init__(self, *problems: _Problem, status: int = 0, pause: float = 0.0) -> None:
+        parts = [part for problem in problems for part in (problem, *(problem.subproblems or ()))]
+        types = {part.type.rpartition(":")[2] for part in parts}
+        details = "; ".join(part.detail.rstrip(".") for part in parts if part.detail)
+        super().__init__("caa" if "caa" in types else "certificate", details or "the authority refused")
+        self.pause: Final = pause
+        self.is_bad_nonce: Final = "badNonce" in types
+        self.is_temporary: Final = (
+            pause > 0 or status == 429 or status >= 500 or bool(types & {"badNonce", "rateLimited"})
+        )
 
 
 class AcmeClient:
@@ -46,8 +116,10 @@ class AcmeClient:
         self._key = key
         self._account = ""
         self._nonce = ""
-        self._directory: dict[str, Any] = _parse_object(self._send(urllib.request.Request(directory))[0])
-        self._account = self._post_signed(self._get_endpoint("newAccount"), {"termsOfServiceAgreed": True})[1]
+        self.time = time.time()
+        """The authority's time at its latest response (s since 1970), or this computer's if it gave none."""
+        self._directory = _parse_object(_repeat_if_asked(lambda: self._send("GET", directory)).body)
+        self._account = self._post_signed(self._get_endpoint("newAccount"), {"termsOfServiceAgreed": True}).location
 
     @property
     def caa_record(self) -> str:
@@ -65,8 +137,8 @@ class AcmeClient:
 
     def request_certificate(
         self, name: str, key: CertificateKey, prove: Callable[[str], None], replaces: str = ""
-    ) -> str:
-        """Request a certificate for the host name `name`, and return its chain in PEM.
+    ) -> bytes:
+        """Request a certificate for the host name `name`, and return its chain in PEM, unchecked.
 
         prove: called with the key authorization of a TLS-ALPN-01 challenge. From then on, the web server has to present
             it to connections that use `acme-tls/1`.
@@ -75,27 +147,25 @@ class AcmeClient:
         thumbprint = _encode_base64(
             sha256(json.dumps(self._jwk, separators=(",", ":"), sort_keys=True).encode()).digest()
         )
-        order, order_url = self._place_order(name, replaces)
-        for url in _parse_object(order).get("authorizations", []):
-            authorization = _parse_object(self._post_signed(url)[0])
-            if authorization.get("status") == "valid":
+        placed = self._place_order(name, replaces)
+        order = placed.read_resource()
+        for url in order.authorizations or ():
+            authorization = self._post_signed(url).read_resource()
+            if authorization.status == "valid":
                 continue
-            challenge = next(
-                (item for item in authorization.get("challenges", []) if item.get("type") == "tls-alpn-01"), None
-            )
+            challenge = next((item for item in authorization.challenges or () if item.type == "tls-alpn-01"), None)
             if challenge is None:
                 raise Refused("certificate", "the authority does not accept the kind of proof that a hall can give")
-            prove(f"{challenge['token']}.{thumbprint}")
-            self._post_signed(challenge["url"], {})
-            self._wait_until_valid(url)
+            prove(f"{challenge.token}.{thumbprint}")
+            self._wait_until_valid(url, self._post_signed(challenge.url, {}))
         request = x509.CertificateSigningRequestBuilder().subject_name(x509.Name([]))
         request = request.add_extension(x509.SubjectAlternativeName([x509.DNSName(name)]), critical=False)
         der = request.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.DER)
-        self._post_signed(_parse_object(order)["finalize"], {"csr": _encode_base64(der)})
-        return self._post_signed(self._wait_until_valid(order_url)["certificate"])[0].decode()
+        finalized = self._post_signed(order.finalize, {"csr": _encode_base64(der)})
+        return self._post_signed(self._wait_until_valid(placed.location, finalized).certificate or "").body
 
-    def _place_order(self, name: str, replaces: str) -> tuple[bytes, str]:
-        """Order a certificate, and return the order and its URL.
+    def _place_order(self, name: str, replaces: str) -> _Response:
+        """Order a certificate.
 
         An order that names the certificate that it replaces is exempt from rate limits. The authority refuses such an
         order if that certificate has another account or name, or was replaced before. An ordinary order follows then.
@@ -105,27 +175,35 @@ class AcmeClient:
         if replaces and "renewalInfo" in self._directory:
             try:
                 return self._post_signed(url, {**order, "replaces": replaces})
-            except Refused as refused:
+            except AuthorityRefusal as refused:
+                if refused.is_temporary:
+                    raise
                 log.info("The authority does not accept the order as a renewal: %s", refused.message)
         return self._post_signed(url, order)
 
-    def _wait_until_valid(self, url: str) -> dict[str, Any]:
+    def _wait_until_valid(self, url: str, response: _Response) -> _Resource:
         """Poll the ACME order or authorization at `url` until it is valid, and return it.
 
-        Raises `Refused` if it becomes invalid, or if the authority takes too long.
+        Each poll waits for the `Retry-After` of the response before it (RFC 8555, 7.4 and 7.5.1), but not beyond the
+        time limit. Raises `Refused` if it becomes invalid, or if the authority takes too long.
+
+        response: the response to the request that has started the authority's work.
         """
-        delay = 0.25
         deadline = time.monotonic() + _DECISION_SECONDS
-        while time.monotonic() < deadline:
-            resource = _parse_object(self._post_signed(url)[0])
-            if resource.get("status") == "valid":
+        pause = 0.0 if response.read_resource().status in ("valid", "invalid") else response.pause
+        delay = 0.25
+        while (remaining := deadline - time.monotonic()) > 0:
+            time.sleep(min(pause, remaining))
+            response = self._post_signed(url)
+            resource = response.read_resource()
+            if resource.status == "valid":
                 return resource
-            if resource.get("status") == "invalid":
-                errors = [item["error"] for item in (resource, *resource.get("challenges", [])) if item.get("error")]
-                raise _build_refusal(*errors)
-            time.sleep(delay)
+            if resource.status == "invalid":
+                errors = [resource.error, *(challenge.error for challenge in resource.challenges or ())]
+                raise AuthorityRefusal(*filter(None, errors))
+            pause = response.pause or delay
             delay = min(2.0, 2 * delay)
-        raise Refused("certificate", "the authority took too long")
+        raise AuthorityRefusal(_Problem(detail="the authority took too long"), pause=response.pause)
 
     def _get_endpoint(self, name: str) -> str:
         url = self._directory.get(name)
@@ -133,69 +211,73 @@ class AcmeClient:
             raise Refused("certificate", "there is no authority at this address")
         return url
 
-    def _post_signed(self, url: str, payload: Any = None) -> tuple[bytes, str]:
-        """Send a request signed by the account's key. Return the response body and its `Location` header.
+    def _post_signed(self, url: str, payload: Any = None) -> _Response:
+        """Send a request signed by the account's key.
 
         payload: the data to send as JSON, or None to only read the object at `url`.
         """
-        for _ in range(5):  # An authority may ask for a fresh nonce several times in a row.
-            if not self._nonce:
-                self._send(urllib.request.Request(self._get_endpoint("newNonce"), method="HEAD"))
-            identity = {"kid": self._account} if self._account else {"jwk": self._jwk}
-            header = _encode_base64(json.dumps({"alg": "ES256", "nonce": self._nonce, "url": url, **identity}).encode())
-            body = "" if payload is None else _encode_base64(json.dumps(payload).encode())
-            r, s = decode_dss_signature(self._key.sign(f"{header}.{body}".encode(), ec.ECDSA(hashes.SHA256())))
-            signed = {
-                "protected": header,
-                "payload": body,
-                "signature": _encode_base64(r.to_bytes(32) + s.to_bytes(32)),
-            }
-            data = json.dumps(signed).encode()
-            self._nonce = ""
-            try:
-                return self._send(urllib.request.Request(url, data, {"Content-Type": "application/jose+json"}))
-            except _AcmeProblem as problem:
-                if not str(problem.said.get("type", "")).endswith(":badNonce"):
-                    raise _build_refusal(problem.said) from problem
-        raise Refused("certificate", "the authority is busy")
+        return _repeat_if_asked(lambda: self._send("POST", url, self._sign(url, payload)))
 
-    def _send(self, request: urllib.request.Request) -> tuple[bytes, str]:
-        request.add_header("User-Agent", "folkmoot")
+    def _sign(self, url: str, payload: Any) -> bytes:
+        """Return the body of a signed request, which uses up a nonce."""
+        if not self._nonce:
+            self._send("HEAD", self._get_endpoint("newNonce"))
+        identity = {"kid": self._account} if self._account else {"jwk": self._jwk}
+        header = _encode_base64(json.dumps({"alg": "ES256", "nonce": self._nonce, "url": url, **identity}).encode())
+        self._nonce = ""
+        body = "" if payload is None else _encode_base64(json.dumps(payload).encode())
+        r, s = decode_dss_signature(self._key.sign(f"{header}.{body}".encode(), ec.ECDSA(hashes.SHA256())))
+        signature = _encode_base64(r.to_bytes(32) + s.to_bytes(32))
+        return json.dumps({"protected": header, "payload": body, "signature": signature}).encode()
+
+    def _send(self, method: str, url: str, data: bytes | None = None) -> _Response:
+        if not url.startswith(("https://", "http://")):
+            raise Refused("certificate", _INVALID_ANSWER)
+        headers = {"User-Agent": "folkmoot"}
+        if data is not None:
+            headers["Content-Type"] = "application/jose+json"
         try:
-            with urllib.request.urlopen(
-                request, timeout=_TIMEOUT_SECONDS, context=create_verifying_context()
-            ) as response:
-                self._nonce = response.headers.get("Replay-Nonce", "")
-                return response.read(), response.headers.get("Location", "")
-        except urllib.error.HTTPError as error:
-            with error:
-                self._nonce = error.headers.get("Replay-Nonce", "")
-                raise _AcmeProblem(_parse_object(error.read())) from error
+            with _open(urllib.request.Request(url, data, headers, method=method)) as response:
+                body = response.read()
         except (OSError, http.client.HTTPException, ValueError) as error:
             raise Refused("certificate", f"the authority cannot be reached ({error})") from error
+        self._nonce = response.headers.get("Replay-Nonce", "")
+        self.time = parse_http_date(response.headers.get("Date", "")) or time.time()
+        pause = parse_retry_after(response.headers.get("Retry-After", ""), self.time)
+        if isinstance(response, urllib.error.HTTPError):
+            raise AuthorityRefusal(_parse_problem(body), status=response.code, pause=pause)
+        return _Response(body, response.headers.get("Location", ""), pause)
 
 
-class _AcmeProblem(Exception):
-    """A problem document that an authority sent with an error (RFC 7807)."""
+def _open(request: urllib.request.Request) -> http.client.HTTPResponse | urllib.error.HTTPError:
+    """Send a request, and return its response whatever the status."""
+    try:
+        response: http.client.HTTPResponse = urllib.request.urlopen(
+            request, timeout=_TIMEOUT_SECONDS, context=create_verifying_context()
+        )
+    except urllib.error.HTTPError as error:
+        return error
+    return response
 
-    def __init__(self, document: dict[str, Any]) -> None:
-        super().__init__(document)
-        self.said = document
+
+def _repeat_if_asked(send: Callable[[], _Response]) -> _Response:
+    """Send a request, and again if the authority asks for a fresh nonce (RFC 8555, 6.5) or a short pause."""
+    for _ in range(_MAX_REPEATS):
+        try:
+            return send()
+        except AuthorityRefusal as refused:
+            if refused.pause > _MAX_SHORT_PAUSE_SECONDS or not (refused.pause or refused.is_bad_nonce):
+                raise
+            time.sleep(refused.pause)
+    return send()
 
 
-def _build_refusal(*problems: dict[str, Any]) -> Refused:
-    """Convert a certificate authority's ACME problem documents, with their subproblems, to one `Refused` error.
-
-    Its `rule` (error code) is `caa` if a CAA record forbids the certificate (RFC 8555, 6.7), otherwise `certificate`.
-    """
-    parts = [
-        part
-        for problem in problems
-        for part in (problem, *(sub for sub in problem.get("subproblems", []) if isinstance(sub, dict)))
-    ]
-    details = "; ".join(str(part["detail"]).rstrip(".") for part in parts if part.get("detail"))
-    is_caa = any(str(part.get("type", "")).endswith(":caa") for part in parts)
-    return Refused("caa" if is_caa else "certificate", details or "the authority refused")
+def _parse_problem(data: bytes) -> _Problem:
+    """Return the problem in the body of an error. It is empty if the body is something else, such as a web page."""
+    try:
+        return msgspec.json.decode(data, type=_Problem)
+    except (msgspec.MsgspecError, UnicodeDecodeError):
+        return _Problem()
 
 
 def _parse_object(data: bytes) -> dict[str, Any]:

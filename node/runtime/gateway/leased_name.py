@@ -124,7 +124,7 @@ class LeasedName:
             except Refused as refused:
                 log.warning("%s", refused.message)
                 # Halls that failed at the same time must not all retry at the same time. The retry delay that is
-                # saved on disk adds an hour.
+                # saved on disk adds at least an hour.
                 with trio.move_on_after(HOUR_SECONDS * random()):
                     await ensured.wait()
 
@@ -210,7 +210,7 @@ class LeasedName:
         self._challenge_context = context
 
     def _update_renewal_time(self) -> None:
-        """Ask the certificate authority, at most once a day, whether to renew the certificate earlier than usual."""
+        """Ask the certificate authority, as often as it wants, whether to renew the certificate earlier than usual."""
         from node.runtime.gateway.renewal_info import update_renewal_time
         from node.runtime.gateway.tls_certificate import is_certifiable
 

@@ -21,12 +21,15 @@ import msgspec
 from cryptography import x509
 
 from node.support import private_files
+from node.support.http_times import parse_retry_after
 from node.support.tls import create_verifying_context
-from protocol.time_units import DAY_SECONDS
+from protocol.time_units import DAY_SECONDS, HOUR_SECONDS
 
 log: Final = logging.getLogger("folkmoot.gate")
 _RENEWAL_FILE: Final = "renewal.json"
-_ASK_INTERVAL: Final = float(DAY_SECONDS)
+_MIN_PAUSE_SECONDS: Final = 60.0
+_DEFAULT_PAUSE_SECONDS: Final = 6.0 * HOUR_SECONDS
+"""The time between two requests after an error, or if the authority names none (RFC 9773, 4.3.3)."""
 _TIMEOUT_SECONDS: Final = 30.0
 
 
@@ -36,11 +39,13 @@ class _RenewalInfo(msgspec.Struct):
     certificate: the certificate's id.
     asked: when the authority was last asked (s since 1970).
     at: when to renew (s since 1970), or 0 if the authority requests no time.
+    pause: the seconds after `asked` at which the authority is asked again.
     """
 
     certificate: str
     asked: float
     at: float = 0.0
+    pause: float = _DEFAULT_PAUSE_SECONDS
 
 
 def get_requested_renewal(folder: Path, certificate: x509.Certificate) -> float:
@@ -55,7 +60,8 @@ def get_requested_renewal(folder: Path, certificate: x509.Certificate) -> float:
 def update_renewal_time(folder: Path, directory: str, now: float | None = None) -> None:
     """Ask the certificate authority when to renew the TLS certificate in `folder`, and store the answer there.
 
-    The authority is asked at most once a day.
+    The authority is asked again after the time in its `Retry-After`, from a minute to a day, and never about a
+    certificate that has expired (RFC 9773, 4.3).
 
     directory: the URL of its ACME directory.
     """
@@ -63,24 +69,38 @@ def update_renewal_time(folder: Path, directory: str, now: float | None = None) 
     if (certificate := load_certificate(folder)) is None:
         return
     certificate_id = get_certificate_id(certificate)
-    previous = _load_renewal_info(folder)
-    if not certificate_id or (
-        previous is not None and previous.certificate == certificate_id and abs(now - previous.asked) < _ASK_INTERVAL
-    ):
+    if not certificate_id or certificate.not_valid_after_utc.timestamp() < now:
         return
-    info = _RenewalInfo(
-        certificate_id, now, previous.at if previous is not None and previous.certificate == certificate_id else 0.0
-    )
+    info = _RenewalInfo(certificate_id, now)
+    previous = _load_renewal_info(folder)
+    if previous is not None and previous.certificate == certificate_id:
+        if abs(now - previous.asked) < previous.pause:
+            return
+        info.at = previous.at
     try:
-        url = _fetch_json(directory).get("renewalInfo")
+        url = _fetch_json(directory)[0].get("renewalInfo")
         if isinstance(url, str):
-            window = _fetch_json(f"{url.rstrip('/')}/{certificate_id}")["suggestedWindow"]
-            start, end = (datetime.fromisoformat(window[key]).timestamp() for key in ("start", "end"))
+            answer, retry_after = _fetch_json(f"{url.rstrip('/')}/{certificate_id}")
+            start, end = (
+                datetime.fromisoformat(answer["suggestedWindow"][key]).timestamp() for key in ("start", "end")
+            )
+            if end <= start:
+                raise ValueError("the authority sent an empty window")
             if not start <= info.at <= end:
                 info.at = uniform(start, end)  # This spreads the halls' renewals over the window.
+            info.pause = _choose_pause(retry_after, now)
     except (OSError, HTTPException, ValueError, KeyError, TypeError) as error:
         log.info("The authority could not be asked whether its certificate is still valid: %s", error)
+        if isinstance(error, urllib.error.HTTPError):
+            info.pause = _choose_pause(error.headers.get("Retry-After", ""), now)
+            error.close()
     private_files.write(folder / _RENEWAL_FILE, msgspec.json.encode(info))
+
+
+def _choose_pause(retry_after: str, now: float) -> float:
+    """Return the seconds until the next request, given the header `Retry-After` of the last response."""
+    seconds = parse_retry_after(retry_after, now) or _DEFAULT_PAUSE_SECONDS
+    return min(max(seconds, _MIN_PAUSE_SECONDS), DAY_SECONDS)
 
 
 def _load_renewal_info(folder: Path) -> _RenewalInfo | None:
@@ -108,13 +128,14 @@ def get_certificate_id(certificate: x509.Certificate) -> str:
     )
 
 
-def _fetch_json(url: str) -> dict[str, Any]:
+def _fetch_json(url: str) -> tuple[dict[str, Any], str]:
+    """Return the JSON object at `url`, and the header `Retry-After` of the response."""
     request = urllib.request.Request(url, headers={"User-Agent": "folkmoot"})
     with urllib.request.urlopen(request, timeout=_TIMEOUT_SECONDS, context=create_verifying_context()) as response:
         value = json.loads(response.read())
     if not isinstance(value, dict):
         raise ValueError("the authority sent an invalid answer")
-    return value
+    return value, response.headers.get("Retry-After", "")
 
 
 def is_renewal_requested(folder: Path, directory: str) -> bool:

@@ -23,7 +23,8 @@ from cryptography.x509.oid import NameOID
 
 from node.errors import Refused
 from node.runtime.gateway.acme_account import AcmeAccount
-from node.runtime.gateway.acme_client import AcmeClient, CertificateKey
+from node.runtime.gateway.acme_client import AcmeClient, AuthorityRefusal, CertificateKey
+from node.runtime.gateway.certificate_chain import check_chain
 from node.runtime.gateway.renewal_info import get_certificate_id, get_requested_renewal, load_certificate
 from node.runtime.gateway.tls_client_hello import ACME_PROTOCOL
 from node.support import private_files
@@ -52,10 +53,14 @@ class _RequestLog(msgspec.Struct):
 
     asked: the times of the requests in the last week (s since 1970).
     came: the times at which certificates were issued.
+    failures: the number of requests in a row that have brought no usable certificate.
+    paused_until: the time before which the authority does not want to be asked again.
     """
 
     asked: list[float] = []
     came: list[float] = []
+    failures: int = 0
+    paused_until: float = 0.0
 
 
 def find_renewal_time(folder: Path, name: str) -> float:
@@ -90,19 +95,20 @@ def get_expiry_time(folder: Path) -> float:
 def get_wait_seconds(folder: Path, name: str, *, by_hand: bool = False, now: float | None = None) -> float:
     """Return how many seconds to wait before the authority may be asked for a certificate for `name`. 0 means now.
 
-    by_hand: whether a person is waiting for the certificate. Otherwise there is a pause of an hour after each failure.
+    by_hand: whether a person is waiting for the certificate. Otherwise a failure is followed by a pause of an hour,
+        which doubles up to a day, since authorities block a name whose validation fails too often in a row.
     now: s since 1970, or None for the current time.
     """
     now = time.time() if now is None else now
     requests = _load_request_log(folder, now)
     usable = find_renewal_time(folder, name) > 0
-    until = [now]
+    until = [now, requests.paused_until]
     if usable and requests.came:
         until.append(requests.came[-1] + _RENEWAL_PAUSE_SECONDS)
     if len(requests.came) >= _MAX_CERTIFICATES_PER_WEEK:
         until.append(requests.came[-_MAX_CERTIFICATES_PER_WEEK] + _WEEK)
-    if not by_hand and requests.asked and requests.asked[-1:] != requests.came[-1:]:
-        until.append(requests.asked[-1] + HOUR_SECONDS)
+    if not by_hand and requests.asked and requests.failures:
+        until.append(requests.asked[-1] + min(HOUR_SECONDS * 2 ** (requests.failures - 1), DAY_SECONDS))
     if len(requests.asked) >= _MAX_REQUESTS_PER_HOUR:
         until.append(requests.asked[-_MAX_REQUESTS_PER_HOUR] + HOUR_SECONDS)
     return max(until) - now
@@ -118,7 +124,8 @@ def obtain_certificate(
     """Request a certificate for the host name `name`, and store it in `folder`.
 
     The certificate's key stays the same, so that others can verify that no one else answers for the name. Raises
-    `Refused` with the reason if no certificate is issued, with the rule `caa` if a CAA record forbids it.
+    `Refused` with the reason if no usable certificate is issued, with the rule `caa` if a CAA record forbids it. The
+    stored certificate then stays.
 
     set_challenge: called with the TLS context that answers the authority's challenge, and with None afterwards.
     """
@@ -134,6 +141,7 @@ def obtain_certificate(
         private_files.write(reserve, bytes(_RESERVED_BYTES))
         requests = _load_request_log(folder, now)
         requests.asked.append(now)
+        requests.failures += 1  # A request that is interrupted has failed too.
         _save_request_log(folder, requests)
         try:
             authority = AcmeClient(account.directory, account.derive_key())
@@ -145,13 +153,18 @@ def obtain_certificate(
                 lambda proof: set_challenge(_build_challenge_context(name, proof)),
                 replaces="" if previous is None else get_certificate_id(previous),
             )
+            requests.came.append(now)  # An unusable certificate counts towards the authority's limits too.
+            check_chain(chain, name, key, authority.time, folder / "certificate.pem")
+            requests.failures = 0
         except Refused as refused:
+            if isinstance(refused, AuthorityRefusal) and refused.pause:
+                requests.paused_until = now + min(refused.pause, _WEEK)
             message = f"There is no certificate for {name} yet. The authority's reason: {refused.message}."
             raise Refused(refused.rule, message) from refused
-        requests.came.append(now)
-        reserve.unlink()
-        _save_request_log(folder, requests)
-        private_files.write(folder / "certificate.pem", chain.encode())
+        finally:
+            reserve.unlink()
+            _save_request_log(folder, requests)
+        private_files.write(folder / "certificate.pem", chain)
     except OSError as error:
         raise Refused(
             "certificate",
@@ -199,7 +212,10 @@ def _load_request_log(folder: Path, now: float) -> _RequestLog:
     except (OSError, msgspec.MsgspecError):
         return _RequestLog()
     recent = _RequestLog(
-        *([min(at, now) for at in times if at > now - _WEEK] for times in (requests.asked, requests.came))
+        asked=[min(at, now) for at in requests.asked if at > now - _WEEK],
+        came=[min(at, now) for at in requests.came if at > now - _WEEK],
+        failures=requests.failures,
+        paused_until=min(requests.paused_until, now + _WEEK),
     )
     if recent != requests:
         _save_request_log(folder, recent)

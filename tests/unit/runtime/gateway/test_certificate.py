@@ -97,7 +97,8 @@ def test_restarts_after_a_failure_stay_within_the_hourly_request_limit(tmp_path:
             except Refused:  # nothing listens on that port
                 asked += 1
     assert asked == 4, "authorities take five failures an hour"
-    assert get_wait_seconds(tmp_path, NAME, now=now + 3 * 3600) == 0
+    assert get_wait_seconds(tmp_path, NAME, by_hand=True, now=now + 3 * 3600) == 0
+    assert get_wait_seconds(tmp_path, NAME, now=now + 9 * 3600) == 0
 
 
 def test_certificate_for_another_name_is_replaced(place: tuple[Path, str], tmp_path: Path) -> None:

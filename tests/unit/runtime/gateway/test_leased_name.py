@@ -113,7 +113,7 @@ def test_revoked_certificate_is_due_at_once(ours: FakeAuthority, tmp_path: Path)
     assert find_renewal_time(folder, NAME) == usual, "later than usual is too late where the hall is seldom on"
     suggest_window(-2, -1)
     update_renewal_time(folder, f"{ours.url}/dir", now + DAY + 3600)
-    assert find_renewal_time(folder, NAME) == usual, "it is asked once a day"
+    assert find_renewal_time(folder, NAME) == usual, "it is not asked again within six hours"
     update_renewal_time(folder, f"{ours.url}/dir", now + 2 * DAY)
     assert now - 2 * DAY < find_renewal_time(folder, NAME) < now - DAY
     create_certificate(tmp_path / "new", NAME)
