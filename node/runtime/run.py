@@ -60,7 +60,7 @@ from node.support.gc_pause import paused_gc
 from node.support.isolated_tasks import IsolatedNursery, flatten_exceptions
 from node.support.program_copy import begin_copy
 from node.support.system import accept_stop_requests, list_stop_signals, raise_open_file_limit, read_wall_clock
-from node.support.systemd_notify import READ_PROGRESS, is_system_service, notify_systemd
+from node.support.systemd_notify import READ_PROGRESS, extend_start_timeout, is_system_service, notify_systemd
 
 if TYPE_CHECKING:
     from trio_typing import TaskStatus
@@ -402,8 +402,10 @@ async def serve(
 
 
 def _publish_progress(config: Config, progress: StartProgress) -> None:
-    """Pass the progress of a start on to commands, and to the page that browsers see meanwhile."""
+    """Pass the progress of a start on to commands, to systemd, and to the page that browsers see meanwhile."""
     write_start_progress(config, progress)
+    if progress.checked:
+        extend_start_timeout()
     READ_PROGRESS.percent = progress.percent if progress.total > _MIN_OPERATIONS_FOR_PAGE else None
 
 

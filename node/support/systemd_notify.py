@@ -14,6 +14,8 @@ HALL_PORT: Final = 4749
 
 If it is in use, the node chooses a free one.
 """
+START_TIMEOUT_MINUTES: Final = 10
+"""How long systemd waits for a starting node that reports no progress."""
 _FIRST_LISTEN_FD: Final = 3
 log: Final = logging.getLogger("folkmoot")
 
@@ -49,6 +51,11 @@ def notify_systemd(state: bytes) -> None:
                 sock.sendto(state, f"\0{address[1:]}" if address.startswith("@") else address)
             except OSError as error:
                 log.warning("systemd could not be notified (%s): %s", state.decode(), error)
+
+
+def extend_start_timeout() -> None:
+    """Make systemd wait for the start from now on, as long as it does at first."""
+    notify_systemd(b"EXTEND_TIMEOUT_USEC=%d" % (START_TIMEOUT_MINUTES * 60_000_000))
 
 
 def list_inherited_sockets(port: int) -> list[socket.socket]:

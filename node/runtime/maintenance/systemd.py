@@ -20,7 +20,7 @@ from typing import Final
 from node.errors import Refused
 from node.support import private_files
 from node.support.system import get_user, sync_file
-from node.support.systemd_notify import HALL_PORT
+from node.support.systemd_notify import HALL_PORT, START_TIMEOUT_MINUTES
 from node.support.user_paths import expand_path
 
 UNIT_NAME: Final = "folkmoot.service"
@@ -113,7 +113,7 @@ class Unit:
             "Restart=on-failure",
             "RestartSec=10",
             "OOMPolicy=continue",  # Otherwise systemd stops the node when Linux kills a process that reads an upload.
-            "TimeoutStartSec=10min",
+            f"TimeoutStartSec={START_TIMEOUT_MINUTES}min",
             _COMMON_RESTRICTIONS.rstrip(),
         ]
         if is_system:

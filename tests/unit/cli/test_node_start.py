@@ -2,6 +2,7 @@
 
 import os
 import pty
+import socket
 import subprocess
 import sys
 import time
@@ -154,3 +155,19 @@ def test_stopping_does_not_give_up_while_a_start_advances(tmp_path, monkeypatch)
         )
         stop(config)
         assert connection.process_of(config) is None
+
+
+@pytest.mark.slow
+def test_systemd_is_asked_for_more_time_whenever_the_check_advances(tmp_path, monkeypatch):
+    home = Home(tmp_path / "home")
+    world = World()
+    write_comments(world, world.council.id, 1000 - len(world.said))
+    give_keys(home.config, NodeKeys(bytes(range(32)), bytes(range(32, 64))))
+    with closing(Store(home.config.database_path)) as store:
+        trio.run(CouncilService(store, lambda: 0, bytes(32)).submit, [envelope.encode() for envelope in world.said])
+    monkeypatch.setenv("NOTIFY_SOCKET", str(tmp_path / "notify"))
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
+        systemd.bind(str(tmp_path / "notify"))
+        systemd.setblocking(False)
+        with run_in_thread(home.path):
+            assert [systemd.recv(100), systemd.recv(100)] == [b"EXTEND_TIMEOUT_USEC=600000000"] * 2
