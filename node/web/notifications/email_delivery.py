@@ -16,7 +16,7 @@ from email.policy import EmailPolicy
 from email.utils import formatdate, make_msgid
 from pathlib import Path
 from typing import Any, Final
-from urllib.parse import unquote, urlsplit
+from urllib.parse import quote, unquote, urlsplit
 
 import msgspec
 import trio
@@ -27,6 +27,8 @@ from node.support.host_names import encode_host
 from node.support.tls import create_verifying_context
 from node.web.json_file import JsonFile
 from node.web.notifications.alert_state import AlertProgress, AlertSettings
+from node.web.notifications.mail_login import log_in
+from node.web.notifications.mail_replies import find_cause
 from protocol.time_units import DAY_SECONDS
 
 log: Final = logging.getLogger("folkmoot.hall")
@@ -37,8 +39,6 @@ _ADDRESS: Final = re.compile(r"[\w.!#$%&'*+/=?^`{|}~-]+@[a-z0-9-]+(?:\.[a-z0-9-]
 _TIMEOUT_SECONDS: Final = 30.0
 _LOCAL_HOSTS: Final = ("localhost", "127.0.0.1", "::1")
 _PAUSE_SECONDS: Final = 3600.0
-_AUTH_METHODS: Final = ("PLAIN", "LOGIN", "CRAM-MD5")
-"""Ways to send a name and a password. Only one of them is tried, since servers treat each failed one as an attack."""
 _RETRY_SECONDS: Final = 1800
 """The time in seconds after which an email is sent again if it was refused temporarily (RFC 5321, 4.5.4.1)."""
 _MAX_REFUSED_MAILS: Final = 3
@@ -224,7 +224,7 @@ class MailServer:
     """
 
     def __init__(self, address: str, sender: str, clock: Callable[[], float] = time.monotonic) -> None:
-        parts = urlsplit(address)
+        parts = urlsplit(quote(address, safe=":/@%"))  # A password may contain "#", "?" or brackets.
         self._parts = parts
         self._host = parts.hostname or ""
         self._steady = clock
@@ -233,7 +233,7 @@ class MailServer:
         self._send_lock = trio.Lock()
         self.sender: Final = sender
         self.error = ""
-        """Why the server accepts no email at all, in its own words. Empty while it does."""
+        """The server's last refusal that the administrator has to look into. Empty once it has accepted an email."""
 
     @property
     def is_paused(self) -> bool:
@@ -258,24 +258,32 @@ class MailServer:
             try:
                 await trio.to_thread.run_sync(self._send, message)
             except (smtplib.SMTPRecipientsRefused, smtplib.SMTPDataError) as error:
-                code, reason = _get_server_reply(error)
-                log.warning("The mail server did not accept an email to one address: %s", error)
-                # Codes 5.7.x mean that the sender is blocked, not that the mailbox is unknown (RFC 3463, 3.8).
-                is_unknown = isinstance(error, smtplib.SMTPRecipientsRefused) and not reason.startswith(b"5.7.")
-                raise UndeliveredMail(code >= 500, code >= 500 and is_unknown) from error
-            except (OSError, smtplib.SMTPException) as error:
+                raise self._record_refusal(error) from error
+            except (OSError, smtplib.SMTPException, ValueError) as error:  # `ValueError`: an impossible port or host
                 self._pause_seconds = min(max(_PAUSE_SECONDS, 2 * self._pause_seconds), DAY_SECONDS)
                 self._paused_until = self._steady() + self._pause_seconds
                 self.error = _describe_smtp_error(error)
                 log.warning(
                     "The mail server does not accept email (%s). Check mail_server and mail_from in settings.toml, and restart the node. "
                     "Otherwise, the next attempt is in %d hours.",
-                    error,
+                    self.error,
                     self._pause_seconds / 3600,
                 )
                 raise Refused("mail-server", "The mail server does not accept this email.") from error
             self._pause_seconds = 0.0
             self.error = ""
+
+    def _record_refusal(self, error: smtplib.SMTPRecipientsRefused | smtplib.SMTPDataError) -> UndeliveredMail:
+        """Log that one email was refused, report it if the cause may be here, and return the error to raise."""
+        code, reply = _get_server_reply(error)
+        text = reply.decode(errors="replace")
+        log.warning("The mail server did not accept an email to one address: %s", error)
+        cause = find_cause(text, self.sender)
+        is_permanent = code >= 500
+        if cause == "sender" or (cause == "unclear" and is_permanent):
+            self.error = f"{code} {text}"
+        is_unknown = cause == "unknown mailbox" and isinstance(error, smtplib.SMTPRecipientsRefused)
+        return UndeliveredMail(is_permanent, is_permanent and is_unknown)
 
     def _send(self, message: EmailMessage) -> None:
         parts = self._parts
@@ -290,10 +298,7 @@ class MailServer:
             if parts.scheme == "smtp" and self._host not in _LOCAL_HOSTS:
                 server.starttls(context=context)
             if parts.username:
-                server.ehlo_or_helo_if_needed()
-                offered = server.esmtp_features.get("auth", "").upper().split()
-                server.esmtp_features["auth"] = next((method for method in _AUTH_METHODS if method in offered), "")
-                server.login(unquote(parts.username), unquote(parts.password or ""))
+                log_in(server, unquote(parts.username), unquote(parts.password or ""))
             server.send_message(message)
         finally:
             # The email was accepted or refused by now, whatever the server answers to QUIT.
@@ -302,7 +307,7 @@ class MailServer:
             server.close()
 
 
-def _describe_smtp_error(error: OSError | smtplib.SMTPException) -> str:
+def _describe_smtp_error(error: Exception) -> str:
     if isinstance(error, smtplib.SMTPResponseException):
         reply = error.smtp_error
         return f"{error.smtp_code} {reply.decode(errors='replace') if isinstance(reply, bytes) else reply}"
@@ -320,10 +325,13 @@ def _get_server_reply(error: smtplib.SMTPRecipientsRefused | smtplib.SMTPDataErr
 class _HeaderPolicy(EmailPolicy):
     """Encodes subjects with non-ASCII characters as RFC 2047 requires.
 
-    Python's own encoding leaves out the space between two parts, or removes one from the text.
+    Python's own encoding leaves out the space between two parts, or removes one from the text. It would also
+    encode a long address for unsubscribing, which mail programs then ignore.
     """
 
     def fold(self, name: str, value: Any) -> str:
+        if name == "List-Unsubscribe":
+            return f"{name}: {value}{self.linesep}"
         return (
             super().fold(name, value) if str(value).isascii() or name != "Subject" else self._encode_header(name, value)
         )
