@@ -112,7 +112,7 @@ REFUSAL_MESSAGES: Final = {
         "This token would stop working within hours. Enter the name and the password of the account instead."
     ),
     "chat-matrix-login": gettext_noop(
-        "This server does not let us sign in with a password. Check the homeserver’s address, or ask its administrator for an access token that does not expire."
+        "This server does not let us sign in with a password, or stay signed in. Check the homeserver’s address, or ask its administrator for an access token that does not expire."
     ),
     "chat-matrix-room": gettext_noop("Check the address of the room, which begins with # or !."),
     "chat-often": gettext_noop("You have tried this too often today. Try again tomorrow."),

@@ -53,6 +53,7 @@ class ChatRequest(NamedTuple):
     origin: `https://HOST`.
     path: with the query.
     body: sent as JSON.
+    secret: the token or password in the request. An error that quotes it would reach logs and pages, so it is hidden.
     """
 
     method: str
@@ -60,6 +61,7 @@ class ChatRequest(NamedTuple):
     path: str
     body: Mapping[str, Any]
     headers: Mapping[str, str] = {}
+    secret: str = ""
 
 
 class DeliveryUnconfirmed(Exception):
@@ -166,4 +168,7 @@ def _send_request(connection: http.client.HTTPConnection, request: ChatRequest) 
             body = response.read(_MAX_RESPONSE_BYTES)
         except (OSError, http.client.HTTPException) as error:
             raise DeliveryUnconfirmed from error
+        if request.secret and response.status >= 300:
+            for secret in (request.secret, json.dumps(request.secret)[1:-1]):
+                body = body.replace(secret.encode(errors="replace"), b"***")
         return ChatResponse(response.status, {name.lower(): value for name, value in response.getheaders()}, body)

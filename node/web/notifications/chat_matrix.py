@@ -1,7 +1,7 @@
 """Sign in to an account on Matrix, join a room with it, and sign out again.
 
 The token that an app such as Element shows expires within hours on servers that use OAuth 2.0. One from `/login` lasts,
-unless a refresh token is requested with it (https://spec.matrix.org/latest/client-server-api/#post_matrixclientv3login).
+unless the answer has `expires_in_ms` (https://spec.matrix.org/latest/client-server-api/#post_matrixclientv3login).
 """
 
 import logging
@@ -15,6 +15,7 @@ from msgspec.structs import replace
 from node.errors import Refused
 from node.web.notifications.chat_connection import ChatConnector, ChatRequest, DeliveryUnconfirmed, parse_origin
 from node.web.notifications.chat_services import MATRIX_API, ChatAddress, ChatRefusal, build_matrix_request, clean_name
+from protocol.time_units import DAY_MS
 
 log: Final = logging.getLogger("folkmoot.hall")
 _ROOM: Final = re.compile(r"[#!][^\s/?#]{1,250}")
@@ -22,6 +23,8 @@ _TOKEN: Final = re.compile(r"[\x21-\x7e]{1,1000}")
 _SHORT_LIVED_PREFIX: Final = "mat_"
 """The beginning of the tokens that Matrix Authentication Service gives to apps."""
 _SIGN_OUT_SECONDS: Final = 10.0
+_MIN_SESSION_MS: Final = 365 * DAY_MS
+"""The shortest session that is accepted. The password is not stored, so the hall cannot start another."""
 
 
 def parse_room(server: str, room: str, connector: ChatConnector) -> ChatAddress:
@@ -45,7 +48,9 @@ def add_token(room: ChatAddress, token: str) -> ChatAddress:
 
 
 async def sign_in(room: ChatAddress, user: str, password: str, connector: ChatConnector) -> ChatAddress:
-    """Start a session of an account, and return `room` with its token. Raise `Refused` if the server refuses.
+    """Start a session of an account, and return `room` with its token.
+
+    Raise `Refused` if the server refuses, or would end the session within a year.
 
     user: the account's name, with or without `@` and its server.
     """
@@ -56,7 +61,7 @@ async def sign_in(room: ChatAddress, user: str, password: str, connector: ChatCo
         "password": password,
         "initial_device_display_name": "Folkmoot",
     }
-    response = await connector.send(ChatRequest("POST", room.origin, f"{MATRIX_API}/login", body))
+    response = await connector.send(ChatRequest("POST", room.origin, f"{MATRIX_API}/login", body, secret=password))
     token = response.read_json().get("access_token")
     if response.status != 200 or not isinstance(token, str) or not _TOKEN.fullmatch(token):
         rules = {
@@ -66,7 +71,12 @@ async def sign_in(room: ChatAddress, user: str, password: str, connector: ChatCo
             404: "chat-matrix-login",
         }
         raise Refused(rules.get(response.status, "chat-unreachable"), ChatRefusal(response).message)
-    return replace(room, token=token, is_own_session=True)
+    room = replace(room, token=token, is_own_session=True)
+    lifetime = response.read_json().get("expires_in_ms")
+    if isinstance(lifetime, int | float) and lifetime < _MIN_SESSION_MS:
+        await sign_out(room, connector)
+        raise Refused("chat-matrix-login", "This server ends a session too soon.")
+    return room
 
 
 async def join_room(room: ChatAddress, connector: ChatConnector) -> ChatAddress:

@@ -11,6 +11,7 @@ mentions that ring everyone's phone.
 """
 
 import html
+import json
 import re
 from collections.abc import Callable, Iterator
 from typing import Any, Final, Literal, NamedTuple
@@ -27,6 +28,13 @@ Service = Literal["matrix", "telegram", "webhook"]
 _SLACK_ORIGIN: Final = "https://hooks.slack.com"
 MATRIX_API: Final = "/_matrix/client/v3"
 _MAX_TITLE: Final = 150
+_TITLE_STEP: Final = 10
+"""The number of characters by which titles are shortened at a time, until their message fits."""
+_MAX_SIZES: Final[dict[Service, int]] = {"telegram": 4096, "matrix": 60_000, "webhook": 16_383}
+"""The largest message of each service, as `_measure_request` counts.
+
+Matrix allows 65,536 bytes for an event, to which its server adds ids and signatures. For webhooks it is Mattermost's.
+"""
 _MAX_PAUSE: Final = DAY_SECONDS
 _TEMPORARY_STATUSES: Final = (408, 425, 429)
 """The HTTP statuses below 500 after which the same request may succeed later."""
@@ -168,10 +176,38 @@ async def post_message(room: ChatAddress, message: Message, key: str, connector:
 
 
 def build_request(room: ChatAddress, message: Message, key: str) -> ChatRequest:
-    """Return the HTTP request that posts `message` to a chat room.
+    """Return the HTTP request that posts `message` to a chat room, with titles that are short enough for it to fit.
 
     key: identifies the message, so that Matrix shows it only once if it is sent again.
     """
+    for length in range(_MAX_TITLE, _TITLE_STEP, -_TITLE_STEP):
+        request = _format_request(room, _shorten_lines(message, length), key)
+        if _measure_request(room.service, request) <= _MAX_SIZES[room.service]:
+            return request
+    return _format_request(room, _shorten_lines(message, _TITLE_STEP), key)
+
+
+def _shorten_lines(message: Message, length: int) -> Message:
+    """Return a message in which no title, and no text after one, has more than `length` characters."""
+
+    def shorten(line: MessageLine) -> MessageLine:
+        return MessageLine(_clean_title(line.title, length), _clean_title(line.words, length), line.address)
+
+    parts = (part if isinstance(part, str) else (part[0], tuple(map(shorten, part[1]))) for part in message.parts)
+    return Message(message.name, tuple(parts))
+
+
+def _measure_request(service: Service, request: ChatRequest) -> int:
+    """Return the size of a message: bytes of JSON for Matrix, and otherwise UTF-16 units, of which an emoji has two."""
+    if service == "matrix":
+        return len(json.dumps(request.body))
+    text: str = request.body["text"]
+    if service == "telegram":  # Its limit is for the text without markup.
+        text = html.unescape(re.sub("<[^>]*>", "", text))
+    return len(text.encode("utf-16-le")) // 2
+
+
+def _format_request(room: ChatAddress, message: Message, key: str) -> ChatRequest:
     if room.service == "matrix":
         path = f"rooms/{quote(room.room, safe='')}/send/m.room.message/{quote(key, safe='')}"
         body = {
@@ -194,19 +230,26 @@ def build_request(room: ChatAddress, message: Message, key: str) -> ChatRequest:
         return build_telegram_request(room, "sendMessage", payload)
     if room.origin == _SLACK_ORIGIN:
         text = "\n".join(_format_lines(message, _link_slack, lambda content: f"*{content}*", _escape_slack))
-        return ChatRequest("POST", room.origin, room.room, {"text": text, "unfurl_links": False})
+        return _build_webhook_request(room, {"text": text, "unfurl_links": False})
     text = "\n".join(_format_lines(message, _link_markdown, lambda content: f"**{content}**", _escape_markdown))
-    return ChatRequest("POST", room.origin, room.room, {"text": text})
+    return _build_webhook_request(room, {"text": text})
+
+
+def _build_webhook_request(room: ChatAddress, body: dict[str, Any]) -> ChatRequest:
+    secret = max(re.split("[/?&=]", room.room), key=len)  # The other parts of the address are words and ids.
+    return ChatRequest("POST", room.origin, room.room, body, secret=secret)
 
 
 def build_telegram_request(room: ChatAddress, method: str, payload: dict[str, Any]) -> ChatRequest:
     """Return the request that calls a method of Telegram's API as the bot of `room`."""
-    return ChatRequest("POST", room.origin, f"/bot{room.token}/{method}", payload)
+    secret = room.token.rpartition(":")[2]  # The part before the colon is the bot's public id.
+    return ChatRequest("POST", room.origin, f"/bot{room.token}/{method}", payload, secret=secret)
 
 
 def build_matrix_request(room: ChatAddress, method: str, path: str, body: dict[str, Any]) -> ChatRequest:
     """Return a request to `path` below Matrix's API, with the token of `room`."""
-    return ChatRequest(method, room.origin, f"{MATRIX_API}/{path}", body, {"Authorization": f"Bearer {room.token}"})
+    headers = {"Authorization": f"Bearer {room.token}"}
+    return ChatRequest(method, room.origin, f"{MATRIX_API}/{path}", body, headers, secret=room.token)
 
 
 def format_plain(message: Message) -> str:
@@ -243,10 +286,10 @@ def _format_lines(
             yield f"• {link(escape(_clean_title(line.title)), line.address)}{suffix}"
 
 
-def _clean_title(text: str) -> str:
-    """Return what a member wrote on one line, at most `_MAX_TITLE` characters, without links and mentions."""
+def _clean_title(text: str, length: int = _MAX_TITLE) -> str:
+    """Return what a member wrote on one line, at most `length` characters, without links and mentions."""
     line = _defang(text)
-    return line if len(line) <= _MAX_TITLE else f"{line[: _MAX_TITLE - 1]}…"
+    return line if len(line) <= length else f"{line[: length - 1]}…"
 
 
 def _defang(text: str) -> str:

@@ -99,13 +99,16 @@ def _fold_line(line: str) -> bytes:
     return b"\r\n".join(pieces)
 
 
-def build_atom_feed(name: str, entries: Iterable[FeedEntry], address: str, id: str, now: int) -> bytes:
+def build_atom_feed(
+    name: str, entries: Iterable[FeedEntry], address: str, id: str, now: int, feed_address: str = ""
+) -> bytes:
     """Return a feed as a file. Its time is that of the latest entry (RFC 4287, 4.2.15).
 
     name: its title.
     address: the pages that the feed is about.
     id: the permanent id of the feed.
     now: ms, used if there are no entries.
+    feed_address: the URL of the feed itself, which it should name (RFC 4287, 4.1.1).
     """
     entries = list(entries)
     ElementTree.register_namespace("", _ATOM_NAMESPACE)
@@ -121,6 +124,8 @@ def build_atom_feed(name: str, entries: Iterable[FeedEntry], address: str, id: s
     add(feed, "updated", _format_atom_time(max((entry.time for entry in entries), default=now)))
     add(add(feed, "author"), "name", plain_line(name))
     add(feed, "link", href=address)
+    if feed_address:
+        add(feed, "link", rel="self", type="application/atom+xml", href=feed_address)
     for entry in entries:
         element = add(feed, "entry")
         add(element, "id", entry.id)

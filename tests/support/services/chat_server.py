@@ -46,6 +46,8 @@ class ChatServer:
     """The transaction ids of messages on Matrix."""
     sessions: set[str] = field(default_factory=lambda: {TOKEN})
     """The tokens that are valid on Matrix."""
+    session_ms: int | None = None
+    """The time after which Matrix says that a new session ends, if any."""
     updates: list[dict[str, Any]] = field(
         default_factory=lambda: [change_status(GROUP, "left", "member"), write_in(7, text="/start")]
     )
@@ -94,7 +96,8 @@ class ChatServer:
         token = f"mct_{secrets.token_hex()}"
         if not body.get("refresh_token"):  # Otherwise the token expires, here at once.
             self.sessions.add(token)
-        return 200, {"access_token": token, "user_id": "@hall:chat.test", "device_id": "A"}
+        expiry = {} if self.session_ms is None else {"expires_in_ms": self.session_ms}
+        return 200, {"access_token": token, "user_id": "@hall:chat.test", "device_id": "A", **expiry}
 
     def _answer_telegram(self, path: str, body: Any) -> tuple[int, object]:
         if not path.startswith(f"/bot{TOKEN}/"):

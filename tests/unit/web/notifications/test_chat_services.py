@@ -1,6 +1,7 @@
 """Tests of each chat service's message format, in which titles stay plain text, and of the allowed servers."""
 
 import html
+import json
 import random
 import re
 import socket
@@ -76,6 +77,22 @@ def test_titles_never_become_links_mentions_or_formatting() -> None:
         (line,) = (one for one in render_message("mattermost", title).split("\n") if one.startswith("•"))
         text = line.removeprefix("• [").removesuffix(f"]({VOTE_URL}) (until noon)")
         assert re.search(r"(?<!\\)(?:\\\\)*[\[\]()<>*_`~&]", text) is None, "every sign is escaped"
+
+
+@pytest.mark.parametrize("letters", ["Repair the roof ", "🌻", "<&>"])
+def test_the_fullest_message_fits_into_each_chat_with_all_its_links(letters: str) -> None:
+    url = f"https://mill-street.moot.example/c/{'a' * 52}/b/{'b' * 52}"
+    line = MessageLine(letters * 200, letters * 200, url)
+    message = Message("Mill Lane", (("Open votes", (line,) * 6),) * 5)
+    bodies = {service: build_request(room, message, "1").body for service, room in ROOMS.items()}
+    assert len(LinkCollector(bodies["telegram"]["text"]).text.encode("utf-16-le")) <= 2 * 4096
+    assert len(json.dumps(bodies["matrix"], ensure_ascii=False).encode()) < 64_000
+    assert len(bodies["mattermost"]["text"]) <= 16_383
+    assert [body.get("formatted_body", body.get("text")).count(url) for body in bodies.values()] == [30] * 4
+
+
+def test_a_long_title_stays_whole_if_the_message_fits() -> None:
+    assert all("a" * 150 in render_message(service, "a" * 150) for service in ROOMS)
 
 
 def test_an_ordinary_title_stays_readable() -> None:

@@ -166,6 +166,29 @@ async def test_matrix_signs_in_with_a_password_and_stores_only_the_token(tmp_pat
         assert server.sessions == {TOKEN}, "only the hall's own sessions are ended"
 
 
+async def test_a_matrix_session_that_ends_within_a_year_is_refused(tmp_path: Path, server: ChatServer) -> None:
+    account = {"token": "", "user": "hall", "password": PASSWORD}
+    async with open_hall(tmp_path, server) as house:
+        for server.session_ms in (8 * 3_600_000, 90 * 86_400_000):
+            assert (await connect_chat(house, server, "matrix", **account))[1]["rule"] == "chat-matrix-login"
+        assert (server.posted, server.sessions) == ([], {TOKEN})
+        server.session_ms = 3650 * 86_400_000
+        assert await connect_chat(house, server, "matrix", **account) == CONNECTED
+
+
+@pytest.mark.parametrize(("service", "secret"), [("matrix", TOKEN), ("telegram", TOKEN), ("webhook", HOOK)])
+async def test_a_secret_that_the_chat_quotes_is_hidden(
+    tmp_path: Path, server: ChatServer, service: str, secret: str
+) -> None:
+    async with open_hall(tmp_path, server) as house:
+        await connect_chat(house, server, service)
+        server.answers = [(404, {"error": f"Cannot post with {secret}"})]
+        open_vote(house.world, "Soup at two?", 2)
+        await post_due_news(house)
+        (problem,) = list_unreachable_chats(house.hall)
+        assert (problem.endswith("***"), secret[-6:] in problem) == (True, False)
+
+
 async def test_mistakes_in_the_form_are_explained_and_leave_nothing_behind(tmp_path: Path, server: ChatServer) -> None:
     account = {"token": "", "user": "hall", "password": PASSWORD}
     mistakes = [

@@ -2,6 +2,7 @@
 
 import re
 from pathlib import Path
+from xml.etree import ElementTree
 
 import pytest
 
@@ -90,6 +91,8 @@ async def test_other_pages_and_votes_about_people_stay_closed(tmp_path: Path) ->
         _, feed = await hall.asks(None, f"//public/{format_operation_id(world.council.id)}.xml")
         assert "A lamp for the yard?" in feed
         assert "chair" not in feed
+        own = ElementTree.fromstring(feed).find("{http://www.w3.org/2005/Atom}link[@rel='self']")
+        assert own.get("href").endswith(f"/public/{format_operation_id(world.council.id)}.xml")
 
 
 @pytest.mark.parametrize("visibility", ["members", "seats"])
