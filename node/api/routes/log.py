@@ -25,6 +25,7 @@ from node.errors import Refused
 from node.views.queries import operations
 from node.views.queries.ballots.withdrawals import find_shown_refusal
 from node.views.queries.event_stream import LIVE_EVENTS, EventPosition, stream_changes, stream_events
+from node.views.queries.ineffective_operations import find_ignored_reason
 from node.views.queries.motions.redundant_actions import find_redundant_reason, predict_redundant_reason
 from node.views.queries.progress import build_progress
 from node.views.schemas import Accepted, OperationAnswer, Outcome, Resolved
@@ -112,10 +113,11 @@ def build_outcome(service: CouncilSource, result: Came) -> Outcome:
     state: Literal["accepted", "known", "waiting", "refused", "aside"]
     match result:
         case Taken(id, council, _):
-            refusal = find_shown_refusal(service.get_council(council), id)
-            no_effect_reason = (
-                find_redundant_reason(service.get_council(council), id) if refusal is None else refusal.message
-            )
+            taker = service.get_council(council)
+            if (refusal := find_shown_refusal(taker, id)) is not None:
+                no_effect_reason = refusal.message
+            else:
+                no_effect_reason = find_redundant_reason(taker, id) or find_ignored_reason(taker, id)
             state = "accepted"
         case AlreadyStored():
             state = "known"

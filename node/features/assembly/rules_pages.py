@@ -79,19 +79,26 @@ def _list_controls(language: Language) -> list[Control]:
 
 
 def _read_rules(query: Mapping[str, str], language: Language) -> SuggestedRules:
-    """Apply the form's answers to its suggestion. Choices that it does not offer are ignored,
-    and numbers are capped.
-    """
+    """Apply the form's answers to its suggestion. Choices that it does not offer are ignored."""
     rules = SUGGESTED_RULES[query["kind"]]
     quorums = {name: share for name, (_, share) in QUORUMS.items()}
     return rules._replace(
-        notice=min(read_number(query.get("notice") or str(rules.notice), language), _MAX_DAYS),
+        notice=_read_up_to(query.get("notice") or str(rules.notice), _MAX_DAYS, language),
         quorum=quorums.get(query.get("quorum", ""), rules.quorum),
         again=None if query.get("again") == "no" else quorums.get(query.get("again", ""), rules.again),
         special=SPECIAL_MAJORITIES.get(query.get("special", ""), rules.special),
-        proxies=min(read_number(query.get("proxies") or str(rules.proxies), language), _MAX_PROXIES),
+        proxies=_read_up_to(query.get("proxies") or str(rules.proxies), _MAX_PROXIES, language),
         counts=next((basis for basis in COUNTED if basis == query.get("counts")), rules.counts),
     )
+
+
+def _read_up_to(text: str, most: int, language: Language) -> int:
+    number = read_number(text, language)
+    if number > most:
+        raise Refused(
+            "charter", language.gettext("The least is %(least)s, and the most is %(most)s.", least=0, most=most)
+        )
+    return number
 
 
 def _build_charter(visit: Visit, query: Mapping[str, str]) -> dict[str, Any]:

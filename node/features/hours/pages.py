@@ -79,6 +79,8 @@ def show_hours(
     current_day = today(reader.now, reader.language.zone)
     hours = queries.build_hours(visit.service, visit.council, visit.names, visit.me, _MAX_LATEST + queries.MAX_ASKED)
     asked_ids = {entry.entry for entry in hours.asked}
+    is_possible = 0 < minutes <= messages.MAX_ENTRY_MINUTES
+    lengths = sorted({*_LENGTHS, minutes}) if is_possible else _LENGTHS
     return render_page(
         visit,
         "hours.html",
@@ -93,12 +95,12 @@ def show_hours(
         ],
         others=[person for person in visit.people if person.membership != reader.me],
         beside=[sibling for parent in beyond(visit.service, visit.council, visit.me) for sibling in parent.beside],
-        lengths=[(minutes, format_duration(minutes, reader.language)) for minutes in _LENGTHS],
+        lengths=[(length, format_duration(length, reader.language)) for length in lengths],
         gifts=[(minutes, format_duration(minutes, reader.language)) for minutes in _list_gift_lengths(hours.balance)],
         today=current_day.isoformat(),
         draft=what[:_MAX_TEXT],
-        took=min(_LENGTHS, key=lambda length: abs(length - minutes)),
-        when=(current_day if day is None else min(day, current_day)).isoformat(),
+        took=minutes if is_possible else None,
+        when=(day or current_day).isoformat(),
         promise=reader.language.gettext(messages.HOURS_NOTICE),
         **_build_common_context(visit),
     )

@@ -197,7 +197,7 @@ def order(visit: VisitDependency, order: FromPath[str]) -> Response[str]:
         left=[[share.whom, share.amount] for share in details.left],
         money=reader.language.money,
         today=today(reader.now, reader.language.zone).isoformat(),
-        ends=deadlines,
+        ends=[end for end in deadlines if end > details.until],
         usually=default_deadline,
     )
 

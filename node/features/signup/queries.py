@@ -8,8 +8,10 @@ from node.features.signup.offer import LoadedSignupList
 from node.formats.parsing.dates import day_start
 from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text, title_text
+from node.views.queries import hooks
 from protocol.council.council import Council
 from protocol.council.household.signups import SignupList
+from protocol.council.operations.signup import SignupChange
 from protocol.ids import format_operation_id
 
 
@@ -59,3 +61,13 @@ def build_offer(service: CouncilSource, council: Council, source: SignupList) ->
         slots=source.list_slots(members),
         names=slot_names,
     )
+
+
+@hooks.find_ignored_reason.implement
+def find_ignored_reason(council: Council, operation: bytes) -> str | None:
+    """Return why a change to a sign-up list does not count."""
+    said = council.signups.said.get(operation)
+    if said is None or not isinstance(said.body, SignupChange) or said.body.state == "cancelled":
+        return None
+    signup_list = council.signups.find(operation)
+    return "the offer has been cancelled." if signup_list is not None and signup_list.state == "cancelled" else None

@@ -136,6 +136,14 @@ def find_activity(council: Council, /) -> bool | None:
 
 
 @state_hook("queries")
+def find_ignored_reason(council: Council, operation: bytes, /) -> str | None:
+    """Return why the state leaves out a valid operation of the feature that has just been handed in.
+
+    None if the state is what its author asked for, as after a second press, or if a page shows that it came too late.
+    """
+
+
+@state_hook("queries")
 def find_question(council: Council, operation: bytes, /) -> bytes | None:
     """Return the question to whose discussion the comments on an operation belong, such as those on an idea."""
 

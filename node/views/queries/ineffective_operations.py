@@ -3,15 +3,18 @@
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.p2p.join_requests import check_join_request
 from node.views.messages.people import PeopleNames
+from node.views.queries import hooks
 from node.views.queries.ballots.ballot_results import find_counted_votes
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.vote_fate import BallotFacts
 from node.views.queries.ballots.withdrawals import find_shown_refusal
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
+from node.views.queries.motions.assignments import get_assignment
 from node.views.queries.motions.redundant_actions import find_no_change_reason, find_redundant_reason
 from node.views.queries.motions.twins import group_twins
 from protocol.council.council import Council
 from protocol.council.epoch.effect_subjects import is_spent
+from protocol.council.operations.annotations import Undertake
 from protocol.council.voting.ballot import Ballot
 
 
@@ -38,6 +41,21 @@ def reason_without_effect(service: CouncilSource, council: Council, id: bytes) -
     if operation.kind == "motion.assent" and _is_spent_assent(council, id, operation.body["motion"]):
         return "The same thing had already been decided, so this agreement is not counted."
     return find_redundant_reason(council, id) or find_no_change_reason(council, operation)
+
+
+def find_ignored_reason(council: Council, id: bytes) -> str | None:
+    """Return why the state leaves out a valid operation that has just been handed in, or None.
+
+    It stays in the log, since what its author signed offline may build on it.
+    """
+    said = council.beside.said.get(id)
+    if said is None or not isinstance(said.body, Undertake):
+        return hooks.find_ignored_reason.ask(council, id)
+    report = said.body
+    people = get_assignment(council, report.on).people
+    if people and said.author not in people and (report.by or report.again or report.stands or report.text is not None):
+        return "only those who have taken this on can report on it."
+    return None
 
 
 def _is_spent_assent(council: Council, assent: bytes, motion: bytes) -> bool:

@@ -51,11 +51,13 @@ async def test_values_that_the_form_does_not_offer_are_ignored(tmp_path: Path) -
     world, _ = make_council()
     async with open_pages(tmp_path, world) as hall:
         page = plain_page_text(
-            await hall.page(ADA, "/assembly/rules?kind=coop-de&notice=0&quorum=x&again=x&special=x&proxies=99")
+            await hall.page(ADA, "/assembly/rules?kind=coop-de&notice=0&quorum=x&again=x&special=x&proxies=20")
         )
         assert "The agenda can go out at the last moment." in page
         assert "proxy for 20 others" in page
         assert "Type a whole number." in await hall.page(ADA, "/assembly/rules?notice=-5")
+        assert "the most is 20." in await hall.page(ADA, "/assembly/rules?proxies=21")
+        assert "the most is 365." in await hall.page(ADA, "/assembly/rules?notice=366")
 
 
 @pytest.mark.trio

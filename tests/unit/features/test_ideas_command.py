@@ -50,3 +50,12 @@ def test_ideas_are_collected_marked_and_suggested_as_a_proposal(tmp_path: Path) 
         assert "over" in hall.look("ideas", "list").out
         assert hall.look("ideas", "list", "--json").json["questions"][0]["enough"]
         assert "You withdrew the question." in hall.sign("ana", "ideas", "end", NOISE, "--back").out
+
+
+def test_a_sixth_idea_is_refused_unless_it_replaces_one(tmp_path: Path) -> None:
+    with found_mill(tmp_path) as hall:
+        hall.sign("ana", "ideas", "ask", NOISE)
+        for title in ("Felt", "Rugs", "Slippers", "Curtains", "Cork"):
+            hall.sign("ben", "ideas", "add", NOISE, title)
+        assert "Only 5 ideas by each member" in hall.moot("ben", "ideas", "add", NOISE, "Doors").err
+        assert "Doors" in hall.sign("ben", "ideas", "add", NOISE, "Doors", "--from", "Cork").out

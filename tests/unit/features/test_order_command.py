@@ -46,6 +46,7 @@ def test_order_is_opened_filled_placed_and_reused(tmp_path: Path) -> None:
             ("ana", ("open", "Tea"), "Enter what people can order"),
         ):
             assert message in hall.moot(who, "order", *args).err
+        assert "already open for longer" in hall.moot("ana", "order", "longer", order, "--in", "1d").err
         assert "Everyone's requests have been kept." in hall.sign("ana", "order", "longer", order, "--in", "9d").out
         sent = hall.sign("ana", "order", "sent", order, "--besides", "4.90", "--json").json
         assert (sent["whole"], sum(part["pays"] for part in sent["parts"])) == (3239, 3239)

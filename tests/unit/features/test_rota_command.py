@@ -22,6 +22,8 @@ def test_a_rota_applies_once_both_agree_and_a_shift_is_swapped(tmp_path: Path) -
         ana.sign("rota", "task", "Bins", "mon", "thursday", "--every", "2", "--people", "2")
         ana.sign("rota", "task", "cooking", "daily")
         ana.sign("rota", "say", "Cooking", "--was", "heavy", "--can", "rather-not")
+        for misspelt in (("say", "Coking", "--can", "no"), ("task", "Coking", "never")):
+            assert "There is no task called 'Coking'" in ana.moot("rota", *misspelt).err
         ana.sign("rota", "part", "half")
         ana.sign("rota", "part", "whole")
         listed = ana.moot("rota", "list").out
