@@ -20,7 +20,7 @@ from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.ids import format_operation_id
 from protocol.time_units import DAY_MS, HOUR_MS
 from tests.attacks.councils import membership
-from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
+from tests.support.councils.farm_councils import ADA, BEN, CYD, hold_pledge_round, make_council
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import PageClient, open_pages, plain_page_text
 from tests.vectors.council_histories import PunctualWitness, run_tellers
@@ -185,6 +185,31 @@ async def test_a_confirmation_covers_all_that_the_minutes_show(tmp_path: Path) -
             assert (await read_minutes()).attests[0].since
         adopt(world, world.proposal(BEN, "A boat"))
         assert [decision.title for decision in (await read_minutes()).decided] == ["Bees"]
+
+
+async def test_a_counted_vote_keeps_its_number_and_belongs_to_the_confirmation(tmp_path: Path) -> None:
+    world, tellers = make_council()
+    meeting = call(world, 0)
+    begun = world.clock
+    start = world.say(ADA, "meet.hold", {"on": meeting, "begun": begun}, (meeting,))
+    vote = hold_pledge_round(world, tellers, [[75], [75], [75]]).removeprefix("/b/")
+    point = world.say(CYD, "meet.point", {"title": 0}, texts=("Party",))
+    async with open_pages(tmp_path, world) as hall:
+        assert await list_agenda(hall, meeting) == [(vote, True), (format_operation_id(point), False)]
+        # Ada and Cyd have not heard of the vote.
+        held = world.say(
+            ADA,
+            "meet.hold",
+            {"on": meeting, "begun": begun, "ended": world.clock},
+            deps=tuple(sorted((meeting, start))),
+        )
+        body = {"on": meeting, "held": held, "saw": compute_minutes_digest(())}
+        world.say(CYD, "meet.attest", body, deps=tuple(sorted((meeting, held))))
+        world.say(BEN, "meet.attest", body, (meeting, held))
+        await hall.hears()
+        minutes = build_minutes(hall.node.service, world.council, world.council.meetings.meeting(meeting), world.clock)
+        assert minutes is not None
+        assert [attest.since for attest in minutes.attests] == [True, False]
 
 
 def read_start(page: str) -> int:
