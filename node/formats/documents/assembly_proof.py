@@ -9,6 +9,7 @@ from protocol.council.assembly.assembly_file import AssemblyVote
 from protocol.council.assembly.charter_rules import AssemblyRules
 from protocol.council.assembly.rounds import ItemProgress, get_turnout_share, read_count
 from protocol.council.charter import parse_charter
+from protocol.council.epoch.door import count_fewest_at_assembly
 from protocol.council.operations.assemblies import OpenItem
 from protocol.council.operations.kinds import parse_body
 from protocol.council.voting.certificate import Certificate
@@ -87,8 +88,12 @@ def describe_conditions(certificate: Certificate, votes: Sequence[AssemblyVote] 
     body = _read_terms(certificate)[0]
     record = certificate.fields()
     needed = count_needed_turnout(certificate, votes)
-    if needed.people > 1 or not needed.shares:
-        yield f"Members who had to take part: {needed.people}."
+    people = needed.people
+    charter = parse_charter(certificate.charter)
+    if charter.behaviour.one_door:
+        people = max(people, count_fewest_at_assembly(charter, record["people"]))
+    if people > 1 or not needed.shares:
+        yield f"Members who had to take part: {people}."
     if needed.shares:
         yield f"Shares that had to take part: {needed.shares} of {_sum_shares(certificate)}."
     if body.again is not None:

@@ -71,9 +71,9 @@ async def test_all_papers_give_the_minimum_that_applied_and_no_winner_without_ef
     assert not point.decided
     assert re.search(r"Decided: Give the role “board” to [^:]*Cyd[^:]* Before: [^:]+ After: [^:]*Cyd", papers.sheet)
     assert papers.sheet.count("Decided:") == 1
-    assert find_numbers(r"took part\. Needed: (\d+)", papers.sheet) == [1, 3, 3, 3]
-    assert find_numbers(r"took part\. Needed: (\d+)", papers.page) == [1, 3, 3, 3, 1]
-    assert find_numbers(r"had to take part: (\d+)", papers.command) == [1, 3, 3, 3, 1]
+    assert find_numbers(r"took part\. Needed: (\d+)", papers.sheet) == [2, 3, 3, 3]
+    assert find_numbers(r"took part\. Needed: (\d+)", papers.page) == [2, 3, 3, 3, 2]
+    assert find_numbers(r"had to take part: (\d+)", papers.command) == [2, 3, 3, 3, 2]
     for text in (*papers, decided):
         assert set(re.findall(r"(?:Elected: “?(\w+)|(\w+) is elected)", text)) <= {
             ("Cyd", ""),

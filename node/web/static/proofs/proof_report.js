@@ -3,6 +3,7 @@ import { hex, operationText, personText } from "../base/ids.js";
 import { countApproval, isAdopted } from "./proof_certificate.js";
 import { ITEM_DECIDED, listTicks, listUnchosen, listUnseated, NO_WINNER_BACKED, TOO_FEW, TOO_FEW_AGREED, TOO_FEW_ASKED, winsOnlyByChosenWeights } from "./proof_elections.js";
 import { isTickedElection } from "./ticked_elections.js";
+import { meets } from "./proof_results.js";
 import { readText } from "./proof_signatures.js";
 
 const DAY = 86400000;
@@ -106,8 +107,11 @@ export class Report {
     for (const [name, , , own] of classes) yield `${quote(name)}: ${figures(own)}`;
   }
 
-  describeTurnout({ record: { voted, people }, item }) {
-    const { people: needed, shares, all } = item?.needed ?? {};
+  describeTurnout({ file, record: { voted, people }, item }) {
+    const { people: quorum, shares, all } = item?.needed ?? {};
+    // From folkmoot/7 on, one vote alone only takes effect if it would outside an assembly too.
+    const needsTwo = item && file.charter.rules.some((name) => /^folkmoot\/(\d+)$/.exec(name)?.[1] >= 7) && !meets(file.charter.ballots.quorum, 1, people);
+    const needed = needsTwo && quorum < 2 ? 2 : quorum;
     const members = this.say(!item || (shares && needed <= 1) ? "voted" : "turnout", { voted, people, needed });
     return shares ? `${members} ${this.say("stakes", { needed: shares, all })}` : members;
   }
