@@ -15,6 +15,7 @@ class KindRules(NamedTuple):
     always_accepted: the kinds that a hosted council accepts like votes, even if its quota is used up.
     program_work: a word for `moot device program --may` -> the kinds that the program may then sign.
     hidden_by: a kind that `moot hide` accepts -> the kind that asks to hide it.
+    names: a kind -> what commands call it, such as `a bill`.
     """
 
     repeatable_groups: tuple[str, ...] = ()
@@ -23,6 +24,7 @@ class KindRules(NamedTuple):
     always_accepted: tuple[str, ...] = ()
     program_work: Mapping[str, tuple[str, ...]] = {}
     hidden_by: Mapping[str, str] = {}
+    names: Mapping[str, str] = {}
 
 
 kind_rules: Final = ValueHook[KindRules]("kinds", "KIND_RULES")

@@ -5,5 +5,9 @@ from typing import Final
 from node import kind_hooks
 
 KIND_RULES: Final = kind_hooks.kind_rules.provide(
-    kind_hooks.KindRules(repeatable_groups=("book",), unrepeatable=("book.close", "book.until", "book.even"))
+    kind_hooks.KindRules(
+        repeatable_groups=("book",),
+        unrepeatable=("book.close", "book.until", "book.even"),
+        names={"book.entry": "an entry about money or hours", "book.bill": "a bill"},
+    )
 )

@@ -10,5 +10,6 @@ KIND_RULES: Final = kind_hooks.kind_rules.provide(
         sorted_groups=("topic",),
         hidden_by={"topic.idea": "topic.hide"},
         always_accepted=("topic.mark",),
+        names={"topic.idea": "an idea"},
     )
 )

@@ -10,5 +10,6 @@ KIND_RULES: Final = kind_hooks.kind_rules.provide(
         unrepeatable=("meet.attest",),
         program_work={"minutes": ("meet.note", "meet.point")},
         hidden_by={"meet.note": "talk.hide"},
+        names={"meet.call": "a meeting", "meet.point": "an item on an agenda", "meet.note": "a note in the minutes"},
     )
 )
