@@ -136,6 +136,7 @@ async def test_hall_with_a_pass_gives_other_members_no_more_than_before(tmp_path
             assert (await sync(other, source, top)).refused == CLOSED_REFUSAL
         assert not (await sync(hall, other, top)).bytes_out
         assert other.service.councils.keys() <= {home.id, tiers[1].id}
+        await connect_pairs((hall, region))  # It may otherwise hang up once it has nothing to read there.
         hall.service.own_passes.add(sign_pass(tiers, 3, hall.host.peer, read_clock(), 0))
         await wait_for_end_of_access(hall, teller, top)  # It would otherwise pass the region's comment on.
         await wait_until_shut_out(hall, region, top)
