@@ -22,6 +22,7 @@ from tests.support.councils.restored_accounts import (
     TWIN_RULES,
     attach_closing,
     bring_back,
+    close_on_old_copy,
     close_year,
     found_council,
     lose_a_day,
@@ -51,6 +52,8 @@ def twin_entries_vector() -> dict[str, Any]:
     close_year(world)
     for story in (_compare_fields, _pass_days_for_copy, _reverse_unconfirmed_charge, _sign_again_as_treasurer):
         story(world, shown)
+    _repeat_unread_bill(world, shown)
+    _close_without_transit(world, shown)
     broken = {attach_closing(world, DOV, world.proposal(ADA)): "5, riders: a closing on the text of another"}
     return _describe("Twin entries and closings (5) under `folkmoot/9`", world, broken, shown)
 
@@ -224,6 +227,25 @@ def _sign_again_as_treasurer(world: World, shown: _Notes) -> None:
         sign_again(world, lost, original, BEN)
         bring_back(world, lost)
     shown[original] = "5, twin entries: each signature has the rights of its own epoch"
+
+
+def _repeat_unread_bill(world: World, shown: _Notes) -> None:
+    lost = lose_a_day(world)
+    bill = lost.say(BEN, "book.bill", {"day": "2027-03-01", "unit": "min", "paid": 46, "by": membership(world, ADA)})
+    share = record(lost, BEN, (ADA, 23), (BEN, -23), on=bill)
+    with _expect_change(world, BEN, -2 * 23):
+        sign_again(world, lost, share, BEN, on=sign_again(world, lost, bill, BEN))
+        bring_back(world, lost)
+    shown[bill] = "5, twin entries: a bill that is not read has no twins"
+
+
+def _close_without_transit(world: World, shown: _Notes) -> None:
+    old = lose_a_day(world)
+    with _expect_change(world, TILL, 29):
+        record(world, ADA, (TILL, 29), (CYD, -29))
+        close_year(world)
+        shown[close_on_old_copy(world, old)] = "5: what was in transit stays so, also outside a closing's past"
+        close_year(world)
 
 
 def _backdate_reversal(world: World, charge: bytes) -> bytes:

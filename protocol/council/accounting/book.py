@@ -98,7 +98,8 @@ class Book:
             self._note_changes(written.body.entries)
         elif _has_body_type(written, Bill):
             self._bills[written.id] = written
-            self._twins.add(written)
+            if is_money(written.body.unit):
+                self._twins.add(written)
             self._ledger.touch((written.id,))
         elif _has_body_type(written, Close):
             self._closes[written.id] = written

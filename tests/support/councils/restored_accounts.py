@@ -122,6 +122,18 @@ def close_year(world: World, *entries: bytes) -> None:
     assert len(world.council.book.periods()) == before + 1
 
 
+def close_on_old_copy(world: World, old: World) -> bytes:
+    """Adopt a closing that repeats the last balances, and was signed on a copy without that period. Return its id."""
+    last = world.council.book.periods()[-1]
+    version = old.proposal(ADA, "Once more", "Nothing has changed.")
+    body = {"on": version, "after": last.close, "balances": compute_balances_digest(last.balances)}
+    closing = old.say(ADA, "book.close", body, (version,))
+    bring_back(world, old)
+    adopt(world, version)
+    assert world.council.book.periods()[-1].close == closing
+    return closing
+
+
 def check_balances(world: World) -> dict[str, int]:
     """Check that the order of arrival does not matter, and return the balances in euros."""
     assert not check_arrival_orders(world.said)

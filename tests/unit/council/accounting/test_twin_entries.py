@@ -27,6 +27,7 @@ from tests.support.councils.restored_accounts import (
     attach_closing,
     bring_back,
     check_balances,
+    close_on_old_copy,
     close_year,
     found_council,
     list_shown_debts,
@@ -245,3 +246,24 @@ def test_only_the_author_of_a_text_attaches_a_closing():
     assert world.council.without_effect[closing].rule == "book-close"
     adopt(world, text)
     assert (check_balances(world), world.council.book.closes(text)) == ({}, [])
+
+
+def test_a_closing_on_an_old_copy_does_not_stop_the_next_one():
+    world = found_council()
+    old = lose_a_day(world)
+    payment = record(world, ADA, (TILL, 60), (DOV, -60))
+    close_year(world)
+    close_on_old_copy(world, old)
+    confirm_entries(world, DOV, payment)
+    close_year(world)
+    assert world.council.book.periods()[-1].entries == {payment}
+    assert check_balances(world) == {"place till": 60, "Dov": -60}
+
+
+def test_a_bill_that_is_not_in_money_has_no_twins():
+    world = found_council()
+    lost = lose_a_day(world)
+    bill = lost.say(BEN, "book.bill", {"day": "2027-03-01", "unit": "min", "paid": 80, "by": membership(world, ADA)})
+    sign_again(world, lost, bill, BEN)
+    bring_back(world, lost)
+    assert world.council.book.list_twins(bill) == [bill]
