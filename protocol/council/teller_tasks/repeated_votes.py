@@ -31,24 +31,40 @@ def lacks_earlier_voters(ballot: Ballot, listed: Collection[bytes], lapsed_votes
     """
     assert isinstance(ballot, ItemBallot), "only an assembly's vote is repeated"
     casts = ballot.choose(frozenset(listed), ballot.roll, None)
-    return any(_would_undo(ballot, casts, earlier) for earlier in lapsed_votes)
-
-
-def _would_undo(ballot: ItemBallot, casts: list[CastVote], earlier: ItemBallot) -> bool:
-    assert ballot.assembly is not None
-    listed = frozenset(id for close in earlier.current.closes.values() for id in close.casts)
-    before = [cast for cast in earlier.choose(listed, earlier.roll, None) if cast.voter in ballot.roll]
-    if not before:
-        return False
-    if earlier.secret:
-        return 2 * len(casts) <= len(before)  # A higher share would let a minority block the item by leaving.
-    if ballot.secret or (earlier.body.question, earlier.body.effect) != (ballot.body.question, ballot.body.effect):
-        share = get_turnout_share(ballot.agenda_item, ballot.assembly)
-        has_shares = _sum_shares(ballot, casts) >= share.needed(_sum_shares(ballot, before))
-        return not has_shares or len(casts) < share.needed(len(before))
+    latest: dict[bytes, CastVote] = {}
+    for earlier in sorted(lapsed_votes, key=lambda vote: (vote.body.deadline, vote.id)):
+        before = _list_earlier_casts(ballot, earlier)
+        if _is_same_open_question(ballot, earlier):
+            latest |= {cast.voter: cast for cast in before}
+        elif before and not _has_earlier_turnout(ballot, casts, earlier, before):
+            return True
     voters = {cast.voter for cast in casts}
-    left_out = [cast for cast in before if cast.voter not in voters]
-    return predict_outcome(ballot, casts) != predict_outcome(ballot, [*casts, *left_out])
+    left_out = [cast for voter, cast in latest.items() if voter not in voters]
+    return bool(left_out) and predict_outcome(ballot, casts) != predict_outcome(ballot, [*casts, *left_out])
+
+
+def _list_earlier_casts(ballot: ItemBallot, earlier: ItemBallot) -> list[CastVote]:
+    """List the votes that would have counted in a lapsed vote, from people whom its repetition asks."""
+    listed = frozenset(id for close in earlier.current.closes.values() for id in close.casts)
+    return [cast for cast in earlier.choose(listed, earlier.roll, None) if cast.voter in ballot.roll]
+
+
+def _is_same_open_question(ballot: ItemBallot, earlier: ItemBallot) -> bool:
+    if ballot.secret or earlier.secret:
+        return False
+    return (earlier.body.question, earlier.body.effect) == (ballot.body.question, ballot.body.effect)
+
+
+def _has_earlier_turnout(
+    ballot: ItemBallot, casts: list[CastVote], earlier: ItemBallot, before: list[CastVote]
+) -> bool:
+    """Return whether enough people vote in a repetition to which the earlier votes, `before`, cannot be added."""
+    assert ballot.assembly is not None
+    if earlier.secret:
+        return 2 * len(casts) > len(before)  # A higher share would let a minority block the item by leaving.
+    share = get_turnout_share(ballot.agenda_item, ballot.assembly)
+    has_shares = _sum_shares(ballot, casts) >= share.needed(_sum_shares(ballot, before))
+    return has_shares and len(casts) >= share.needed(len(before))
 
 
 def _sum_shares(ballot: ItemBallot, casts: list[CastVote]) -> int:

@@ -18,6 +18,7 @@ WAYS = {
     "secret twice": {"first": "secret", "again": "secret"},
     "open after secret": {"first": "secret"},
 }
+LATER_STOPS = ("0 20:36 T1 sleeps", "0 20:42 T1 wakes", "0 20:45 T1 sleeps", "0 20:57 T1 wakes")
 
 
 def list_results(evening, item="house"):
@@ -40,6 +41,33 @@ def test_the_same_six_can_decide_again_and_other_nodes_and_the_proof_accept_that
 
 def test_a_minority_cannot_block_a_secret_repetition_by_leaving():
     assert list_results(play_repetition("Ana,Ben,Cleo,Dov", **WAYS["secret twice"])) == ["lapsed", "adopted 4:0"]
+
+
+@pytest.mark.parametrize(
+    ("second", "result"),
+    [
+        pytest.param(["0 20:33 Finn,Gil vote house no"], "lapsed", id="four have said no, two each time"),
+        pytest.param(
+            ["0 20:33 Dov votes house yes", "0 20:33 Finn,Gil vote house no", *LATER_STOPS],
+            "adopted 3:0",
+            id="one of the four has changed his mind",
+        ),
+    ],
+)
+def test_the_latest_votes_from_all_lapses_count_together(second, result):
+    story = [
+        "-21 18:00 Ana calls house=ordinary",
+        "0 20:05 Ana opens house 5",
+        "0 20:06 Ana,Ben,Cleo vote house yes",
+        "0 20:06 Dov,Eve vote house no",
+        *TWO_STOPS,
+        "0 20:32 Ana opens house 5",
+        "0 20:33 Ana,Ben,Cleo vote house yes",
+        *second,
+        "0 21:10 Ana opens house 5",
+        "0 21:11 Ana,Ben,Cleo vote house yes",
+    ]
+    assert list_results(LapsingEvening(story, quorum=["at_least", 1, 4])) == ["lapsed", "lapsed", result]
 
 
 def test_a_vote_that_a_proxy_had_cast_is_not_undone():
