@@ -16,6 +16,7 @@ from node.views.pending.assignments import REVIEW_PERIOD
 from node.views.pending.feature import PendingItem
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.text_votes import MAX_VOTE_WAIT_MS
+from node.views.queries.ballots.withdrawn_subjects import list_invitation_withdrawals
 from node.views.queries.discussion.drafts import is_draft
 from node.views.queries.federation.answer_ballots import is_part_of_question
 from node.views.queries.federation.tier_ballots import is_step_of_question
@@ -98,6 +99,8 @@ class MeetingStart:
         for id, member in council.head.members.items():
             if id not in self._epoch.members and member.seat is None:
                 yield id, "join"
+        for id in self._list_uninvited():
+            yield id, "join"
         for ballot in council.box.ballots.values():
             if self._was_open(ballot):
                 yield ballot.id, "vote"
@@ -107,6 +110,18 @@ class MeetingStart:
             id = council.talk.proposal_of.get(decision, decision)
             if (id in answered or id in decided) and self._was_under_review(decision):
                 yield id, "again"
+
+    def _list_uninvited(self) -> Iterator[bytes]:
+        """Yield the requests to join whose invitations were withdrawn during the meeting."""
+        council = self._council
+        state = council.pending()
+        for id, (invitation, time, _) in state.requests.items():
+            ticket = state.invitations[invitation]
+            if not ticket.withdrawn or (ticket.expires is not None and time > ticket.expires):
+                continue
+            withdrawals = list_invitation_withdrawals(council, council.dag.heads(), invitation)
+            if withdrawals and self.late.issuperset(withdrawals):
+                yield id
 
     def _list_answered(self) -> Iterator[bytes]:
         """Yield the items to which someone has agreed, or about which someone has written, during the meeting."""

@@ -111,6 +111,26 @@ async def test_items_keep_their_numbers_whatever_becomes_of_them(tmp_path: Path)
         await check()
 
 
+async def test_a_request_keeps_its_number_when_its_invitation_is_withdrawn(tmp_path: Path) -> None:
+    world, _ = make_council()
+    stale = world.invite(ADA)
+    world.request(stale, Person("Gil"))
+    world.say(ADA, "council.uninvite", {"invitation": stale.id}, (stale.id,))
+    invitation = world.invite(ADA)
+    request = format_operation_id(world.request(invitation, Person("Dov")))
+    party = format_operation_id(world.say(CYD, "meet.point", {"title": 0}, texts=("Party",)))
+    bees = world.proposal(BEN, "Bees")
+    meeting = call(world, 0)
+    world.say(ADA, "meet.hold", {"on": meeting, "begun": world.clock}, (meeting,))
+    text = format_operation_id(bees)
+    async with open_pages(tmp_path, world) as hall:
+        assert await list_agenda(hall, meeting) == [(request, False), (text, False), (party, False)]
+        world.say(ADA, "council.uninvite", {"invitation": invitation.id}, (invitation.id,))
+        assert await list_agenda(hall, meeting) == [(request, True), (text, False), (party, False)]
+        adopt(world, bees)
+        assert await list_agenda(hall, meeting) == [(request, True), (text, True), (party, False)]
+
+
 @pytest.mark.parametrize("answer", ["yes", "from home", "no"])
 async def test_those_who_have_answered_hear_of_a_new_place(tmp_path: Path, answer: str) -> None:
     world, _ = make_council()

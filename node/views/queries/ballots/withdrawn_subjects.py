@@ -4,6 +4,7 @@ From `folkmoot/3` on, it only stops a ballot whose opening builds on it, or whos
 A text that its author deletes stops a ballot that runs too long to protect it.
 """
 
+from collections.abc import Iterable
 from typing import NamedTuple
 
 from protocol.council import lapse_reasons
@@ -35,7 +36,7 @@ def find_withdrawn_subject(council: Council, ballot: Ballot) -> WithdrawnSubject
         withdrawals = list(council.talk.proposals[effect.proposal].withdrawn)
         return WithdrawnSubject(lapse_reasons.PROPOSAL_WITHDRAWN, _is_stopped(council, ballot, withdrawals))
     if isinstance(effect, Admit) and (invitation := _find_withdrawn_invitation(council, effect.request)):
-        withdrawals = _list_invitation_withdrawals(council, ballot, invitation)
+        withdrawals = list_invitation_withdrawals(council, [ballot.id], invitation)
         return WithdrawnSubject(lapse_reasons.INVITATION_WITHDRAWN, _is_stopped(council, ballot, withdrawals))
     return None
 
@@ -52,9 +53,9 @@ def _find_withdrawn_invitation(council: Council, request: bytes) -> bytes | None
     return invitation if state.invitations[invitation].withdrawn else None
 
 
-def _list_invitation_withdrawals(council: Council, ballot: Ballot, invitation: bytes) -> list[bytes]:
-    """List those that an epoch has absorbed, and the others on which the ballot builds."""
-    facts = council.fold.unabsorbed.fresh([ballot.id])
+def list_invitation_withdrawals(council: Council, basis: Iterable[bytes], invitation: bytes) -> list[bytes]:
+    """List those that an epoch has absorbed, and the others among the operations `basis` and their ancestors."""
+    facts = council.fold.unabsorbed.fresh(basis)
     recent = [one.id for one in facts if isinstance(one.body, Uninvite) and one.body.invitation == invitation]
     return [*council.head.history.taken_back.get(("invitation", invitation), ()), *recent]
 
