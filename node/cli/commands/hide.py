@@ -8,6 +8,8 @@ from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import print_json, print_lines, short_id
 from node.cli.terminal.selection import pick_operation
+from node.errors import Refused
+from node.views.schemas import OperationAnswer
 
 _HIDDEN_BY = {kind: hiding for rules in kind_hooks.kind_rules.values for kind, hiding in rules.hidden_by.items()}
 """The features' kinds of operations that can be hidden -> the kind that asks for that."""
@@ -52,6 +54,11 @@ def command(caller: CommandContext, words: str, reason: str | None, show: bool) 
         raise click.UsageError("Give a reason with --reason TEXT, or ask to show the comment again with --show.")
     signer = unlock_signer(caller, about=words)
     picked = pick_operation(signer.client, words, signer.council.council, _HIDEABLE_KINDS)
+    author = signer.client.get(f"{signer.path}/operations/{picked.id}", OperationAnswer).author
+    if not show and author.membership == signer.me.membership:
+        raise Refused(
+            "hide-own", f"You cannot hide what you wrote yourself. To delete it: moot erase {short_id(picked.id)}"
+        )
     kind = _HIDDEN_BY.get(picked.kind, "talk.hide")
     operation = signer.sign(kind, on=picked.id, hidden=not show, reason=reason)
     if caller.as_json:

@@ -2,12 +2,12 @@
 
 from pathlib import Path
 
-from tests.support.nodes.homes import run_in_thread
+from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 from tests.unit.cli.test_overview import found_council, run_overview
 
 
-def test_a_discussion_is_summarized_and_one_member_cannot_hide_a_comment(tmp_path: Path) -> None:
-    """Members summarize a long discussion, and hide comments. One member's wish to hide a comment is not enough."""
+def test_a_discussion_is_summarized_and_no_one_can_hide_their_own_comment(tmp_path: Path) -> None:
+    """Members summarize a long discussion. An author's request to hide a comment would not count, so it is refused."""
     plan = tmp_path / "the plan.txt"
     plan.write_text("oak")
     with run_in_thread(tmp_path / "home") as node:
@@ -22,8 +22,9 @@ def test_a_discussion_is_summarized_and_one_member_cannot_hide_a_comment(tmp_pat
         assert "    For: air. Against: noise.\n" in run_overview(home, "show", "Bins")
 
         comment = home.sign("--as", "ana", "comment", "Bins", "--text", "Nonsense.", "--json").json["comment"]
-        done = home.sign("--as", "ana", "hide", comment, "--reason", "Rude.", "--json").json
-        assert (done["on"], done["hidden"]) == (comment, True)
-        assert "Nonsense." in run_overview(home, "show", "Bins"), "one's own word about that does not count"
-        home.sign("--as", "ana", "hide", comment, "--show")
+        own = home.moot("--as", "ana", "hide", comment, "--reason", "Rude.", passphrase=PASSPHRASE)
+        assert (own.code, "To delete it: moot erase" in own.err) == (1, True)
+        assert "Nonsense." in run_overview(home, "show", "Bins")
+        done = home.sign("--as", "ana", "hide", comment, "--show", "--json").json
+        assert (done["on"], done["hidden"]) == (comment, False)
         assert home.moot("hide", comment).code == 2
