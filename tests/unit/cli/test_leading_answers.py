@@ -129,7 +129,10 @@ def test_a_delegate_is_still_asked_and_may_vote_against_a_lead(tmp_path, monkeyp
         (seat,) = (one["seat"] for one in delegate.get(f"/ballots/{laptop.question}")["votes"] if one["seat"])
         assert (seat["is_lead"], seat["asked"]) == (True, True)
         delegate.vote(laptop.question, "no")
-        said = laptop.home.sign("ballot", "cast", "Buy a ferry?", "abstain", "-c", laptop.valley).out
+        standing = laptop.holder.at(laptop.council).get(f"/standing/{laptop.question}")
+        done = laptop.home.sign("ballot", "cast", "Buy a ferry?", "abstain", "-c", laptop.valley)
+        assert standing["summary"] in " ".join(done.err.split())
+        said = done.out
         assert "Your vote counts if no answer leads at the end." in said
         assert "decided" not in said
 
