@@ -11,6 +11,7 @@ from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.ballot_outcomes import describe_lot, describe_result
 from node.views.messages.ballots.elections import describe_candidates
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS
+from node.views.messages.federation.answer_totals import describe_later_answer
 from node.views.messages.federation.head_counts import OWN_FIGURES, describe_councils, describe_heads, list_row_lines
 from node.views.messages.motions.effect_lines import list_decided_lines
 from node.views.messages.overview import describe_decision
@@ -211,6 +212,8 @@ def _list_delegate_step(step: DelegateStep, language: Language) -> Iterator[Repo
     text = language.gettext("%(delegate)s voted on %(date)s: %(choice)s.", delegate=who, date=date, choice=step.choice)
     if step.differs:
         text = " ".join([text, language.gettext("That vote did not count.")])
+    if step.voted_first:
+        text = " ".join([text, describe_later_answer(step.name, language, was_decided=step.decided_later)])
     yield ReportLine(text)
     if step.reason:
         yield ReportLine(step.reason, "quote")

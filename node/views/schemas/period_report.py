@@ -25,6 +25,10 @@ class DelegateStep(Answer, frozen=True):
     """The reason that they gave with the vote, or null."""
     differs: bool = False
     """True if the vote is not the one that counted for their council."""
+    voted_first: bool = False
+    """True if an instruction that overruled the vote arrived after it. Only set in the report of their own council."""
+    decided_later: bool = False
+    """True if that instruction was also decided after the vote."""
 
 
 class OwnPart(Answer, frozen=True):

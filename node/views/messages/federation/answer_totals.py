@@ -16,6 +16,18 @@ MEASURE_LABELS: Final = {
     "median": gettext_noop("The middle rating for each"),
 }
 VOTED_FIRST: Final = gettext_noop("%(name)s voted before our answers, and has not changed it.")
+_DECIDED_LATER: Final = gettext_noop("We decided this after %(name)s had voted, by the times that were signed.")
+_ARRIVED_LATER: Final = gettext_noop(
+    "Our answer arrived there after %(name)s had voted, by the times that were signed."
+)
+
+
+def describe_later_answer(delegate: str | None, language: Language, *, was_decided: bool) -> str:
+    """Say that a council's answer came after its delegate's vote.
+
+    was_decided: whether it was also decided later, and did not only arrive later.
+    """
+    return language.gettext(_DECIDED_LATER if was_decided else _ARRIVED_LATER, name=delegate)
 
 
 def describe_totals(

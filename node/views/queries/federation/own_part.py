@@ -5,6 +5,8 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Any, Literal
 
+from msgspec.structs import replace
+
 from node.engine.councils.history_index import list_instructing_ballots
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.ballots.shown_question import build_shown_question
@@ -17,6 +19,7 @@ from node.views.queries.federation.delegate_votes import asks_member_councils, l
 from node.views.queries.federation.federation_questions import FederationQuestion
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.views.queries.federation.member_answers import map_answers_to
+from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.queries.motions.ballot_decisions import build_ballot_decision
 from node.views.schemas.leads import SupportedAnswer
 from node.views.schemas.period_report import DelegateStep, OwnPart
@@ -123,7 +126,7 @@ def _list_votes(
             if (choice := read_choice(ballot, cast)) is None:
                 continue
             name, commune = _name_delegate(service, federation, vote.seat, cast.device)
-            yield DelegateStep(
+            step = DelegateStep(
                 name=name,
                 commune=commune if names_commune else None,
                 time=federation.time_of(cast.id),
@@ -131,6 +134,11 @@ def _list_votes(
                 reason=find_vote_reason(service, federation, cast.id),
                 differs=vote.counted is None or read_choice(ballot, vote.counted) != choice,
             )
+            if step.differs and cast is vote.own and not names_commune:
+                seat_vote = build_seat_vote(service, federation, ballot, vote.seat)
+                if seat_vote.voted_first and not seat_vote.is_lead:
+                    step = replace(step, voted_first=True, decided_later=seat_vote.decided_later)
+            yield step
 
 
 def _name_delegate(service: CouncilSource, federation: Council, seat: Membership, key: bytes) -> tuple[str, str]:

@@ -35,6 +35,24 @@ def overrule_delegate():
     return cedar
 
 
+@pytest.mark.parametrize(("answers", "is_first", "is_said"), [(7, True, True), (7, False, False), (5, True, False)])
+def test_the_report_says_if_an_instruction_came_after_the_delegates_vote(tmp_path, answers, is_first, is_said):
+    cedar = Cedar(12)
+    if is_first:
+        cedar.delegate_votes("no")
+    cedar.run_until(2)
+    cedar.answer(range(answers), "yes")
+    cedar.run_until(4)
+    cedar.report()
+    assert cedar.count(delegate=None if is_first else "no") == "yes"
+    with open_service(tmp_path, cedar.top, cedar.world) as service:
+        report = build_period_report(service, service.councils[cedar.council.id])
+    (entry,) = (one for one in report.entries if one.ballot == format_operation_id(cedar.question))
+    text = " ".join(line.text for line in word_entry(entry, Language()).lines)
+    assert "That vote did not count." in text
+    assert ("had voted, by the times that were signed." in text) == is_said
+
+
 def test_the_command_and_the_check_of_the_federations_log_have_the_same_entry(tmp_path):
     with open_laptop(tmp_path, overrule_delegate(), 4) as laptop:
         since = ("--since", "2020-01-01")
