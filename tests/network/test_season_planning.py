@@ -38,7 +38,7 @@ def test_pledges_of_member_councils_add_up_in_the_federation(tmp_path: Path) -> 
         ticket = valley.sign("verano", "invite", "--json", "-c", "hill").json["ticket"]
         valley.sign("veradis", "join", ticket)
         valley.sign("verano", "admit", "veradis", "-c", "hill", *WAIT)
-        join_federation(valley, "hill", "valley", tmp_path, *ANSWERS["hill"])
+        join_federation(valley, "hill", "The valley", tmp_path, *ANSWERS["hill"])
         valley.asks(*SEASON, runs="6h")
         for council, people in ANSWERS.items():
             first, *others = people
@@ -52,9 +52,9 @@ def test_pledges_of_member_councils_add_up_in_the_federation(tmp_path: Path) -> 
             valley.sign(first, "mandate", "instruct", "The season", "-c", council)
             valley.sign(others[-1], "mandate", "instruct", "The season", "-c", council, *WAIT)
         # The Mill's delegate would pledge less, but is bound by the answers of its people.
-        lower = valley.no("ben", "ballot", "cast", "The season", "1; 1", "-c", "valley")
+        lower = valley.no("ben", "ballot", "cast", "The season", "1; 1", "-c", "The valley")
         assert "would not count, and was not signed" in lower
-        valley.sign("vera", "ballot", "cast", "The season", FARMER, "-c", "valley")
+        valley.sign("vera", "ballot", "cast", "The season", FARMER, "-c", "The valley")
         wait_until(
             valley.above, lambda: all("which counts as its vote" in " ".join(one) for one in fetch_seat_votes(valley))
         )

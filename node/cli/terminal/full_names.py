@@ -8,7 +8,7 @@ from typing import TypeVar
 
 from node.cli.terminal.consent import is_unattended_signing
 from node.cli.terminal.formatting import one_line, short_id
-from node.cli.terminal.typed_command import repeat_with_word
+from node.cli.terminal.typed_command import repeat_with_council, repeat_with_word
 from node.errors import Refused
 from node.support.name_matching import find_by_name, is_named_in_full
 
@@ -16,12 +16,18 @@ _T = TypeVar("_T")
 
 
 def check_named_in_full(
-    query: str, names: Iterable[str | None], ids: Iterable[str] = (), *, exact: str | None = None
+    query: str,
+    names: Iterable[str | None],
+    ids: Iterable[str] = (),
+    *,
+    exact: str | None = None,
+    is_council: bool = False,
 ) -> None:
     """Raise `Refused` if a script would sign for an item that `query` only resembles.
 
     names, ids: those of the item that was found, the most important first.
     exact: what the corrected command has in place of `query`. By default, it is the first id, or else the first name.
+    is_council: whether `query` is the value of `-c` or `MOOT_COUNCIL`.
     """
     known = [name for name in names if name]
     ids = list(ids)
@@ -29,7 +35,7 @@ def check_named_in_full(
         return
     exact = exact or (short_id(ids[0]) if ids else known[0])
     found = f"'{one_line(known[0], 200)}'" if known else exact
-    command = repeat_with_word(query, exact)
+    command = repeat_with_council(exact) if is_council else repeat_with_word(query, exact)
     advice = f"enter {exact!r} instead." if command is None else f"type: {command}"
     raise Refused(
         "name-partial",

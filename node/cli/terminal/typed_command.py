@@ -9,7 +9,8 @@ import click
 from node.cli.terminal.advice import forget_council
 from node.support.system.shell import quote_argument
 
-_REPLACED_OPTIONS: Final = ("--in", "--deadline", "-c", "--council")
+_COUNCIL_OPTIONS: Final = ("-c", "--council")
+_REPLACED_OPTIONS: Final = ("--in", "--deadline", *_COUNCIL_OPTIONS)
 _NO_ITEM_OPTIONS: Final = frozenset({"--as", "--council", "--name", "--note", "--reason", "--text", "--title"})
 """The options that take free text, or say who acts and where."""
 
@@ -20,6 +21,11 @@ def repeat_with_span(council: str, span: str) -> str:
     council: the value for `-c`.
     """
     return _repeat(["-c", council], _REPLACED_OPTIONS, ["--in", span])
+
+
+def repeat_with_council(council: str) -> str:
+    """Return the running command, quoted for a shell, with this value for `-c`."""
+    return _repeat([], _COUNCIL_OPTIONS, ["-c", council])
 
 
 def repeat_with_option(option: str, value: str) -> str:

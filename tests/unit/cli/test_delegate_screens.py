@@ -37,9 +37,9 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path, real_
         for choice, reason in (("yes", "It is too deep."), ("no", "The cattle\ncross there.")):
             valley.decide("mandate", "instruct", "Close the ford?", choice, "--reason", reason)
         wait_until(mill, lambda: valley.stands("Close the ford?")[0].startswith("instructed to vote no"))
-        valley.sign("vera", "propose", "Water rules", "--text", "Pump for three hours a day.", "-c", "valley")
-        valley.sign("vera", "assent", "Water rules", "-c", "valley", *WAIT)
-        valley.sign("vera", "endorse", "ask", "Water rules", "--in", "1h", "-c", "valley", *WAIT)
+        valley.sign("vera", "propose", "Water rules", "--text", "Pump for three hours a day.", "-c", "The valley")
+        valley.sign("vera", "assent", "Water rules", "-c", "The valley", *WAIT)
+        valley.sign("vera", "endorse", "ask", "Water rules", "--in", "1h", "-c", "The valley", *WAIT)
         wait_until(mill, lambda: len(valley.checked()) == 3)
 
         overview = read_screen(mill)

@@ -30,7 +30,7 @@ def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_refused_to_sc
     assert [one["kind"] for one in plan.json["operations"]] == ["motion.move"]
     valley.mandate("ben")
     valley.asks("A ferry?", runs="1h")
-    cast = ("-c", "valley", "ballot", "cast", "A ferry")
+    cast = ("-c", "The valley", "ballot", "cast", "A ferry")
     free = valley.sign("ben", *cast, "yes", "--json").json
     assert (free["instructed"], free["counts"]) == (None, True)
     terminal = Terminal(valley.mill.path, {"ana": PASSPHRASE, "ben": PASSPHRASE}, warm=real_time_moot)
@@ -86,7 +86,7 @@ def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_refused_to_sc
     shown = terminal.run(Step("moot --as ben vote 'Which paint'", ["Your vote: "]))
     assert f"{advice}\nHow many chose each: Red 2, Blue 1, Green 1\n" in shown
     assert "You voted for Mill in 'Which paint?': Red" in shown
-    valley.sign("ben", "-c", "valley", "ballot", "cast", "Which paint", "Blue")
+    valley.sign("ben", "-c", "The valley", "ballot", "cast", "Which paint", "Blue")
     for command in (("mandate", "check"), ("show", ballot)):
         assert f"{advice} ben voted for Blue." in valley.look(*command, "-c", "mill")
 
@@ -132,7 +132,7 @@ def test_a_member_and_delegate_signs_with_the_agent(valley: TwoComputers, monkey
 
         agent.run_ssh_add("-x")
         assert "ssh-agent is locked" in run_as_ben(*propose)
-        assert "ssh-agent is locked" in valley.no("ben", "ballot", "cast", "A ferry", "no", "-c", "valley")
+        assert "ssh-agent is locked" in valley.no("ben", "ballot", "cast", "A ferry", "no", "-c", "The valley")
         terminal = Terminal(valley.mill.path, {"ben": PASSPHRASE})
         assert "your key file signs instead" in terminal.run(Step("moot --as ben comment Soup --text Yes -c mill"))
         valley.sign("ben", "device", "revoke", device, "-c", "mill", "--drop", *WAIT)

@@ -86,6 +86,8 @@ def test_only_capitals_and_punctuation_may_differ(query, name, is_full):
         ("remove cle", "cleo"),
         ("ideas add noise Felt", "What about the noise?"),
         ("order say Supper Rye=2 Oil=1", "Rye flour"),
+        ("propose Gutters --text Zinc. -c Mil", "Mill"),
+        ("--council=Mil vote 'Rent -3 %' yes", "Mill"),
     ],
 )
 def test_a_part_signs_nothing_and_the_printed_command_works(hall, line, meant):
@@ -93,6 +95,19 @@ def test_a_part_signs_nothing_and_the_printed_command_works(hall, line, meant):
     refused = hall.moot("ben", *shlex.split(line))
     assert (refused.code, count_signed(hall)) == (1, before)
     assert f"only resembles '{meant}'" in refused.err
+    run_printed(hall, refused.err)
+    assert count_signed(hall) > before
+
+
+@pytest.mark.slow
+def test_a_part_names_no_council_in_the_environment_or_as_an_argument(hall, monkeypatch):
+    before = count_signed(hall)
+    for words in (("council", "found", "--from", "Mil"), ("seat", "bring", "Mil")):
+        assert "only resembles 'Mill'" in hall.moot("ana", *words).err
+    monkeypatch.setenv("MOOT_COUNCIL", "Mil")
+    assert hall.look("council", "show").out.startswith("Mill\n")
+    refused = hall.moot("ben", "propose", "A pump", "--text", "By the well.")
+    assert (refused.code, count_signed(hall)) == (1, before)
     run_printed(hall, refused.err)
     assert count_signed(hall) > before
 

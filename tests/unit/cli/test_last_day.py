@@ -26,7 +26,7 @@ def test_delegate_is_asked_again_and_the_member_is_told(valley):
     valley.asks("Which paint?", "--option", "Red", "--option", "Blue", runs="3h")
     valley.sign("ana", "mandate", "instruct", "Which paint", "Red")
     assert "For ana, about 'Which paint?': One of us answered. Our advice: Red. We have not seen" in check(valley)
-    valley.sign("ben", "ballot", "cast", "Which paint", "Red", "-c", "valley", *WAIT)
+    valley.sign("ben", "ballot", "cast", "Which paint", "Red", "-c", "The valley", *WAIT)
     assert check(valley) == ""
     valley.sign("ana", "mandate", "instruct", "Which paint", "Blue")
     request = "Until then, our advice was: Red. You can vote again until"
@@ -35,7 +35,7 @@ def test_delegate_is_asked_again_and_the_member_is_told(valley):
         for shown in (check(valley, who), valley.look("--as", who)):
             assert (request in shown, note in shown) == told, shown
     assert "For ben, about 'Which paint?'" in check(valley)
-    valley.sign("ben", "ballot", "cast", "Which paint", "Blue", "-c", "valley", *WAIT)
+    valley.sign("ben", "ballot", "cast", "Which paint", "Blue", "-c", "The valley", *WAIT)
     assert check(valley) == ""
 
 
@@ -70,7 +70,7 @@ def test_opener_and_voters_are_told_that_a_vote_at_home_ends_too_late(valley):
 
 def test_note_on_a_recalled_delegates_vote_has_her_name(valley):
     valley.asks("A weir?", runs="2d")
-    valley.sign("ben", "ballot", "cast", "A weir", "yes", "-c", "valley", *WAIT)
+    valley.sign("ben", "ballot", "cast", "A weir", "yes", "-c", "The valley", *WAIT)
     valley.decide("mandate", "recall", "ben")
     wait_until(valley.mill, lambda: "For ben, about 'A weir?': Your" in check(valley))
     assert "A weir?" not in check(valley, "cleo")

@@ -36,24 +36,24 @@ def valley(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TwoComputers]:
 def test_a_delegate_with_a_mandate_can_write_in_the_parent(valley: TwoComputers) -> None:
     assert valley.look("mandate", "show").startswith("No one represents Mill in The valley.\n")
     assert "None of your councils belongs to a common council." in valley.look("mandate", "show", at=valley.above)
-    assert "You can only read The valley" in valley.no("ben", "propose", "A bus", "--text", "Red.", "-c", "valley")
+    assert "You can only read The valley" in valley.no("ben", "propose", "A bus", "--text", "Red.", "-c", "The valley")
     assert "Decided: " in valley.mandate("ben", "cleo")
     shown = valley.look("mandate", "show")
     assert shown.startswith("ben represents Mill in The valley, from ")
     assert shown.endswith("  If needed, the next to take over: cleo.\n")
-    valley.sign("ben", "propose", "A bus", "--text", "Red.", "-c", "valley")
-    valley.sign("ben", "comment", "A bus", "--text", "Soon.", "-c", "valley")
+    valley.sign("ben", "propose", "A bus", "--text", "Red.", "-c", "The valley")
+    valley.sign("ben", "comment", "A bus", "--text", "Soon.", "-c", "The valley")
     wait_until(valley.above, lambda: "Soon." in valley.above.moot("show", "A bus", "-c", "valley").out)
     assert "Mill" in valley.look("show", "A bus", "-c", "valley", at=valley.above)
     assert "takes over if the delegate is recalled" in valley.no(
-        "cleo", "comment", "A bus", "--text", "No.", "-c", "valley"
+        "cleo", "comment", "A bus", "--text", "No.", "-c", "The valley"
     )
-    assert "You can only read The valley" in valley.no("dora", "comment", "A bus", "--text", "No.", "-c", "valley")
+    assert "You can only read The valley" in valley.no("dora", "comment", "A bus", "--text", "No.", "-c", "The valley")
     # Some commands are only for members themselves; a delegate cannot use them for a council.
-    assert "In The valley, you are the delegate of" in valley.no("ben", "leave", "-c", "valley")
-    assert "A delegate cannot do this for a council" in valley.no("ben@mill", "leave", "-c", "valley")
+    assert "In The valley, you are the delegate of" in valley.no("ben", "leave", "-c", "The valley")
+    assert "A delegate cannot do this for a council" in valley.no("ben@mill", "leave", "-c", "The valley")
     assert "does not represent a council called 'barn'" in valley.no(
-        "ben@barn", "comment", "A bus", "--text", "No.", "-c", "valley"
+        "ben@barn", "comment", "A bus", "--text", "No.", "-c", "The valley"
     )
 
 
@@ -79,7 +79,7 @@ def test_words_leave_the_council_only_with_pass_and_no_reason_is_lost(valley: Tw
     assert ("A member of Mill" in above, "Between us." in ours, "(passed on to The valley)" in ours) == (True,) * 3
     valley.sign("cleo", "erase", passed)
     wait_until(valley.above, lambda: not is_above("It leaks badly."))
-    valley.sign("vera", "ballot", "cast", "Mend the weir", "yes", "-c", "valley")
+    valley.sign("vera", "ballot", "cast", "Mend the weir", "yes", "-c", "The valley")
     valley.final("Mend the weir")
 
 
@@ -113,8 +113,8 @@ def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(
     valley.sign("cleo", *advice.replace("yes | no | abstain", "no").split(), "--dry-run")
     for council in (), ("-c", "mill"):
         assert "moot mandate instruct" in valley.no("cleo", "vote", "Buy the bus?", "no", *council)
-    valley.sign("vera", "ballot", "cast", "Buy the bus?", "yes", "-c", "valley")
-    valley.sign("ben", "ballot", "cast", "Buy the bus?", "no", "-c", "valley")
+    valley.sign("vera", "ballot", "cast", "Buy the bus?", "yes", "-c", "The valley")
+    valley.sign("ben", "ballot", "cast", "Buy the bus?", "no", "-c", "The valley")
     assert valley.stands("Buy the bus?") == ["ben was free to choose, and voted no"]
     valley.decide("mandate", "instruct", "Buy the bus?", "yes")
     wait_until(
@@ -143,11 +143,11 @@ def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(
 def test_a_delegate_recalled_during_a_ballot_is_replaced_by_the_alternate(valley: TwoComputers) -> None:
     valley.mandate("ben", "cleo")
     valley.asks("Which colour?", "--option", "Red", "--option", "Green", "--rule", "approval")
-    valley.sign("ben", "ballot", "cast", "Which colour?", "Red", "-c", "valley")
+    valley.sign("ben", "ballot", "cast", "Which colour?", "Red", "-c", "The valley")
     valley.decide("mandate", "recall", "ben", "--reason", "He did not do as he was told.")
     valley.heard()
     assert "ben no longer represents Mill in The valley" in valley.no(
-        "ben", "ballot", "cast", "Which colour?", "Red", "-c", "valley"
+        "ben", "ballot", "cast", "Which colour?", "Red", "-c", "The valley"
     )
     wait_until(
         valley.mill,
@@ -161,7 +161,7 @@ def test_a_delegate_recalled_during_a_ballot_is_replaced_by_the_alternate(valley
     rows = valley.look("ballot", "list", "-c", "mill").splitlines()
     assert all(row.startswith("bafyrei") for row in rows)
     assert any("Which colour?" in row and row.endswith("  in the common council The valley") for row in rows)
-    valley.sign("cleo", "ballot", "cast", "Which colour?", "Green", "-c", "valley")
+    valley.sign("cleo", "ballot", "cast", "Which colour?", "Green", "-c", "The valley")
     assert "You have taken over" not in valley.mill.moot().out
     answer = valley.final("Which")
     assert answer["result"]["elected"] == ["Green"]
@@ -174,7 +174,7 @@ def test_an_instruction_can_allow_a_choice_or_split_the_vote(valley: TwoComputer
     # If Cleo had this very mandate already, the federation would have nothing to record.
     valley.mandate("cleo", **{"for": "20d"})
     valley.asks("A roof?", runs="3m")  # The Mill's own result has to arrive before this deadline.
-    valley.sign("vera", "ballot", "cast", "A roof", "no", "-c", "valley")
+    valley.sign("vera", "ballot", "cast", "A roof", "no", "-c", "The valley")
     valley.decide("mandate", "instruct", "A roof", "--allow", "yes", "--allow", "abstain")
     wait_until(valley.mill, lambda: valley.stands("A roof?") == ["cleo can choose: yes or abstain", "has not voted"])
     warned = str(type_line(valley.mill, "cleo", "moot ballot cast 'A roof' no -c valley", sign=True))
@@ -201,7 +201,7 @@ def test_a_mandate_ends_on_time_without_any_action(valley: TwoComputers) -> None
         assert ending in valley.look(command)
     assert "represented by ben" in valley.look("federation", "show")
     valley.asks("A long one?", runs="1h")
-    why = valley.no("ben", "ballot", "cast", "A long one?", "yes", "-c", "valley")
+    why = valley.no("ben", "ballot", "cast", "A long one?", "yes", "-c", "The valley")
     assert (
         "when the vote started, no delegate had a mandate up to the deadline. Its members can still decide its vote"
         in why
@@ -224,7 +224,7 @@ def test_a_mandate_ends_on_time_without_any_action(valley: TwoComputers) -> None
     assert "No one represents Mill in The valley: ben's mandate ended on" in valley.look("mandate", "show")
     assert "represented by ben" not in valley.look("federation", "show")
     assert f"{ending}ed on" in valley.look("remind")
-    assert f"{ending}ed on" in valley.no("ben", "comment", "A bus", "--text", "Late.", "-c", "valley")
+    assert f"{ending}ed on" in valley.no("ben", "comment", "A bus", "--text", "Late.", "-c", "The valley")
 
 
 def test_a_delegate_can_be_chosen_while_the_parent_is_unreachable(valley: TwoComputers) -> None:
@@ -233,7 +233,7 @@ def test_a_delegate_can_be_chosen_while_the_parent_is_unreachable(valley: TwoCom
     (peer,) = valley.mill.moot("node", "peers", "--json").json["peers"]
     assert (peer["kept_away"], peer["connected"]) == (True, False)
     valley.decide("mandate", "give", valley.sign("ben", "mandate", "stand", "--json").json["offer"], "--for", "30d")
-    speak = ("comment", "A bus", "--text", "Here I am.", "-c", "valley")
+    speak = ("comment", "A bus", "--text", "Here I am.", "-c", "The valley")
     assert "Mill has chosen ben as its delegate in The valley, but The valley has not received that yet" in valley.no(
         "ben", *speak
     )
@@ -245,7 +245,7 @@ def test_a_delegate_can_be_chosen_while_the_parent_is_unreachable(valley: TwoCom
 def test_invalid_candidates_and_instructions_are_refused(valley: TwoComputers) -> None:
     assert "does not belong to a council called 'sea'" in valley.no("ana", "mandate", "stand", "--parent", "sea")
     assert "'dora' does not represent Mill" in valley.no("ana", "mandate", "recall", "dora")
-    stranger = valley.no("vera", "mandate", "stand", "-c", "valley")
+    stranger = valley.no("vera", "mandate", "stand", "-c", "The valley")
     assert "The valley does not belong to a federation" in stranger
     valley.asks("A fence?", runs="1h")
     for words, why in (
@@ -263,11 +263,13 @@ def test_invalid_candidates_and_instructions_are_refused(valley: TwoComputers) -
 @pytest.mark.long
 def test_a_mandate_two_levels_up_depends_on_the_mandate_below(valley: TwoComputers, tmp_path: Path) -> None:
     valley.mandate("ana")
-    join_federation(valley, "valley", "region", tmp_path, "vera", "ana")  # Ana represents the Mill in the valley.
+    join_federation(
+        valley, "The valley", "The region", tmp_path, "vera", "ana"
+    )  # Ana represents the Mill in the valley.
     wait_until(valley.mill, lambda: len(valley.mill.client().get("/v1/councils", list[CouncilLine])) == 3)
     # The valley makes Ana its own delegate in the region.
-    offer = valley.sign("ana", "mandate", "stand", "-c", "valley", "--json").json["offer"]
-    valley.sign("vera", "mandate", "give", offer, "--for", "60d", "-c", "valley", *WAIT)
+    offer = valley.sign("ana", "mandate", "stand", "-c", "The valley", "--json").json["offer"]
+    valley.sign("vera", "mandate", "give", offer, "--for", "60d", "-c", "The valley", *WAIT)
 
     def get_mandate_end(council: str) -> int | None:
         until: int | None = json.loads(valley.look("mandate", "show", "-c", council, "--json"))["mandates"][0]["until"]
@@ -281,8 +283,8 @@ def test_a_mandate_two_levels_up_depends_on_the_mandate_below(valley: TwoCompute
         return bool(home.moot("seat", "list", "-c", "region", "--json").json["seats"][0]["speaks"])
 
     wait_until(valley.above, lambda: has_delegate(valley.above))
-    valley.asks("A railway?", runs="1h", council="region")
-    valley.sign("ana", "ballot", "cast", "A railway", "yes", "-c", "region")
+    valley.asks("A railway?", runs="1h", council="The region")
+    valley.sign("ana", "ballot", "cast", "A railway", "yes", "-c", "The region")
     wait_until(valley.mill, lambda: any(one["ballot"]["title"] == "A railway?" for one in valley.checked()))
     shown = valley.look("mandate", "check", "-c", "mill")
     assert "The valley in The region:  A railway?, until " in shown
@@ -292,7 +294,7 @@ def test_a_mandate_two_levels_up_depends_on_the_mandate_below(valley: TwoCompute
     wait_until(valley.above, lambda: not has_delegate(valley.above))
     wait_until(valley.mill, lambda: not has_delegate(valley.mill))
     assert "ana no longer represents The valley in The region" in valley.no(
-        "ana", "ballot", "cast", "A railway", "no", "-c", "region"
+        "ana", "ballot", "cast", "A railway", "no", "-c", "The region"
     )
 
 

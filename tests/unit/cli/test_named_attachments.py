@@ -148,7 +148,7 @@ def test_a_communes_yes_names_the_closing_on_the_federations_text(tmp_path):
         vera.sign("book.close", on=text, balances=bytes(32))
         vera.assent(text, attached=key)
         wait_until(valley.mill, lambda: ana.get(f"/terms/{text}")["attached"] == key)
-        valley.sign("ben", "assent", text, "--version", text, "--attached", key, "-c", "valley")
+        valley.sign("ben", "assent", text, "--version", text, "--attached", key, "-c", "The valley")
         wait_until(valley.mill, lambda: bool(ana.get("/endorsements")["asked"]))
         with pytest.raises(Refused, match=key):
             ana.endorse(text, "yes")

@@ -45,9 +45,9 @@ def test_a_council_pledges_in_its_parent_what_its_people_pledged(tmp_path: Path)
         below = valley.look("ballot", "show", "The farm", "-c", "mill", "--wait", "final", *SECONDS, "--json")
         sums = json.loads(below)["brief"]["given"][0]["sums"]
         assert sums == [330, 361, 401]
-        assert "Add --openly" in valley.no("vera", "ballot", "open", "Farm", "--need", "420", "-c", "valley")
+        assert "Add --openly" in valley.no("vera", "ballot", "open", "Farm", "--need", "420", "-c", "The valley")
         valley.asks("The farm", "--need", "420", "--openly")
-        valley.sign("vera", "ballot", "cast", "The farm", "50, 60, 70", "-c", "valley")
+        valley.sign("vera", "ballot", "cast", "The farm", "50, 60, 70", "-c", "The valley")
         valley.asks("The roof", "--need", "90", "--openly")
         assert "Ask your own members first" in valley.no("ana", "mandate", "instruct", "The roof")
         assert "your council's answer cannot be split" in valley.no(

@@ -33,10 +33,10 @@ def test_a_members_change_to_the_federations_text_waits_for_the_delegate(tmp_pat
         valley.mandate("ben")
         valley.sign("ben", "propose", "--up", "Seeds", "--text", "We share beans.", "-c", "mill")
         change = ("amend", "Seeds", "--text", "We share peas.")
-        assert "--suggest" in valley.no("ana", *change, "-c", "valley")
+        assert "--suggest" in valley.no("ana", *change, "-c", "The valley")
         assert "changes nothing" in valley.no("ana", "amend", "Seeds", "--suggest", "--text", "We share beans.")
         draft = valley.sign("ana", *change, "--suggest", "--note", "Sweeter.", "--json").json["suggestion"]
-        second = ("amend", "Seeds", "--suggest", "--text", "We share all.", "--title", "Grain", "-c", "valley")
+        second = ("amend", "Seeds", "--suggest", "--text", "We share all.", "--title", "Grain", "-c", "The valley")
         other = valley.sign("cleo", *second, "--json").json["suggestion"]
 
         def list_suggested():

@@ -43,7 +43,7 @@ def test_a_commune_answers_and_its_result_is_sent(tmp_path: Path) -> None:
                 valley.moot(member, "admit", name, "-c", "mill")  # the last ones may find it decided
             wait_until(valley.mill, partial(has_members, valley, number))
         statements = ("--statement", "The last bus waits", "--statement", "Bicycles ride free")
-        valley.sign("vera", "survey", "ask", "The bus", *statements, "-c", "valley")
+        valley.sign("vera", "survey", "ask", "The bus", *statements, "-c", "The valley")
         wait_until(
             valley.mill, lambda: bool(valley.mill.moot("survey", "list", "-c", "valley", "--json").json["surveys"])
         )
@@ -52,7 +52,7 @@ def test_a_commune_answers_and_its_result_is_sent(tmp_path: Path) -> None:
         for name in (*MILL, "dora", "emil"):
             valley.sign(name, "ballot", "cast", ballot, "The last bus waits=2, Bicycles ride free=1", "-c", "mill")
         valley.look("ballot", "show", ballot, "-c", "mill", "--wait", "final", *SECONDS)
-        survey = valley.sign("ben", "survey", "send", "the bus", "-c", "valley", "--json").json
+        survey = valley.sign("ben", "survey", "send", "the bus", "-c", "The valley", "--json").json
         (mill,) = survey["councils"]
         assert (mill["name"], mill["voted"], mill["sums"]) == ("Mill", 5, [[0, 0, 5], [0, 5, 0]])
         wait_until(
