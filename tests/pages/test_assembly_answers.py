@@ -195,7 +195,8 @@ def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot
         warm_moot.clock.reach(min(vote.deadline for vote in votes) - MINUTE)  # The votes end during the cut.
         cut_power(evening)
         evening.end(votes)
-        expect(wall.locator(".shout")).to_be_visible()
+        expect(wall.get_by_text(f"{ITEMS[0]}: Rejected")).to_be_visible()
+        expect(wall.get_by_text(f"{ITEMS[2]}: Approved")).to_be_visible()
         wall.close()
         expect(ana.locator("#agenda")).to_contain_text("Approved. 1 yes, 0 no, 1 abstention")
         wait_until_idle(ana)
