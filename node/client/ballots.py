@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from node.client.signer import AttachmentList, MemberSigner
 from node.errors import Refused
+from node.support.size_limits import reword_excess
 from node.views.schemas.ballot_drafts import MOVED_DEADLINE, STANDARD_WORDS, BallotAsked, BallotDraft
 from node.views.schemas.ballots import SettledAnswer
 
@@ -25,7 +26,8 @@ def build_request(signer: MemberSigner, fields: dict[str, object]) -> BallotAske
     try:
         return msgspec.convert({"membership": signer.me.membership, **fields}, BallotAsked)
     except msgspec.ValidationError as error:
-        raise Refused("field", f"An argument does not fit: {error}.".replace("`$.", "`")) from error
+        message = reword_excess(f"An argument does not fit: {error}.")
+        raise Refused("field", message.replace("`$.", "`")) from error
 
 
 def open_ballot(signer: MemberSigner, asked: BallotAsked) -> str:

@@ -12,11 +12,19 @@ import msgspec
 from litestar import Response
 
 from node.formats.i18n.languages import Language, gettext_noop
+from node.support.size_limits import Excess, read_limit, round_size
 from node.views.messages import hooks
 from node.views.messages.failure_reasons import ASK_PRESENT_TELLERS, PAGE_OUTDATED
 from protocol.council.voting.ballot_terms import SECRET_SEATS, SECRET_SIZE, SECRET_WEIGHTS
 
 _TOO_LARGE: Final = gettext_noop("That is too much to send. Shorten the text, or choose a smaller file.")
+_SIZES: Final = {
+    "bytes": gettext_noop("%(size)s bytes"),
+    "KiB": gettext_noop("%(size)s KB"),
+    "MiB": gettext_noop("%(size)s MB"),
+}
+_GENERAL_RULES: Final = ("body", "field", "request", "size")
+"""The rules whose own messages say less than the limit that was exceeded."""
 _CHOICE_MISMATCH: Final = gettext_noop("This choice does not match the question. Reload the page, and choose again.")
 _PHONE_NOT_ALLOWED: Final = gettext_noop("This phone cannot act for you here. Open the first page again.")
 _NAME_REQUIRED: Final = gettext_noop("Enter your council’s name, in up to 80 characters.")
@@ -316,6 +324,8 @@ def describe_refusal(rule: str, language: Language, cause: str | None = None) ->
     """
     if rule == "ballot-secret" and cause in _SECRET_CAUSES:
         return language.gettext(_SECRET_CAUSES[cause])
+    if rule in _GENERAL_RULES and (excess := read_limit(cause or "")) is not None:
+        return _describe_excess(excess, language)
     if rule in get_refusal_messages():
         return language.gettext(get_refusal_messages()[rule])
     if rule.startswith("ballot."):  # rules of the counting methods
@@ -326,11 +336,27 @@ def describe_refusal(rule: str, language: Language, cause: str | None = None) ->
     )
 
 
-def build_refusal_response(status: int, rule: str, language: Language) -> Response[bytes]:
+def _describe_excess(excess: Excess, language: Language) -> str:
+    number = language.number(excess.limit)
+    if excess.unit == "characters":
+        return language.gettext("One of the texts is too long. The limit is %(limit)s characters.", limit=number)
+    if excess.unit == "entries":
+        return language.gettext("One of the lists is too long. The limit is %(limit)s entries.", limit=number)
+    if excess.unit == "value":
+        return language.gettext("One of the numbers is too high. The limit is %(limit)s.", limit=number)
+    size, unit = round_size(excess.limit)
+    return language.gettext(
+        "That is too much to send. The limit is %(limit)s. Shorten the text, or choose a smaller file.",
+        limit=language.gettext(_SIZES[unit], size=language.number(size)),
+    )
+
+
+def build_refusal_response(status: int, rule: str, language: Language, cause: str | None = None) -> Response[bytes]:
     """Build the JSON error response `{"rule": ..., "message": ...}` for a refused request from a page's script.
 
     status: the HTTP status.
     rule: the error code, which selects the translated message that the page shows.
+    cause: the reason in English, which may name a limit.
     """
-    body = msgspec.json.encode({"rule": rule, "message": describe_refusal(rule, language)})
+    body = msgspec.json.encode({"rule": rule, "message": describe_refusal(rule, language, cause)})
     return Response(body, status_code=status, media_type="application/json")

@@ -1,10 +1,17 @@
 """An Ed25519 key that signs, whether its secret is in this process or elsewhere."""
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING, Final, Protocol
+
+from node.errors import Refused
+from node.support.size_limits import Excess, reword_excess
+from protocol.errors import Malformed, Misuse
 
 if TYPE_CHECKING:
     from protocol.log.operation import Draft, Envelope
+
+_SIZE_RULES: Final = ("contents", "integer", "nesting", "parts", "size")
+"""The rules of the format that too much input can break. Only a fault in this program breaks the others."""
 
 
 class SigningKey(Protocol):
@@ -39,9 +46,21 @@ class SeedKey:
 
 
 def sign_draft(draft: "Draft", key: SigningKey) -> "Envelope":
-    """Return the finished operation, signed with `key`, which is its author's."""
-    from protocol.keys import OPERATION_DOMAIN
-    from protocol.log.operation import Envelope, decode_header
+    """Return the finished operation, signed with `key`, which is its author's.
 
-    header = draft.header()
+    Raise `Refused`, which names the limit, if the operation is too large.
+    """
+    from protocol.keys import OPERATION_DOMAIN
+    from protocol.log.operation import MAX_DEPS, Envelope, decode_header
+
+    if len(draft.deps) > MAX_DEPS:
+        raise Refused("size", Excess(MAX_DEPS, "entries", "The list of records to which this refers").describe())
+    try:
+        header = draft.header()
+    except Misuse as misuse:
+        fault = misuse.__cause__
+        if not isinstance(fault, Malformed) or fault.rule not in _SIZE_RULES:
+            raise
+        message = reword_excess(fault.message)
+        raise Refused("size", f"{message[:1].upper()}{message[1:]}") from misuse
     return Envelope(decode_header(header, key.sign(OPERATION_DOMAIN, header)), draft.contents)

@@ -6,6 +6,7 @@ from fractions import Fraction
 from typing import Any
 
 from node.errors import Refused
+from node.support.size_limits import reword_excess
 from node.support.white_space import collapse_spaces
 from protocol.errors import Malformed
 
@@ -70,7 +71,7 @@ def _check_classes(data: dict[str, Any]) -> dict[str, Any]:
     try:
         check_classes(msgspec.convert(data, Classes, strict=True))
     except (Malformed, msgspec.ValidationError) as error:
-        reason = str(error)
+        reason = reword_excess(str(error))
         raise Refused("ballot-class", f"The members cannot be divided like this: {reason}") from error
     return data
 
