@@ -1,5 +1,8 @@
 """Put their changes into the messages that are suggestions or new versions of a proposal."""
 
+from typing import Final
+from urllib.parse import urlencode
+
 from node.views.messages.discussion.current_text import is_version_erased
 from node.views.queries.discussion.proposal_status import ProposalStatuses
 from node.views.queries.discussion.suggestions import is_base_erased
@@ -9,6 +12,11 @@ from node.web.components.discussion.text_comparisons import Compared, compare_fo
 from node.web.visits import Visit
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
+
+# Each alternative would undo what the text has gained since it was written. Above these limits, its message leaves that
+# out, or the page would grow with the number of alternatives times the number of changes.
+_MAX_REPEATED_CHANGES: Final = 5
+_MAX_REPEATED_CHARACTERS: Final = 2000
 
 
 async def add_changes(visit: Visit, discussion: Discussion, statuses: ProposalStatuses, proposal: Proposal) -> None:
@@ -34,7 +42,12 @@ async def add_changes(visit: Visit, discussion: Discussion, statuses: ProposalSt
         else:
             message.state = "open"
         if message.kind == "version" and not is_old and id not in lineage:
-            base = text.id  # It would replace the text, whichever version its author began with.
+            query = visit.browser.query_params
+            message.is_unfolded = query.get("compare") == message.id
+            if message.is_unfolded or visit.is_for_download or not await _differs_much(visit, base, text.id):
+                base = text.id  # It would replace the text, whichever version its author began with.
+            else:
+                message.comparison = "?" + urlencode({**query, "around": message.id, "compare": message.id})
         message.differences = await compare_in_thread(service, council, base, id)
         if id not in lineage and text.body.text not in council.erased(text.id):
             wanted[id] = Compared(base, text.id, id)
@@ -47,6 +60,14 @@ async def add_changes(visit: Visit, discussion: Discussion, statuses: ProposalSt
                 message.differences.title and (await compare_in_thread(service, council, text.id, ids.changed)).title
             )
             message.state = message.state if renames else "contained"
+
+
+async def _differs_much(visit: Visit, base: bytes, text: bytes) -> bool:
+    """Return whether two versions differ in too much to repeat it for each alternative."""
+    if base == text:
+        return False
+    differences = await compare_in_thread(visit.service, visit.council, base, text)
+    return differences.total > _MAX_REPEATED_CHANGES or differences.size > _MAX_REPEATED_CHARACTERS
 
 
 def _find_lineage(proposal: Proposal, text: Version) -> set[bytes]:

@@ -45,6 +45,8 @@ class Message:
     skipped: the number of messages directly before it that the page leaves out.
     state: of a change: `open`; `contained` if the text has it; `old` if it was written before the last decision;
         `history` if the text was made from it; `erased` if it or the text on which it is based was erased.
+    comparison: the address that compares a version with the text, if `differences` are only those from its own base.
+    is_unfolded: whether the reader has asked for that comparison.
     paragraphs: the indexes of those of the text that it would change.
     passed: how far it has travelled, if its author passed it on.
     """
@@ -68,6 +70,8 @@ class Message:
     cited: Citation | None = None
     address: str = ""
     differences: Differences | None = None
+    comparison: str = ""
+    is_unfolded: bool = False
     state: str = ""
     paragraphs: frozenset[int] = frozenset()
     has_conflict: bool = False
