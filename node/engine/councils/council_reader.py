@@ -28,20 +28,24 @@ class CouncilReader:
         self._stored: dict[bytes, StoredCouncil] = {}
         self._councils: dict[bytes, Council] = {}
 
-    def load_councils(self) -> int:
+    def load_councils(self, report: ReportProgress | None = None) -> int:
         """Load all councils from the store, and return the number of their operations.
 
         Raises `Refused` if the saved data is inconsistent.
+
+        report: called repeatedly while the logs are read.
         """
-        return self._load_councils()
+        return self._load_councils(report=report)
 
     def _load_councils(self, only: Collection[bytes] | None = None, report: ReportProgress | None = None) -> int:
-        counts, abandoned = replay(self._store, self._stored, self._add_council, only, report)
+        abandoned = replay(self._store, self._stored, self._add_council, only, report)
         for council, stored in self._stored.items():
-            if stored.council.choices and (only is None or council in only):
+            if only is not None and council not in only:
+                continue
+            if stored.council.choices:
                 branch_choice.move_to_rivals(stored, abandoned.get(council, ()), self._store)
                 branch_choice.restore_from_rivals(stored, self._store)
-            state_cache.save_state(self._store, stored, counts[council])
+            state_cache.save_state(self._store, stored)
         return sum(len(stored.council.dag.ids) for stored in self._stored.values())
 
     def _add_council(self, council: Council, number: int) -> StoredCouncil:

@@ -1,6 +1,5 @@
 """Load the saved operations into the councils when a node starts."""
 
-from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from itertools import groupby, islice
 from operator import attrgetter
@@ -38,11 +37,11 @@ def replay(
     add_council: AddCouncil,
     only: Collection[bytes] | None = None,
     report: ReportProgress | None = None,
-) -> tuple[Counter[bytes], dict[bytes, list[SavedOperation]]]:
+) -> dict[bytes, list[SavedOperation]]:
     """Load saved operations into the councils.
 
-    Returns how many operations of each council were read, and the operations of each council that belong to branches
-    (conflicting histories of the council) which the user chose to leave.
+    Returns the operations of each council that belong to branches (conflicting histories of the council) which the user
+    chose to leave.
 
     Raises `Refused` if the saved data is inconsistent, and `NeedsUpdate` if a council has rules that are unknown here.
 
@@ -53,15 +52,15 @@ def replay(
     """
     numbers = {number: council for council, number in store.load_council_numbers().items()}
     abandoned_operations: dict[bytes, list[SavedOperation]] = {}
-    counts = Counter[bytes]()
+    read_count = 0
     cache = ReplayCache(store)
     # Nothing here becomes garbage, and the collector would take a third of the time.
     with paused_gc():
         last_rows = dict.fromkeys(numbers, 0)
         total = store.count()[1]
         for number, state in load_states(store) if only is None else ():
-            add_council(state.council, number).set_rows(0, state.rows)
-            last_rows[number] = state.last
+            state.fill(add_council(state.council, number))
+            last_rows[number] = state.rows[-1]
             total -= len(state.rows)
         for chunk in store.load_operation_chunks(_CHUNK_SIZE, min(last_rows.values(), default=0)):
             # Operations never depend on other councils, so consecutive ones of a council can be inserted together.
@@ -77,11 +76,11 @@ def replay(
                 )
                 for saved in _replay_chunk(store, councils, add_council, council, unread, cached):
                     abandoned_operations.setdefault(council, []).append(saved)
-                counts[council] += len(unread)
+                read_count += len(unread)
             if report is not None:
-                report(counts.total(), total)
+                report(read_count, total)
         cache.save()
-    return counts, abandoned_operations
+    return abandoned_operations
 
 
 def _replay_chunk(
@@ -114,8 +113,7 @@ def _replay_chunk(
                     operations = restore_operations([(saved.id, saved.raw) for saved in chunk])
                 count = insert_simple_operations(stored.council, _take_undamaged(operations, done, council))
                 cached_chunk.add_summary(stored.council, count)
-            rows = [saved.row for saved in chunk[done : done + count]]
-            stored.set_rows(len(stored.council.dag.ids) - count, rows)
+            stored.add_loaded(len(stored.council.dag.ids) - count, chunk[done : done + count])
             done += count
             if done == len(chunk):
                 return
@@ -165,7 +163,7 @@ def _replay_operation(
         founded = Council.found(envelope, verified=True, choices=branch_choice.load_choices(store, operation.id))
         if not isinstance(founded, Council):
             raise Malformed(founded.rule, founded.message)
-        add_council(founded, saved_operation.council).set_rows(0, [saved_operation.row])
+        add_council(founded, saved_operation.council).add_loaded(0, [saved_operation])
         return True
     outcome = stored.council.insert(envelope, verified=True)
     if isinstance(outcome, operation_outcomes.WaitingOperation) and outcome.rules:
@@ -174,5 +172,5 @@ def _replay_operation(
         if stored.council.choices:
             return False
         raise Malformed("store", f"an operation that was accepted before is now {type(outcome).__name__}.")
-    stored.set_rows(outcome.row, [saved_operation.row])
+    stored.add_loaded(outcome.row, [saved_operation])
     return True

@@ -2,28 +2,30 @@
 
 The file is a pickle of the state in memory, so there is no second format that could differ from the first. It is valid
 for the program that wrote it and for exactly the log from which it was made. Otherwise, or if it is damaged, it is
-ignored, and the log is read from the beginning.
+ignored, and the log is read from the beginning. It has no attachments, so it cannot keep a text that was erased.
 """
 
 import logging
 import pickle
 import sys
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import ExitStack
 from functools import cache
 from hashlib import file_digest, sha256
 from importlib.metadata import version
-from io import BytesIO
+from io import BufferedReader, BytesIO
 from pathlib import Path
-from typing import Any, Final, NamedTuple, cast
+from typing import Any, Final, NamedTuple
 
 import protocol
 from node.engine.councils import branch_choice
 from node.engine.councils.stored_council import StoredCouncil
-from node.engine.storage.snapshot_store import SnapshotStore
+from node.engine.storage.log_hash import LogHash
 from node.engine.storage.store import Store
 from node.errors import Refused
 from node.support import private_files
 from node.support.own_files import list_own_files, read_own_bytes
+from node.support.system import IS_WINDOWS, get_user
 from protocol.council.council import Council
 from protocol.council.operations.kinds import OPERATION_KINDS
 
@@ -31,13 +33,8 @@ log = logging.getLogger("folkmoot.states")
 
 FOLDER: Final = "states"
 """The folder beside the database that contains the cached states. Each file is named by its council's number there."""
-_MIN_OPERATIONS: Final = 2000
-"""The state is saved only if at least this many operations were read at the start. Reading fewer is just as fast."""
-_MIN_FRACTION: Final = 16
-"""The state is saved only if at least 1/16 of the log was read at the start.
-
-Saving the state takes about as long as reading that part.
-"""
+_MIN_OPERATIONS: Final = 200
+"""The state is saved only if it has at least this many operations that its file lacks. Fewer are read quickly."""
 _HASH_BYTES: Final = 32
 _ROW_BYTES: Final = 8
 _LIBRARIES: Final = ("cbor2", "msgspec", "sortedcontainers")
@@ -64,90 +61,105 @@ class CachedState(NamedTuple):
     """A council's state from a file, as it was after reading the log up to a certain operation.
 
     rows: for each operation of the council, the number of its row in the node's database.
-    last: the last of these numbers.
+    log_hash: covers these operations.
     """
 
     council: Council
     rows: Sequence[int]
-    last: int
+    log_hash: LogHash
+
+    def fill(self, stored: StoredCouncil) -> None:
+        """Tell the new `StoredCouncil` of this state which operations it has."""
+        stored.rows.extend(self.rows)
+        stored.log_hash = self.log_hash
+        stored.cached_count = len(self.rows)
 
 
 def load_states(store: Store) -> Iterator[tuple[int, CachedState]]:
-    """Yield each council's state that an earlier start cached in a file, as `(council's number in the store, state)`.
+    """Yield each council's state that is cached in a file, as `(council's number in the store, state)`.
 
     Files that are damaged, from another version of this program, or made from another log are skipped.
     """
-    heads: dict[int, tuple[Path, int]] = {}
-    for council, number in store.load_council_numbers().items():
-        path = _get_state_path(store, number)
-        try:
-            with path.open("rb") as file:
-                file.read(_HASH_BYTES)  # The file's own hash is checked later.
-                program = file.read(_HASH_BYTES)
-                row = file.read(_ROW_BYTES)
-        except FileNotFoundError:
-            continue
-        except OSError as error:
-            log.warning("The saved state is not used, and the log is read from the beginning: %s: %s", path, error)
-            continue
-        if program != _hash_program(store, council):
-            log.info("%s is from another version of this program. The log is read from the beginning.", path)
-        else:  # A truncated file fails the hash check later.
-            heads[number] = path, int.from_bytes(row, "big")
-    log_hashes = store.compute_digests({number: last for number, (_, last) in heads.items()}) if heads else {}
-    for number, (path, last_row) in heads.items():
-        state = _load_state(path, log_hashes[number])
-        if state is not None:
-            yield number, CachedState(*state, last_row)
+    _hash_rules()  # By the time that a state is saved, an update may have replaced the code.
+    with ExitStack() as stack:
+        files: dict[int, BufferedReader] = {}
+        last_rows: dict[int, int] = {}
+        for council, number in store.load_council_numbers().items():
+            path = _get_state_path(store, number)
+            try:
+                file = stack.enter_context(path.open("rb"))  # It stays open, since another process may replace it.
+                last_row = _read_last_row(file, _hash_program(council, branch_choice.load_choices(store, council)))
+            except FileNotFoundError:
+                continue
+            except OSError as error:
+                log.warning("The saved state is not used, and the log is read from the beginning: %s: %s", path, error)
+                continue
+            if last_row is not None:
+                files[number] = file
+                last_rows[number] = last_row
+        for number, log_hash in store.hash_logs(last_rows).items() if last_rows else ():
+            state = _load_state(files[number], log_hash)
+            if state is not None:
+                yield number, state
 
 
-def save_state(store: Store, stored: StoredCouncil, read_count: int) -> None:
+def save_state(store: Store, stored: StoredCouncil) -> None:
     """Cache a council's state in a file for the next start, unless too few operations are new to make that worthwhile.
 
-    stored: the council, with the database rows of its operations.
-    read_count: how many operations had to be read from the log at this start.
+    It does not read the database. A process that only reads leaves another user's folder alone. A failure is logged.
     """
-    if isinstance(store, SnapshotStore):
+    if len(stored.rows) - stored.cached_count < _MIN_OPERATIONS:
         return
-    if read_count < max(_MIN_OPERATIONS, len(stored.council.dag.ids) // _MIN_FRACTION):
-        return
-    stored.council.items.snapshot()  # This sorts and sums the ids. Otherwise the first sync of each start would.
     try:
-        state = pack_state(stored.council, stored.rows)
-    except _PICKLE_ERRORS:
-        log.exception("Because of an error in this program, the state could not be saved for the next start.")
-        return
-    last = max(stored.rows)
-    log_hash = store.compute_digests({stored.number: last})[stored.number]
-    data = _hash_program(store, stored.council.id) + last.to_bytes(_ROW_BYTES, "big") + log_hash + state
-    try:
-        private_files.write(_get_state_path(store, stored.number), sha256(data).digest() + data)
+        owner = store.path.stat().st_uid  # This also keeps a data folder that was deleted from being created again.
+        if IS_WINDOWS or owner == get_user() or not store.read_only:
+            _write_state(_get_state_path(store, stored.number), stored)
+            stored.cached_count = len(stored.rows)
     except (OSError, Refused) as error:
         # A missing cache only slows the next start. If the disk is broken, the next real write reports it.
-        log.warning("The state could not be saved for the next start: %s", error)
+        level = logging.INFO if store.read_only else logging.WARNING
+        log.log(level, "The state could not be saved for the next start: %s", error)
+    except _PICKLE_ERRORS:
+        log.exception("Because of an error in this program, the state could not be saved for the next start.")
+
+
+def _write_state(path: Path, stored: StoredCouncil) -> None:
+    private_files.remove_unfinished_writes(path)
+    council = stored.council
+    council.items.snapshot()  # This sorts and sums the ids. Otherwise the first sync of each start would.
+    # A choice in the store may be newer than the state.
+    head = _hash_program(council.id, council.choices) + stored.rows[-1].to_bytes(_ROW_BYTES, "big")
+    data = head + stored.log_hash.compute_digest() + pack_state(council, stored.rows)
+    private_files.write(path, sha256(data).digest() + data)
 
 
 def _get_state_path(store: Store, number: int) -> Path:
     return store.path.parent / FOLDER / str(number)
 
 
-def _load_state(path: Path, log_hash: bytes) -> tuple[Council, Sequence[int]] | None:
-    """Return a council and the database row numbers of its operations from the file in which they are cached.
+def _read_last_row(file: BufferedReader, program_hash: bytes) -> int | None:
+    """Return the last database row that a file covers, or None if the file is damaged or from another program."""
+    file_hash = file.read(_HASH_BYTES)
+    if file.read(_HASH_BYTES) != program_hash:
+        log.info("%s is from another version of this program. The log is read from the beginning.", file.name)
+        return None
+    file.seek(_HASH_BYTES)  # The file is read twice, so that it is never in memory as a whole.
+    if file_digest(file, sha256).digest() != file_hash:
+        log.warning("%s is damaged. The log is read from the beginning.", file.name)
+        return None
+    file.seek(2 * _HASH_BYTES)
+    return int.from_bytes(file.read(_ROW_BYTES), "big")
 
-    None if the file is damaged, or was not made from the log with the hash `log_hash`.
-    """
-    with path.open("rb") as file:  # The file is read twice, so that it is never in memory as a whole.
-        is_whole = file.read(_HASH_BYTES) == file_digest(file, sha256).digest()
-        file.seek(2 * _HASH_BYTES + _ROW_BYTES)
-        if not is_whole:
-            log.warning("%s is damaged. The log is read from the beginning.", path)
-        elif file.read(_HASH_BYTES) != log_hash:
-            log.warning("%s belongs to another log. The log is read from the beginning.", path)
-        else:
-            try:
-                return cast("tuple[Council, Sequence[int]]", _StateUnpickler(file).load())
-            except _PICKLE_ERRORS:  # A broken cache must not make the log unreadable.
-                log.exception("This program has an error at %s. The log is read from the beginning.", path)
+
+def _load_state(file: BufferedReader, log_hash: LogHash) -> CachedState | None:
+    """Read the rest of a file after `_read_last_row`. Return None if it was not made from the log with this hash."""
+    try:
+        if file.read(_HASH_BYTES) == log_hash.compute_digest():
+            council, rows = _StateUnpickler(file).load()
+            return CachedState(council, rows, log_hash)
+        log.warning("%s belongs to another log. The log is read from the beginning.", file.name)
+    except _PICKLE_ERRORS:  # A broken cache must not make the log unreadable.
+        log.exception("This program has an error at %s. The log is read from the beginning.", file.name)
     return None
 
 
@@ -187,17 +199,16 @@ def _get_method(owner: object, name: str) -> object:
     return getattr(owner, name)
 
 
-_PICKLE_ERRORS: Final = (pickle.PickleError, AttributeError, TypeError)
+_PICKLE_ERRORS: Final = (pickle.PickleError, AttributeError, TypeError, RecursionError)
 """The exceptions that Python raises for types that cannot be pickled."""
 _ALLOWED_METHODS: Final = {(dict, "get"), (list, "__getitem__")}
 
 
-def _hash_program(store: Store, council: bytes) -> bytes:
+def _hash_program(council: bytes, choices: Mapping[int, bytes]) -> bytes:
     """Return a hash of the inputs, other than the log, that determine whether a council's cached state is valid.
 
     These are the code that interprets the log, the subjects that it computes, and the branch that the user chose.
     """
-    choices: Mapping[int, bytes] = branch_choice.load_choices(store, council)
     inputs = council, sorted(OPERATION_KINDS), Council.list_subjects(), sorted(choices.items())
     return sha256(_hash_rules() + repr(inputs).encode()).digest()
 

@@ -14,7 +14,8 @@ from typing import Final
 
 from node.engine.councils.storage_quota import StorageQuota
 from node.engine.storage.attachment_reader import AttachmentReader
-from node.engine.storage.store import AttachmentLocation, SavedAttachment, Store, StoreBatch
+from node.engine.storage.log_hash import LogHash
+from node.engine.storage.store import AttachmentLocation, SavedAttachment, SavedOperation, Store, StoreBatch
 from protocol.codec import encode_bytes_head
 from protocol.council import operation_outcomes
 from protocol.council.council import Council
@@ -92,8 +93,17 @@ class StoredCouncil:
         self.quota = StorageQuota(council, self._list_sizes, store.size, store.measure_free)
         self.rows = array("q")
         """The row of each operation in the store, in the order in which the council numbers its operations."""
+        self.log_hash = LogHash()
+        """Covers the operations from which the state was made, as they were read or written. The disk may differ."""
+        self.cached_count = 0
+        """How many of the operations the state's cache on disk includes."""
 
-    def set_rows(self, row: int, store_rows: Sequence[int]) -> None:
+    def add_loaded(self, row: int, operations: Sequence[SavedOperation]) -> None:
+        """Record that consecutive operations from the store were inserted into the council's log, from `row` on."""
+        self._set_rows(row, [saved.row for saved in operations])
+        self.log_hash.add(operations)
+
+    def _set_rows(self, row: int, store_rows: Sequence[int]) -> None:
         """Record in which database rows some consecutive operations of the council's log are stored.
 
         row: the first operation's position in the log.
@@ -252,9 +262,17 @@ class StoredCouncil:
         is_local: whether a local user submitted them; then the council's limit for attachments was checked before.
             Otherwise, attachments of authors who exceed it are left out.
         """
+        first = len(batch.operations)
+        must_fetch = self._add_to_batch(envelopes, row, batch, is_local=is_local)
+        self.log_hash.add(batch.operations[first:])
+        return must_fetch
+
+    def _add_to_batch(
+        self, envelopes: Sequence[tuple[Envelope, bytes]], row: int, batch: StoreBatch, *, is_local: bool
+    ) -> bool:
         store_rows = self._store.reserve_rows(len(envelopes))
         self.quota.begin(row)
-        self.set_rows(row, store_rows)
+        self._set_rows(row, store_rows)
         if not any(envelope.contents for envelope, _ in envelopes):
             number = self.number
             batch.operations += [

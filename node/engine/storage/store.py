@@ -17,8 +17,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, field
 from functools import partial
-from hashlib import sha256
-from itertools import islice
+from itertools import groupby, islice
+from operator import itemgetter
 from typing import Final, NamedTuple, TypeVar
 
 import msgspec
@@ -26,6 +26,7 @@ import msgspec
 from node.engine.storage.arrival_times import ARRIVAL_PREFIX, LAST_ROW, ArrivalTimes, format_arrival_name
 from node.engine.storage.attachment_reader import AttachmentReader
 from node.engine.storage.database import as_bytes, as_int, read_previous_digest
+from node.engine.storage.log_hash import LogHash
 from node.engine.storage.metadata import NodeMetadata
 from node.errors import StoreFailed
 from protocol.log.operation import MAX_INLINE, Content
@@ -299,22 +300,20 @@ class Store(NodeMetadata):
         query = f"select id, key from contents join operations on row = key / {KEYS_PER_OPERATION} where council = ?"
         return {(as_bytes(id), as_int(key) % KEYS_PER_OPERATION) for id, key in self._fetch_all(query, (council,))}
 
-    def compute_digests(self, until: Mapping[int, int]) -> dict[int, bytes]:
+    def hash_logs(self, until: Mapping[int, int]) -> dict[int, LogHash]:
         """Return a hash of each council's operations and their row numbers, by the council's number.
 
         until: the council's number -> the last row that is included.
         """
-        hashers = {council: sha256() for council in until}
-        encode = msgspec.msgpack.Encoder().encode
+        hashes = {council: LogHash() for council in until}
         with self._translate_errors():
             cursor = self._db.execute(
                 "select row, council, id, raw from operations where row <= ? order by row", (max(until.values()),)
             )
-            for saved in cursor:
-                row, council, _, _ = saved
-                if row <= until.get(council, -1):
-                    hashers[council].update(encode(saved))
-        return {council: hasher.digest() for council, hasher in hashers.items()}
+            for council, saved in groupby(cursor, itemgetter(1)):
+                if council in until:
+                    hashes[council].add(one for one in saved if one[0] <= until[council])
+        return hashes
 
     def load_raw(self, row: int) -> bytes:
         """Return the encoded signed operation (envelope) with this row number, without its attachments.

@@ -13,7 +13,9 @@ from pathlib import Path
 
 import msgspec
 
+from node.engine.councils.council_reader import CouncilReader
 from node.engine.councils.orphaned_operations import move_bundles
+from node.engine.councils.replay import ReportProgress
 from node.engine.home.config import Config
 from node.engine.home.keystore import Keystore
 from node.engine.home.payers_file import PAYERS_FILE
@@ -21,8 +23,9 @@ from node.engine.home.replace_home import serves_other_groups
 from node.engine.home.start_record import FILE_FACT, RESTORE_FACT, check_database_present, find_node_key, read_node_key
 from node.engine.storage.database import is_unused
 from node.engine.storage.salvage import is_unsalvageable
+from node.engine.storage.snapshot_store import SnapshotStore
 from node.engine.storage.store import Store, StoreBatch
-from node.errors import Refused
+from node.errors import Refused, StoreFailed
 from node.runtime.hosting.surviving_list import keep_names_ended, keep_rooms_closed
 from node.runtime.maintenance.backup_archive import (
     DATABASE_FILE,
@@ -81,6 +84,16 @@ def restore_backup(config: Config, file: Path, passphrase: bytes | None = None) 
             if existing_files and not has_lost_database:
                 return _merge_node(config, folder, manifest, summary)
             return _restore_node(config, folder, manifest, summary, unused)
+
+
+def cache_restored_states(config: Config, report: ReportProgress) -> None:
+    """Read the logs of a restored data folder, so that the next command or start need not. The database is unchanged.
+
+    report: called repeatedly while the logs are read.
+    """
+    # The restore itself has succeeded. If a log cannot be read, the next command or start says why.
+    with contextlib.suppress(Refused, StoreFailed), contextlib.closing(SnapshotStore(config.database_path)) as store:
+        CouncilReader(store).load_councils(report)
 
 
 def _has_node(manifest: Manifest) -> bool:

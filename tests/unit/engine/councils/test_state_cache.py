@@ -1,18 +1,26 @@
 """Tests of the cache from which a node restores councils at startup, and of when it reads their logs instead."""
 
 import pickle
+import shutil
 import sys
 from collections.abc import Callable
+from contextlib import closing
 from pathlib import Path
 
 import pytest
+import trio
 
 from node.engine.councils import state_cache
+from node.engine.councils.council_reader import CouncilReader
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.state_cache import pack_state, unpack_state
-from node.engine.storage.store import Store
+from node.engine.storage.snapshot_store import SnapshotStore
+from node.engine.storage.store import Store, StoreBatch
+from node.errors import Refused, StoreFailed
+from node.testing import node_at
 from protocol.council.core_fold import CoreFold
 from protocol.council.council import Council
+from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.small_councils import World, wire
 from tests.support.federations.leads import Cedar
 from tests.unit.engine.councils.test_replay_cache import BEN, Home, has_same_state, home, store_council, write_comments
@@ -25,6 +33,17 @@ __all__ = ["home"]
 @pytest.fixture(autouse=True)
 def early(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(state_cache, "_MIN_OPERATIONS", 10)
+
+
+def start_without_cache(home: Home) -> CouncilService:
+    shutil.rmtree(cache_path(home).parent)
+    return home.start()
+
+
+async def add_comments(service: CouncilService, world: World, count: int) -> None:
+    known = len(world.said)
+    write_comments(world, world.said[-1].operation.id, count)
+    await service.submit([wire(envelope) for envelope in world.said[known:]])
 
 
 def cache_path(home: Home) -> Path:
@@ -183,6 +202,131 @@ async def test_the_cache_of_other_subjects_is_not_used(home: Home, monkeypatch: 
 async def test_cached_state_cannot_reach_what_the_protocol_imports(name: str) -> None:
     with pytest.raises(pickle.UnpicklingError):
         state_cache.unpack_state(b"\x80\x04cprotocol.council.core\n%s\n." % name.encode())
+
+
+@pytest.mark.parametrize("ending", ["return", "cancel"])
+async def test_a_clean_stop_saves_the_state_that_a_replay_gives(home: Home, ending: str) -> None:
+    world = World()
+    world.admit(BEN, world.founder)
+    proposal = world.proposal(BEN, title="A text to erase")
+    world.say(BEN, "talk.erase", {"operation": proposal, "attachments": [0]}, (proposal,))
+    with trio.CancelScope() as scope:
+        async with node_at(home.path.parent) as node:
+            await node.service.submit([wire(envelope) for envelope in world.said])
+            await add_comments(node.service, world, 20)
+            if ending == "cancel":
+                scope.cancel()
+                await trio.sleep_forever()
+    assert b"A text to erase" not in cache_path(home).read_bytes()
+    cached = home.start()
+    assert home.heard == 0
+    replayed = start_without_cache(home)
+    id = world.council.id
+    assert comparable_state(cached.councils[id]) == comparable_state(replayed.councils[id])
+    assert cached.get_rows(id) == replayed.get_rows(id)
+
+
+async def test_a_node_that_ends_with_an_error_saves_no_state(home: Home) -> None:
+    await store_council(home)
+    world = World(founder=BEN)
+
+    async def fail() -> None:
+        async with node_at(home.path.parent) as node:
+            await node.service.submit([wire(world.said[0])])
+            await add_comments(node.service, world, 20)
+            raise ZeroDivisionError
+
+    with pytest.RaisesGroup(ZeroDivisionError, flatten_subgroups=True, allow_unwrapped=True):
+        await fail()
+    assert list(cache_path(home).parent.iterdir()) == [cache_path(home)]
+
+
+@pytest.mark.parametrize(
+    "spoil",
+    [
+        lambda service: service.disk.record_failure(StoreFailed("The disk is full.")),
+        lambda service: service.faults.record_fault("teller", "a test", ValueError()),
+    ],
+    ids=["disk", "fault"],
+)
+async def test_a_state_that_may_be_wrong_is_not_saved(home: Home, spoil: Callable[[CouncilService], object]) -> None:
+    world = await store_council(home)
+    service = home.start()
+    before = cache_path(home).read_bytes()
+    await add_comments(service, world, 10)
+    spoil(service)
+    service.save_states()
+    assert cache_path(home).read_bytes() == before
+
+
+async def test_a_saved_state_hides_no_damage_from_the_time_when_the_node_ran(home: Home) -> None:
+    world = await store_council(home)
+    service = home.start()
+    await add_comments(service, world, 10)
+    home.change("update operations set raw = (select raw from operations where row = 9) where row = 8")
+    service.save_states()
+    with pytest.raises(Refused, match="is inconsistent"):
+        home.start()
+
+
+async def test_a_state_is_not_used_once_one_of_its_operations_was_deleted(home: Home) -> None:
+    world = await store_council(home)
+    service = home.start()
+    await add_comments(service, world, 10)
+    service.disk.save(StoreBatch(dropped=[len(world.said)]))  # as in trimming the limbo
+    service.save_states()
+    assert len(home.start().get_rows(world.council.id)) == len(world.said) - 1
+
+
+async def test_a_state_from_before_the_choice_of_a_branch_is_not_used(home: Home) -> None:
+    ours, theirs = World(), World()
+    for world, absent in ((ours, ours.founder), (theirs, BEN)):
+        world.admit(BEN, world.founder)
+        world.say(absent, "member.absent", {})
+        world.epoch()
+    service = home.start()
+    await service.submit([wire(envelope) for envelope in (*ours.said, *theirs.said)])
+    await add_comments(service, ours, 10)
+    service.choose_branch(ours.council.id, theirs.council.head.digest)
+    service.save_states()
+    assert cache_path(home).exists()
+    assert home.start().councils[ours.council.id].head.digest == theirs.council.head.digest
+
+
+async def test_a_save_removes_what_an_interrupted_one_left(home: Home) -> None:
+    world = await store_council(home)
+    home.start()
+    cache_path(home).rename(cache_path(home).with_name(".1.abc.new"))
+    assert has_same_state(home.start(), world)
+    assert list(cache_path(home).parent.iterdir()) == [cache_path(home)]
+
+
+async def test_another_process_may_replace_a_file_that_is_being_loaded(home: Home) -> None:
+    one, other = await store_council(home), await store_council(home, BEN)
+    home.start()
+    with closing(Store(home.path)) as store:
+        states = state_cache.load_states(store)
+        first, _ = next(states)
+        cache_path(home).with_name(str(first)).replace(cache_path(home).with_name(str(3 - first)))
+        ((second, state),) = states
+    assert state.council.digest() == (one, other)[second - 1].council.digest()
+
+
+@pytest.mark.parametrize("folder", ["own", "foreign", "unwritable"])
+async def test_a_command_that_only_reads_saves_the_state_where_it_may(
+    home: Home, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture, folder: str
+) -> None:
+    world = await store_council(home)
+    if folder == "foreign":
+        monkeypatch.setattr(state_cache, "get_user", lambda: home.path.stat().st_uid + 1)
+    if folder == "unwritable":
+        cache_path(home).parent.symlink_to("missing")
+    caplog.set_level("WARNING")
+    with closing(SnapshotStore(home.path)) as store:
+        assert CouncilReader(store).load_councils() == len(world.said)
+    assert cache_path(home).exists() == (folder == "own")
+    assert caplog.text == ""
+    assert has_same_state(home.start(), world)
 
 
 async def test_a_saved_state_keeps_leads_and_goes_on_counting_them() -> None:

@@ -57,11 +57,15 @@ def test_operations_are_loaded_in_the_order_of_saving(store: Store) -> None:
 def test_digest_covers_every_column_of_its_council_up_to_the_last_row(store: Store, change: str) -> None:
     rows = [(row, council, b"id", b"\x00\x01") for row, council in enumerate((1, 2, 1, 3, 2), 1)]
     store.save(StoreBatch(operations=rows))
-    before = store.compute_digests({1: 1}) | store.compute_digests({2: 5})
-    assert store.compute_digests({1: 1, 2: 5}) == before
+
+    def compute_digests(until: dict[int, int]) -> dict[int, bytes]:
+        return {council: log_hash.compute_digest() for council, log_hash in store.hash_logs(until).items()}
+
+    before = compute_digests({1: 1}) | compute_digests({2: 5})
+    assert compute_digests({1: 1, 2: 5}) == before
     with closing(sqlite3.connect(store.path, isolation_level=None)) as db:
         db.execute(f"update operations set {change} where row = 2")
-    after = store.compute_digests({1: 1, 2: 5})
+    after = compute_digests({1: 1, 2: 5})
     assert after[1] == before[1]
     assert after[2] != before[2]
 
