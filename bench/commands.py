@@ -1,7 +1,8 @@
 """The processor time of commands, as a multiple of that of `moot --help`.
 
 Each command is a new process, and asks a real node with a small council. The node's own time is not counted. The key
-file has the cheapest hash that libsodium allows, since the usual one is slow on purpose.
+file has the cheapest hash that libsodium allows, since the usual one is slow on purpose. At the end, one command runs
+with the node stopped, and loads the council itself.
 """
 
 import os
@@ -10,6 +11,7 @@ import shlex
 import subprocess
 import sys
 from collections.abc import Mapping
+from contextlib import ExitStack
 from pathlib import Path
 from statistics import median
 from tempfile import TemporaryDirectory
@@ -39,6 +41,7 @@ _SIGNING: Final = (
     "propose 'Idea {n}' --text 'Text {n}'",
     "ballot cast 'Paint the door?' {vote}",
 )
+_STOPPED: Final = "council list"
 _ROUNDS: Final = 11
 _MOOT: Final = (sys.executable, "-c", "from _folkmoot_names import main; main()")
 
@@ -59,11 +62,12 @@ def run(quick: bool) -> dict[str, Any]:
     """Run the commands in turns, and return medians.
 
     `help` is the time of the reference in seconds. `asks` and `signs` have the `seconds` and the `ratio` of each
-    command.
+    command, and `stopped` those of `moot council list` without a node.
     """
     commands = {"--help": "--help"} | {words: words for words in _ASKING}
     commands |= {words: f"{words} --passphrase-fd 0" for words in _SIGNING}
-    with TemporaryDirectory() as folder, hall_at(Path(folder) / "hall", "ana") as hall:
+    with TemporaryDirectory() as folder, ExitStack() as running:
+        hall = running.enter_context(hall_at(Path(folder) / "hall", "ana"))
         cost, passphrase = HashingCost(argon2id.OPSLIMIT_MIN, argon2id.MEMLIMIT_MIN), PASSPHRASE.encode()
         Keystore(load_config(hall.home).keys_dir, cost=cost).change_passphrase("ana", passphrase, passphrase)
         hall.by("ana", "propose", "Bench", "--text", "Of larch.")
@@ -77,21 +81,24 @@ def run(quick: bool) -> dict[str, Any]:
             }
             for n in range(1 if quick else _ROUNDS)
         ]
+        running.close()
+        stopped = median(_measure_command(_STOPPED, environment) for _ in rounds)
     seconds = {name: median(times[name] for times in rounds) for name in commands}
     figures = {name: {"seconds": time, "ratio": time / seconds["--help"]} for name, time in seconds.items()}
     return {
         "help": seconds["--help"],
         "asks": {f"moot {words}".strip(): figures[words] for words in _ASKING},
         "signs": {f"moot {words}": figures[words] for words in _SIGNING},
+        "stopped": {f"moot {_STOPPED}": {"seconds": stopped, "ratio": stopped / seconds["--help"]}},
     }
 
 
 def table(result: dict[str, Any]) -> str:
     """Format one line for each command."""
-    lines = [f"{'':<7}{'moot --help':<44}{result['help'] * 1000:5.0f} ms"]
-    for group in ("asks", "signs"):
+    lines = [f"{'':<8}{'moot --help':<44}{result['help'] * 1000:5.0f} ms"]
+    for group in ("asks", "signs", "stopped"):
         lines += [
-            f"{group:<7}{name:<44}{one['seconds'] * 1000:5.0f} ms {one['ratio']:5.1f} times"
+            f"{group:<8}{name:<44}{one['seconds'] * 1000:5.0f} ms {one['ratio']:5.1f} times"
             for name, one in result[group].items()
         ]
     return "\n".join(lines)

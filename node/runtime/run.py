@@ -48,14 +48,14 @@ from node.engine.storage.store import Store
 from node.engine.tellers.clock import Clock
 from node.engine.tellers.stalls import StallWatch
 from node.engine.tellers.teller import Teller
-from node.engine.transport import Host, HostSettings, open_host
+from node.engine.transport import Host
 from node.engine.transport.public_dial import Connect
 from node.errors import Refused, StoreFailed
 from node.runtime.startup.carriers import Carriers
 from node.runtime.startup.home_lock import lock_home
 from node.runtime.startup.network import PeerProtocols, open_network
 from node.runtime.startup.ports import Ports
-from node.runtime.startup.stored_state import open_snapshot_state, open_stored_state
+from node.runtime.startup.stored_state import open_stored_state
 from node.support.gc_pause import paused_gc
 from node.support.isolated_tasks import IsolatedNursery, flatten_exceptions
 from node.support.program_copy import begin_copy
@@ -135,8 +135,6 @@ async def open_node(
     retry_intervals: RetryIntervals | None = None,
     connect: Connect | None = None,
     rests: bool = False,
-    passive: bool = False,
-    snapshot: bool = False,
     report_progress: Callable[[StartProgress], None] = lambda _: None,
 ) -> AsyncIterator[Node]:
     """Run the node of a data folder, without its API, until the context ends.
@@ -149,28 +147,17 @@ async def open_node(
         addresses that other nodes can make this one dial.
     rests: whether its process exits when idle. Peers then only connect if they have news, so their absence at a
         ballot's deadline does not show that this node is cut off. Nor does it have an administrator to wait for.
-    passive: whether it only reads and stores operations: it has no connections, and its teller does nothing. This does
-        not count as a start, so the next one still notices a crash, a restored database or a long pause.
-    snapshot: whether a passive node leaves the folder unlocked and unchanged: see `open_snapshot_state`.
     report_progress: called once the folder is locked, and repeatedly while the logs are read.
     """
     chance = chance or random.Random()
     intervals = retry_intervals or RetryIntervals()
-    with (
-        open_snapshot_state(config, clock, report_progress)
-        if snapshot
-        else open_stored_state(config, clock, intervals, report_progress, rests=rests, passive=passive)
-    ) as state:
+    with open_stored_state(config, clock, intervals, report_progress, rests=rests, passive=False) as state:
         keys = state.keys
         store = state.store
         service = state.service
         faults = state.arrival_counts.faults
         ports = Ports(config.settings, store)
-        async with (
-            open_host(HostSettings(keys.host_seed, announce=config.settings.announce, mdns=False), faults)
-            if passive
-            else open_network(config, keys, ports, faults, connect)
-        ) as host:
+        async with open_network(config, keys, ports, faults, connect) as host:
             relay = Relay(host, service, serves=config.settings.relay, faults=faults)
             connections = PeerConnections(
                 host, service, store, chance.random, config.settings.peers, relay, faults, intervals, rests=rests
@@ -200,10 +187,6 @@ async def open_node(
                 steady_peers,
                 StallWatch(service.clock, check_peers, teller.received, teller.wake),
             )
-            if passive:
-                with contextlib.closing(service):
-                    yield node
-                return
             async with trio.open_nursery() as nursery:
                 # Start the parts that answer before those that ask.
                 await nursery.start(state.signature_pool.run)

@@ -127,6 +127,8 @@ def _list_commands(results: _Results) -> Rows:
         }
         for name in ("moot comment", "moot propose", "moot ballot cast"):
             (rows[f"`{name}`"],) = (row for typed, row in one["signs"].items() if typed.startswith(name))
+        for name, row in one.get("stopped", {}).items():
+            rows[f"`{name}` while the node is stopped"] = row
         for label, row in rows.items():
             yield label, _time(row["seconds"]), _factor(row["ratio"])
 

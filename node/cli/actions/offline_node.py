@@ -24,7 +24,7 @@ from node.engine.councils import state_cache
 from node.engine.home.config import Config
 from node.engine.home.snapshot import create_snapshot_folder, write_snapshot
 from node.errors import NeedsWriting, Refused
-from node.runtime.run import open_node
+from node.runtime.startup.passive_node import open_passive_node
 
 _T = TypeVar("_T")
 
@@ -56,7 +56,7 @@ class OfflineClient(Client):
 def open_offline_node(config: Config, *, snapshot: bool = False) -> Iterator[OfflineClient]:
     """Lock the data folder, and yield a client for it. Raise `Refused` if a node could not start there either.
 
-    snapshot: whether to only read, which leaves the folder unlocked and unchanged.
+    snapshot: whether to only read, which leaves the folder unlocked and the database unchanged.
     """
     with ExitStack() as stack:
         try:
@@ -106,13 +106,12 @@ async def _serve_api(config: Config, opened: Config, *, snapshot: bool) -> Async
     token = secrets.token_urlsafe(32)
     async with AsyncExitStack() as stack:
         with show_log_check() as show:
-            node = await stack.enter_async_context(
-                open_node(opened, passive=True, snapshot=snapshot, report_progress=show)
-            )
+            node = stack.enter_context(open_passive_node(opened, show, snapshot=snapshot))
         nursery = await stack.enter_async_context(trio.open_nursery())
         with closing(open_listener(0)) as listener:
             port: int = listener.getsockname()[1]
-            context = replace(node.build_context(port), config=config)  # Answers name the original files.
-            await nursery.start(serve, build_application(context, token), listener, node.arrival_counts.faults)
+            context = replace(node.context, config=config, port=port)  # Answers name the original files.
+            application = build_application(context, token, for_command=True)
+            await nursery.start(serve, application, listener, context.arrival_counts.faults)
             yield OfflineClient(config, port, token, node.store.check_unchanged)
             nursery.cancel_scope.cancel()

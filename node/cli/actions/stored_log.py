@@ -16,6 +16,7 @@ from node.cli.terminal.formatting import print_notes
 from node.client import Client
 from node.engine.home.config import Config
 from node.errors import Refused
+from node.support.gc_pause import paused_gc
 
 MAY_OFFER_NODE: Final = "folkmoot.may-offer-node"
 """The key in click's context for the command's `CommandContext`, if a person can be asked to start the node for it."""
@@ -73,9 +74,10 @@ class StoredLogClient(Client):
             self._check_unchanged()  # A list leaves out the lines that it could not read.
 
     def _load(self) -> None:
-        from node.cli.actions.offline_node import open_offline_node
+        with paused_gc():
+            from node.cli.actions.offline_node import open_offline_node
 
-        client = self._command.with_resource(open_offline_node(self._config, snapshot=True))
+            client = self._command.with_resource(open_offline_node(self._config, snapshot=True))
         if not self.port:
             print_notes(["Folkmoot is not running here, so what you see may be out of date. Start it: moot node start"])
         self._access = client._access

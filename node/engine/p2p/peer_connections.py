@@ -247,11 +247,13 @@ class PeerConnections:
 
     def start_survey(self, peers: Iterable[bytes]) -> None:
         """Find out in the background which rules these peers support, if this node does not usually connect to them."""
-        self._keeper.visits.start_survey(peers)
+        if self._keeper.is_started:
+            self._keeper.visits.start_survey(peers)
 
     async def survey(self, peers: Iterable[bytes]) -> None:
         """Call `start_survey`, and wait some seconds at most for the answers. `list_known_peers` then has them."""
-        await self._keeper.visits.survey(peers)
+        if self._keeper.is_started:
+            await self._keeper.visits.survey(peers)
 
     def list_blocked_peers(self) -> list[BlockedPeer]:
         """Return the nodes that this one blocks."""

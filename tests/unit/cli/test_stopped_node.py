@@ -15,6 +15,7 @@ import pytest
 
 from node.cli.actions.offline_node import open_offline_node
 from node.cli.actions.stored_log import StoredLogClient
+from node.engine.councils import state_cache
 from node.runtime.maintenance.systemd import UNIT_NAME, Unit
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
@@ -59,6 +60,44 @@ def test_reading_gives_the_same_answers_and_changes_nothing(stopped):
     assert home.moot("status", "--as", "ben") == home.moot("--as", "ben")
     assert "  ana " in home.moot("bundle", "show", str(home.path.parent / "bench.slip")).out
     assert "Would sign ballot.cast" in home.moot(*CAST, "--offline", str(home.path / "vote.slip"), "--dry-run").out
+    assert list_files(home) == before
+
+
+LIST_MODULES = """
+import atexit, sys, cli
+atexit.register(lambda: print(*sys.modules))
+cli.main(["council", "list"])
+"""
+
+
+@pytest.mark.slow
+def test_reading_loads_neither_libp2p_nor_routes_that_it_does_not_request(stopped):
+    environment = {**os.environ, "MOOT_HOME": str(stopped[0].path)}
+    words = set(subprocess.check_output([sys.executable, "-c", LIST_MODULES], env=environment, text=True).split())
+    assert {"Mill", "node.api.routes.councils"} <= words
+    assert not words & {"libp2p", "node.runtime.run", "node.features.year.routes"}
+
+
+def test_questions_about_other_nodes_are_answered_without_a_network(stopped):
+    with open_offline_node(stopped[0].config, snapshot=True) as client:
+        (council,) = client.get("/v1/councils", list)
+        assert client.get("/v1/node", dict)["connected"] == 0
+        assert client.get("/v1/peers", list) == []
+        for part in ("nodes", "sides", "seats", "teller-waits", "margin"):
+            client.get(f"/v1/councils/{council['council']}/{part}", object)
+
+
+@pytest.mark.slow
+def test_a_restore_and_a_command_save_a_state_that_gives_the_same_answers(stopped, tmp_path, monkeypatch):
+    monkeypatch.setattr(state_cache, "_MIN_OPERATIONS", 1)
+    original, home = Home(shutil.copytree(stopped[0].path, tmp_path / "original")), Home(tmp_path / "home")
+    original.moot("show")
+    assert (original.path / "states" / "1").exists()
+    assert original.moot("backup", str(tmp_path / "backup")).code == 0
+    assert home.moot("restore", str(tmp_path / "backup")).code == 0
+    before = list_files(home)
+    assert home.path / "states" / "1" in before
+    assert home.moot("ballot", "list", "--json").json == stopped[1][1]
     assert list_files(home) == before
 
 
