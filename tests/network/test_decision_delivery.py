@@ -37,7 +37,9 @@ async def test_decision_is_delivered_down_council_by_council(tmp_path: Path) -> 
             await submit(cyds_node, all_envelopes(mill.world))
             await connect_pairs((mill_node, town_node), (cyds_node, mill_node))
             await settled(cyds_node, lambda: ballot in council_at(cyds_node, mill.id).fold.brought.values())
-            trace, _ = tracing.list_parent_decisions(cyds_node.service)[ballot]
+            delivered = tracing.find_parent_decision(cyds_node.service, ballot)
+            assert delivered is not None
+            trace = delivered.trace
             assert len(trace.legs) == 2
             verified = verify_trace(tracing.extend_trace(cyds_node.service, trace, cyd.key))
             assert isinstance(verified, VerifiedTrace), verified

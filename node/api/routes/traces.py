@@ -55,13 +55,15 @@ def go_on(
     return Response(extended.encode(), media_type=_CBOR)
 
 
-@get("/v1/traces", sync_to_thread=False)
-def decided_above(local: NodeDependency) -> list[AboveLine]:
+@get("/v1/traces")
+async def decided_above(local: NodeDependency, what: FromQuery[str | None] = None) -> list[AboveLine]:
     """List decisions of parent councils, and of councils further up, in which councils of this node took part.
 
     The latest comes first.
+
+    what: a title, a part of one, or an id, to list only the decisions that match it best.
     """
-    return traces.list_parent_decisions(local.service)
+    return await traces.list_parent_decisions(local.service, what)
 
 
 @get("/v1/traces/{ballot:str}", sync_to_thread=False, media_type=_CBOR)

@@ -146,22 +146,11 @@ def read_delivered_trace(service: CouncilSource, council: Council, operation: by
     return DeliveredTrace(top.ballot, trace, verified, leg) if isinstance(leg, TraceLeg) else None
 
 
-def list_parent_decisions(
-    service: CouncilSource, only: bytes | None = None
-) -> dict[bytes, tuple[Trace, VerifiedTrace]]:
-    """Return the decisions of parent councils that were delivered to this node's councils.
-
-    They are given as ballot -> (the longest trace, what it proves). A trace is the chain of decisions that leads from a
-    result down to a person's vote.
-
-    only: the id of a ballot, to verify just its traces.
-    """
-    decisions: dict[bytes, tuple[Trace, VerifiedTrace]] = {}
-    for _, council in sorted(service.councils.items()):
-        for ballot, trace, verified, _ in list_delivered_traces(service, council, only):
-            if ballot not in decisions or len(decisions[ballot][1].steps) < len(verified.steps):
-                decisions[ballot] = trace, verified
-    return decisions
+def find_parent_decision(service: CouncilSource, ballot: bytes) -> DeliveredTrace | None:
+    """Return the longest valid trace of a ballot above that was delivered to one of this node's councils, or None."""
+    councils = (council for _, council in sorted(service.councils.items()))
+    delivered = (one for council in councils for one in list_delivered_traces(service, council, ballot))
+    return max(delivered, key=lambda one: len(one.verified.steps), default=None)
 
 
 def list_trace_paths(service: CouncilSource, council: Council, ballot: bytes) -> Iterator[TracePath]:

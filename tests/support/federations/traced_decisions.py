@@ -78,7 +78,9 @@ class CouncilChain:
         body = {"ballot": ballot, "seat": above.seat}
         above.world.insert(above.world.draft(above.people[0].device_seed(), "seat.tell", body, (ballot,)))
 
-    def decide(self, split: Sequence[Any] = YES, *, names_question: bool = False) -> list[bytes]:
+    def decide(
+        self, split: Sequence[Any] = YES, *, names_question: bool = False, title: str = "Shall we?"
+    ) -> list[bytes]:
         """Open a ballot in every council, and let everyone vote yes; return the ballots' ids from the top down.
 
         split: how each council votes in the one above it.
@@ -87,7 +89,7 @@ class CouncilChain:
         ballots: list[bytes] = []
         more: dict[str, Any] = {}
         for floor in self.floors:
-            ballots.append(open_ballot(floor.world, floor.duties, SIMPLE, **more))
+            ballots.append(open_ballot(floor.world, floor.duties, SIMPLE, title=title, **more))
             subject = ballots[0] if names_question else ballots[-1]
             more = {"effect": {"kind": "instruct", "parent": floor.id, "ballot": subject, "split": list(split)}}
         for level in reversed(range(len(self.floors))):

@@ -1,15 +1,17 @@
 """Tests: whatever others have brought, a teller delivers each result from above once, and members see the true one."""
 
+from itertools import pairwise
 from unittest.mock import patch
 
 import pytest
+import trio
 from msgspec.structs import replace
 
 from node.engine.federation import tracing
 from node.engine.federation.decision_delivery import DecisionCarrier
 from node.views.queries.federation.traces import get_parent_decision, list_parent_decisions
 from protocol.codec import decode
-from protocol.ids import digest
+from protocol.ids import digest, format_operation_id
 from protocol.log.operation import MAX_PARTS
 from tests.support.councils.small_councils import Teller
 from tests.support.federations.false_reports import bring, claim_counted_epoch, hand_over, on_a_node, pack, sign_result
@@ -36,7 +38,7 @@ def deliver(folder, chain):
             carrier = DecisionCarrier(service, TELLER, 0.0)
             await run_round(carrier)
             await run_round(carrier)
-        return len(brought) - before, [line.words for line in list_parent_decisions(service)]
+        return len(brought) - before, [line.words for line in await list_parent_decisions(service)]
 
     return on_a_node(folder, [floor.world for floor in chain.floors], ask)
 
@@ -119,3 +121,63 @@ def test_tracing_or_passing_on_a_decision_verifies_no_other_trace(tmp_path):
         return {council.fold.brought[call.args[2]] for call in read.call_args_list}
 
     assert on_a_node(tmp_path, [town.world], ask) == {ballot}
+
+
+def bring_titles(chain, *titles):
+    """Decide a ballot with each title, and deliver its trace to the town. Return the ballots."""
+    ballots = [chain.decide(title=title)[0] for title in titles]
+    for ballot in ballots:
+        bring(chain.floors[1].world, TELLER, ballot, pack(chain.legs(ballot)[0]))
+    return ballots
+
+
+def test_a_search_verifies_only_the_matching_traces_and_each_once(tmp_path):
+    chain = CouncilChain(ChainLevel("valley"), ChainLevel("town"))
+    _, bridge, _ = bring_titles(chain, "A ferry", "A bridge", "A tunnel")
+
+    async def ask(service):
+        found = []
+        with patch.object(tracing, "verify_trace", wraps=tracing.verify_trace) as verify:
+            for what in ("", "A canal", "ferry", "A ferry", format_operation_id(bridge), None, None):
+                lines = await list_parent_decisions(service, what)
+                found.append((sorted(line.title for line in lines), verify.call_count))
+        return found
+
+    assert on_a_node(tmp_path, [chain.floors[1].world], ask) == [
+        *[([], 0)] * 2,
+        *[(["A ferry"], 1)] * 2,
+        (["A bridge"], 2),
+        *[(["A bridge", "A ferry", "A tunnel"], 3)] * 2,
+    ]
+
+
+def test_an_invalid_trace_with_the_whole_title_hides_no_other_match(tmp_path):
+    chain = CouncilChain(ChainLevel("valley"), ChainLevel("town"))
+    town = chain.floors[1].world
+    (real,) = bring_titles(chain, "A ferry for all")
+    other = chain.decide(title="A ferry")[0]
+    leg = chain.legs(other)[0]
+    for ballot in (real, other):
+        for data in (b"\x80", pack(), pack(replace(leg, ballot=replace(leg.ballot, signatures=b"")))):
+            bring(town, TELLER, ballot, data)
+    lines = on_a_node(tmp_path, [town], lambda service: list_parent_decisions(service, "A ferry"))
+    assert [line.title for line in lines] == ["A ferry for all"]
+
+
+def test_other_tasks_run_between_two_traces(tmp_path):
+    chain = CouncilChain(ChainLevel("valley"), ChainLevel("town"))
+    bring_titles(chain, *"ABCDEF")
+
+    async def ask(service):
+        counts = [0]
+        with patch.object(tracing, "verify_trace", wraps=tracing.verify_trace) as verify:
+            async with trio.open_nursery() as nursery:
+                nursery.start_soon(list_parent_decisions, service)
+                while nursery.child_tasks:
+                    await trio.lowlevel.checkpoint()
+                    counts.append(verify.call_count)
+        return counts
+
+    counts = on_a_node(tmp_path, [chain.floors[1].world], ask)
+    assert counts[-1] == 6
+    assert max(after - before for before, after in pairwise(counts)) <= 2  # Trio shuffles each round of tasks.

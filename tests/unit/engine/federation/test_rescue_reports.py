@@ -7,7 +7,6 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.federation import tracing
 from node.engine.federation.parent_councils import list_parent_addresses
 from node.engine.federation.parent_tellers import ParentTellerRecorder
 from node.engine.federation.seat_applications import SeatApplicationExchange, build_application
@@ -16,6 +15,7 @@ from node.engine.serialization.seat_application import pack_application
 from node.views.messages.federation.rescue_advice import advise_on_belief
 from node.views.messages.phrases import format_epoch_code
 from node.views.queries.federation.seats import build_seats
+from node.views.queries.federation.traces import list_parent_decisions
 from node.views.schemas.seats import SeatsAnswer
 from protocol.council.epoch.effects import compose_replacement
 from protocol.council.epoch.signatures import sign_replacement
@@ -70,7 +70,7 @@ async def test_commune_records_new_tellers_at_once_and_new_addresses_daily(tmp_p
         for _ in range(2):
             assert await read_after(86_400) == (2, first | {FOUR[0].node: (MOVED, HERE)})
         nursery.cancel_scope.cancel()
-    assert tracing.list_parent_decisions(service) == {}
+    assert await list_parent_decisions(service) == []
 
 
 @pytest.mark.parametrize("is_rescued", [False, True])
