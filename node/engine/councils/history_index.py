@@ -12,7 +12,7 @@ from weakref import WeakKeyDictionary
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
-from protocol.council.epoch_entry import EpochEntry
+from protocol.council.epoch_entry import EpochEntry, InstructEntry
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
@@ -60,6 +60,22 @@ def get_version(entry: EpochEntry) -> bytes:
 def list_entries(council: Council, kind: str) -> Sequence[tuple[int, EpochEntry]]:
     """List the entries of one kind in a council's epochs, each with the number of its epoch, the oldest first."""
     return _group_entries(council).get(kind, ())
+
+
+def _add_instructions(
+    latest: dict[tuple[bytes, bytes], tuple[int, InstructEntry]], _: Council, link: BranchEpoch
+) -> None:
+    for entry in link.effects:
+        if entry["kind"] == "instruct":
+            latest[entry["parent"], entry["ballot"]] = link.number, entry
+
+
+_index_instructions = fold_epochs(dict[tuple[bytes, bytes], tuple[int, InstructEntry]], _add_instructions)
+
+
+def find_instruct_entry(council: Council, parent: bytes, ballot: bytes) -> tuple[int, InstructEntry] | None:
+    """Return a council's latest decision on its vote in a parent's ballot, with the number of its epoch, or None."""
+    return _index_instructions(council).get((parent, ballot))
 
 
 @dataclass(slots=True)

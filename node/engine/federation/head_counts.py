@@ -4,6 +4,7 @@ A *head count* is a `talk.pass` of a member council's teller, on a subject that 
 own claim. No count, epoch or digest reads it.
 """
 
+from functools import lru_cache
 from typing import Annotated, Final, NamedTuple
 from weakref import WeakKeyDictionary
 
@@ -45,6 +46,7 @@ _READ_REPORTS: Final = WeakKeyDictionary[Council, dict[bytes, HeadReport]]()
 """A council -> the id of a pass in it -> its report. Lists of results would otherwise load each from the disk."""
 
 
+@lru_cache(maxsize=16)  # A result asks once for each seat.
 def compute_report_subject(ballot: bytes) -> bytes:
     """Return the `on` and the `source` of the head counts for a ballot."""
     return digest(encode(["heads", ballot]))

@@ -3,7 +3,7 @@
 What the logs on this node do not show counts as no.
 """
 
-from node.engine.councils.history_index import list_endorsements_about, list_entries, list_instructing_ballots
+from node.engine.councils.history_index import find_instruct_entry, list_endorsements_about, list_instructing_ballots
 from node.engine.councils.passed_questions import can_count, read_instruction
 from node.engine.councils.relayed_leads import do_leads_reach_top
 from node.engine.councils.relayed_words import list_relayed_ballots
@@ -66,7 +66,4 @@ def _counts_lead(service: CouncilSource, home: Council, ballot: Ballot) -> bool:
 
 def _has_decided(home: Council, ballot: Ballot) -> bool:
     questions = ballot.id, get_lead_question(ballot)
-    return any(
-        entry["kind"] == "instruct" and entry["parent"] == ballot.council and entry["ballot"] in questions
-        for _, entry in list_entries(home, "instruct")
-    )
+    return any(find_instruct_entry(home, ballot.council, id) is not None for id in questions)

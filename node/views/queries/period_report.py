@@ -72,7 +72,7 @@ class _EntryBuilder:
     def list_agreed_above(self, since: int) -> Iterator[DecidedAnswer]:
         """Yield what the delegates in parent councils decided alone and without a vote, after `since` (ms)."""
         for parent in self._parents:
-            for row in list_decisions(self._service, parent, since):
+            for row in list_decisions(self._service, parent, since, with_ballots=False):
                 question = None if row.agreed is None else self._find_source(row, parent).question
                 if question is not None and question.stage == "decided":
                     name = collapse_spaces(parent.charter.name)

@@ -172,9 +172,7 @@ async def _fetch_other_debates(visit: Visit, parent: bytes) -> list[AskedLine]:
     lines = await fetch_asked_lines(visit.service, visit.hall.local.ask_teller, visit.council)
     listed = set() if council is None else set(map(format_operation_id, _list_own_questions(council)))
     listed |= {
-        format_operation_id(one.id)
-        for one in list_passed_questions(visit.service, visit.council, ended=True)
-        if one.has_vote
+        format_operation_id(one.id) for one in list_passed_questions(visit.service, visit.council) if one.has_vote
     }
     return [one for one in lines if one.open and one.council in wanted and one.id not in listed][:_MAX_DEBATED]
 

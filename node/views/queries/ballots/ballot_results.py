@@ -128,7 +128,11 @@ def find_counted_votes(ballot: Ballot) -> dict[bytes, CastVote] | None:
         return None
     fields = _get_record_fields(certified)
     casts = ballot.counted(ballot.instances[fields["instance"]], fields["value"])
-    return {cast.id: replace(cast, voter=ballot.now(Membership(cast.voter))) for cast in casts}
+    votes = {}
+    for cast in casts:
+        voter = ballot.now(Membership(cast.voter))
+        votes[cast.id] = cast if voter == cast.voter else replace(cast, voter=voter)
+    return votes
 
 
 def format_certificate(figure: str, round: int, signatures: int, tellers: int) -> str:
@@ -348,6 +352,20 @@ def is_voted_down(ballot: Ballot) -> bool:
         return False
     fields = _get_record_fields(certified)
     return read_outcome(fields) == "decided" and not _is_adopted(ballot, fields)
+
+
+def is_adopted(ballot: Ballot) -> bool:
+    """Return `ResultLine.adopted`, without the cost of a whole line. False until there is a result."""
+    certified = find_certificate(ballot)
+    return certified is not None and _is_adopted(ballot, _get_record_fields(certified))
+
+
+def has_valid_result(council: Council, ballot: Ballot) -> bool:
+    """Return whether a ballot has decided, for or against, and that has not lapsed and is not about to."""
+    certified = find_certificate(ballot)
+    if certified is None or read_outcome(_get_record_fields(certified)) != "decided":
+        return False
+    return not _find_lapse_reason(council, ballot, certified, find_epoch_effect(council, ballot))
 
 
 def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> ResultLine | None:

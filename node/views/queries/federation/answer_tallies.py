@@ -6,7 +6,7 @@ from typing import Any
 
 from node.views.queries.ballots.ballot_states import Standing
 from node.views.queries.federation.answer_ballots import map_choices
-from node.views.queries.federation.delegate_votes import list_delegate_votes
+from node.views.queries.federation.delegate_votes import map_counted_votes
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 
@@ -44,7 +44,7 @@ def map_tier_votes(council: Council, ballot: Ballot) -> dict[bytes, Any]:
     """Map the people and seats whose vote counts in a ballot to that vote."""
     people = {who for who, member in ballot.roll.items() if member.seat is None}
     votes: dict[bytes, Any] = {who: vote for who, vote in map_choices(council, ballot).items() if who in people}
-    votes.update((one.seat, one.counted.choice) for one in list_delegate_votes(council, ballot) if one.counted)
+    votes.update((seat, cast.choice) for seat, cast in map_counted_votes(council, ballot).items())
     return votes
 
 

@@ -209,7 +209,7 @@ def _build_passed_line(question: PassedQuestion) -> AskedLine:
         title=question.title,
         council=format_operation_id(nearest.parent),
         council_name=question.asker,
-        open=bool(question.running),
+        open=question.is_running,
         passed=question.has_vote,
     )
 

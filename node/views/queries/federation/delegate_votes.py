@@ -77,20 +77,19 @@ def list_delegate_votes(council: Council, ballot: Ballot, only: bytes | None = N
 
     only: the one seat to list.
     """
-    obedience = ballot.obedience()
-    final = find_counted_votes(ballot)
-    counted = None if final is None else {cast.voter: cast for cast in final.values()}
-    void = set(list_revoked_devices(council, ballot))
-    casts: dict[bytes, list[CastVote]] = {}
-    for cast in ballot.casts.values():
-        casts.setdefault(ballot.now(Membership(cast.voter)), []).append(cast)
-    roll = ballot.roll
-    opening = council.branch.links[ballot.epoch].members
-    answered = casts.keys() | {seat for seat in obedience if ballot.now(seat) == seat}
-    members = {**{seat: member for seat, member in opening.items() if seat in answered}, **roll}
-    votes = _BallotVotes(ballot, roll, {**members, **opening}, obedience, casts, counted, void)
-    seats = (seat for seat, member in members.items() if member.seat is not None)
-    return [_build_vote(council, votes, seat) for seat in seats if only in (None, seat)]
+    votes = _read_votes(council, ballot)
+    return [_build_vote(council, votes, seat) for seat in votes.seats if only in (None, seat)]
+
+
+def map_counted_votes(council: Council, ballot: Ballot) -> dict[Membership, CastVote]:
+    """Map the member councils that have a `DelegateVote.counted` to it, without the cost of the other fields."""
+    votes = _read_votes(council, ballot)
+    found = {}
+    for seat in votes.seats:
+        device = _find_device(council, votes, seat) if seat in votes.casts else None
+        if (cast := _find_counted_vote(votes, seat, device)) is not None:
+            found[seat] = cast
+    return found
 
 
 class _BallotVotes(NamedTuple):
@@ -102,6 +101,7 @@ class _BallotVotes(NamedTuple):
     casts: all votes, by voter.
     counted: the vote that counts, by voter; None until the ballot has a result.
     void: the `(voter, device)` pairs whose votes the tellers leave out.
+    seats: the member councils that are asked, or that answered and then left.
     """
 
     ballot: Ballot
@@ -111,6 +111,23 @@ class _BallotVotes(NamedTuple):
     casts: Mapping[bytes, list[CastVote]]
     counted: Mapping[bytes, CastVote] | None
     void: set[tuple[bytes, bytes]]
+    seats: list[Membership]
+
+
+def _read_votes(council: Council, ballot: Ballot) -> _BallotVotes:
+    obedience = ballot.obedience()
+    final = find_counted_votes(ballot)
+    counted = None if final is None else {cast.voter: cast for cast in final.values()}
+    void = set(list_revoked_devices(council, ballot))
+    casts: dict[bytes, list[CastVote]] = {}
+    for cast in ballot.casts.values():
+        casts.setdefault(ballot.now(Membership(cast.voter)), []).append(cast)
+    roll = ballot.roll
+    opening = council.branch.links[ballot.epoch].members
+    answered = casts.keys() | {seat for seat in obedience if ballot.now(seat) == seat}
+    members = {**{seat: member for seat, member in opening.items() if seat in answered}, **roll}
+    seats = [seat for seat, member in members.items() if member.seat is not None]
+    return _BallotVotes(ballot, roll, {**members, **opening}, obedience, casts, counted, void, seats)
 
 
 def _build_vote(council: Council, votes: _BallotVotes, seat: Membership) -> DelegateVote:

@@ -24,7 +24,13 @@ from node.views.messages.motions.effect_wording import word_effect
 from node.views.messages.motions.motions import describe_motion
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import capitalize
-from node.views.queries.ballots.ballot_results import build_result_line, find_epoch_effect, has_lapsed, is_voted_down
+from node.views.queries.ballots.ballot_results import (
+    find_epoch_effect,
+    has_lapsed,
+    has_valid_result,
+    is_adopted,
+    is_voted_down,
+)
 from node.views.queries.ballots.ballot_states import Standing, find_standing, is_open, is_undecided
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.discussion.drafts import is_draft
@@ -211,7 +217,6 @@ class _Histories:
     def __init__(self, service: CouncilSource, council: Council) -> None:
         self._service = service
         self._council = council
-        self._names = PeopleNames(service, council)
         self._questions: dict[bytes, FederationQuestion] = {}
         self._by_reason: dict[bytes, FederationQuestion] = {}
         """The id of a motion or certificate -> its question."""
@@ -303,13 +308,13 @@ class _Histories:
             question.stage = self._find_vote_stage(ballot, settled and settled[1])
 
     def _find_vote_stage(self, ballot: Ballot, entry: EpochEntry | None) -> Stage:
-        if (result := build_result_line(self._council, self._names, ballot)) is None:
+        if ballot.final is None:
             return "voting" if is_undecided(self._service, self._council, ballot) else "lapsed"
-        if result.withdrawn or (entry and entry["kind"] == "lapse"):
+        if ballot.withdrawn() or (entry and entry["kind"] == "lapse"):
             return "lapsed"
-        if result.adopted and ballot.body.effect is not None and entry is None:
+        if is_adopted(ballot) and ballot.body.effect is not None and entry is None:
             return "voting"  # Only the next epoch shows what follows from it.
-        if result.outcome != "decided" or result.lapsed:
+        if not has_valid_result(self._council, ballot):
             return "lapsed"
         return "refused" if not ballot.body.question.options and is_voted_down(ballot) else "decided"
 

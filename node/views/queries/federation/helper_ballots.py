@@ -12,7 +12,7 @@ from node.views.messages.federation.answer_title import read_tier_instruction
 from node.views.messages.federation.passed_words import find_passed_title
 from node.views.messages.federation.waiting_effects import describe_ballot_title
 from node.views.messages.people import PeopleNames
-from node.views.queries.ballots.ballot_results import build_result_line
+from node.views.queries.ballots.ballot_results import is_adopted
 from node.views.schemas.ballots import VoteAbove
 from protocol.council.council import Council
 from protocol.council.operations.seats import Instruct
@@ -36,10 +36,7 @@ def names_helper_ballot(service: CouncilSource, council_id: bytes, ballot_id: by
 
 def is_losing_answer(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
     """Return whether a counted ballot is a helper ballot that did not pass. Only the answer that won is a decision."""
-    if not is_helper_ballot(service, council, ballot):
-        return False
-    result = build_result_line(council, PeopleNames(service, council), ballot)
-    return result is None or not result.adopted
+    return is_helper_ballot(service, council, ballot) and not is_adopted(ballot)
 
 
 def find_question_id(service: CouncilSource, council: Council, ballot: Ballot) -> bytes:

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from node.engine.councils.history_index import fold_epochs
+from node.engine.councils.history_index import find_instruct_entry, fold_epochs
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.json_data import effect_data, is_same_effect
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
@@ -13,7 +13,6 @@ from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.epoch.door import add_door_to_count
 from protocol.council.epoch.motions import count_assents
 from protocol.council.epoch.record import Motion
-from protocol.council.epoch_entry import InstructEntry
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.light_client.instruction import Instruction, apply_instruction, apply_lead
@@ -62,19 +61,8 @@ def own_instruction(council: Council, parent: bytes, ballot: bytes) -> Instructi
 
     None if there is none.
     """
-    latest = _index_instructions(council).get((parent, ballot))
+    latest = find_instruct_entry(council, parent, ballot)
     return None if latest is None else apply_instruction({}, latest[0], dict(latest[1])).get((parent, ballot))
-
-
-def _add_instructions(
-    latest: dict[tuple[bytes, bytes], tuple[int, InstructEntry]], _: Council, link: BranchEpoch
-) -> None:
-    for entry in link.effects:
-        if entry["kind"] == "instruct":
-            latest[entry["parent"], entry["ballot"]] = link.number, entry
-
-
-_index_instructions = fold_epochs(dict[tuple[bytes, bytes], tuple[int, InstructEntry]], _add_instructions)
 
 
 class ProposedInstruction(NamedTuple):

@@ -121,7 +121,8 @@ def _list_votes(
     service: CouncilSource, federation: Council, ballot: Ballot, seats: set[Membership], *, names_commune: bool
 ) -> Iterator[DelegateStep]:
     names = PeopleNames(service, federation)
-    for vote in list_delegate_votes(federation, ballot):
+    only = next(iter(seats)) if len(seats) == 1 else None
+    for vote in list_delegate_votes(federation, ballot, only):
         for cast in filter(None, (vote.former, vote.own)) if vote.seat in seats else ():
             if (choice := read_choice(ballot, cast)) is None:
                 continue

@@ -158,7 +158,7 @@ def describe_lack_of_force(service: CouncilSource, home: Council, id: bytes) -> 
     """Say why the answers of `home` cannot bind in an open yes-or-no vote beyond its parent. None if they can."""
     question = find_passed_question(service, home, id)
     if question is not None:
-        if question.stops_at is None or not question.running:
+        if question.stops_at is None or not question.is_running:
             return None
         return _describe_gap(service, home, question.stops_at, question.end)
     for path in list_paths(service, home):

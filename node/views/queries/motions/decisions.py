@@ -70,6 +70,7 @@ def list_decisions(
     above: bool = False,
     with_steps: bool = False,
     until: int | None = None,
+    with_ballots: bool = True,
 ) -> list[DecidedAnswer]:
     """List a council's decisions, the newest first. A decision that cannot be read is left out.
 
@@ -79,6 +80,7 @@ def list_decisions(
         and the answer of the council's own member councils replaces its delegates' decision.
     with_steps: whether to keep those steps, and leave out the outcomes that do not come from a parent council.
     until: only decisions of the council itself up to this time (ms).
+    with_ballots: whether to include the results of the council's own ballots.
     """
     names = PeopleNames(service, council)
     sources = list[Iterable[_Candidate]]()
@@ -88,7 +90,8 @@ def list_decisions(
             outcomes = OutcomesAbove(service, council)
             sources.append(_list_results_above(outcomes, with_steps=with_steps))
     steps = _Steps(council, outcomes) if above and not with_steps else None
-    for own in (_list_results(service, council, names, steps), _list_assented(service, council, names, steps)):
+    results = _list_results(service, council, names, steps) if with_ballots else iter(())
+    for own in (results, _list_assented(service, council, names, steps)):
         sources.append(one for one in own if until is None or one.max_time <= until)
     decisions = list[DecidedAnswer]()
     for latest, build in merge(*sources, key=lambda one: -one.max_time):
