@@ -2,7 +2,7 @@
 
 import gc
 from collections import deque
-from collections.abc import Awaitable, Callable, Iterator, Sequence
+from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from statistics import median
@@ -20,10 +20,11 @@ from protocol.log.operation import Draft, Envelope
 from tests.support.councils.small_councils import Person, attachment, wire
 from tests.support.federations.aged_federations import AgedFederation
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE
+from tests.support.federations.passed_histories import PassedHistory, play_passed_questions
 from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import run_tellers
 
-__all__ = ["ONLY_BY_NAME", "create_logs", "measure_pages", "measure_size", "run", "table"]
+__all__ = ["ONLY_BY_NAME", "create_logs", "measure_pages", "measure_passed", "measure_size", "run", "table"]
 
 ONLY_BY_NAME: Final = True
 """Whether this benchmark only runs if it is named. It does, since creating ten years takes long."""
@@ -37,6 +38,13 @@ Measure = Callable[[Callable[[], Awaitable[str]]], Awaitable[float]]
 _SIZES: Final = (5, 50)
 _OPTIONS: Final = ("A ferry", "A bridge", "A tunnel")
 _PAGES: Final = {"Now": "", "Topics": "/proposals", "Decided": "/decided"}
+_PASSED_PAGES: Final = {
+    "Now": "",
+    "the open question": "/question/{question}",
+    "the federation's page": "/federation/{parent}",
+    "the delegate's page": "/federation/{parent}/delegate",
+    "the year's report": "/decided/report?since=2000-01-01",
+}
 _READER: Final = Person("Commune 0's founder")
 _BATCH_SIZE: Final = 400
 _VIEWS: Final = 8
@@ -45,11 +53,13 @@ _VIEWS: Final = 8
 def run(quick: bool) -> dict[str, Any]:
     """Return the `operations` of three tiers and the CPU seconds of their `pages`, after `one` year and after `ten`.
 
-    `communes` has the CPU seconds of each page during two votes, by the number of communes.
+    `communes` has the CPU seconds of each page during two votes, by the number of communes. `passed` has the
+    same for a commune of 30, after a year in which a question was passed down to it every week.
 
     quick: create a few weeks of a small federation, and compare two small sizes.
     """
     views = 1 if quick else _VIEWS
+    sizes = (2, 3) if quick else _SIZES
     ages = zip(("one", "ten"), create_logs((2, 4) if quick else (52, 520), small=quick), strict=True)
     with TemporaryDirectory() as folder:
         result: dict[str, Any] = {
@@ -60,23 +70,29 @@ def run(quick: bool) -> dict[str, Any]:
             for age, logs in ages
         }
         result["communes"] = {
-            str(size): trio.run(measure_size, Path(folder, str(size)), size, _time_view, views)
-            for size in ((2, 3) if quick else _SIZES)
+            str(size): trio.run(measure_size, Path(folder, str(size)), size, _time_view, views) for size in sizes
         }
+        result["passed"] = {str(size): _time_passed(Path(folder, f"passed-{size}"), size, quick) for size in sizes}
     return result
 
 
+def _time_passed(folder: Path, communes: int, quick: bool) -> dict[str, float]:
+    (history,) = play_passed_questions(folder, communes, [1 if quick else 52], members=1 if quick else 30)
+    return trio.run(measure_passed, folder / "home", history, _PASSED_PAGES, _time_view, 1 if quick else _VIEWS)
+
+
 def table(result: dict[str, Any]) -> str:
-    """Format one line for each page at each age, and one that compares its costs with few and many communes."""
+    """Format one line for each page at each age, and those that compare its costs with few and many communes."""
     lines = []
     for age in result["one"], result["ten"]:
         lines.append(f"{age['operations']:,} operations; ms after a new epoch, after a comment, and with nothing new:")
         for page, times in age["pages"].items():
             lines.append(f"  {page:28}" + "".join(f"{1000 * seconds:6.0f}" for seconds in times))
-    (few, small), (many, large) = result["communes"].items()
-    lines.append(f"ms after a commune's answer, with {few} and with {many} communes, and the ratio:")
-    for page, seconds in small.items():
-        lines.append(f"  {page:28}{1000 * seconds:6.0f}{1000 * large[page]:6.0f}{large[page] / seconds:6.1f}")
+    for key, label in (("communes", "after a commune's answer"), ("passed", "after a year of passed questions")):
+        (few, small), (many, large) = result[key].items()
+        lines.append(f"ms {label}, with {few} and with {many} communes, and the ratio:")
+        for page, seconds in small.items():
+            lines.append(f"  {page:28}{1000 * seconds:6.0f}{1000 * large[page]:6.0f}{large[page] / seconds:6.1f}")
     return "\n".join(lines)
 
 
@@ -169,6 +185,27 @@ async def measure_size(home: Path, communes: int, measure: Measure, repeats: int
     return {name: median(values) for name, values in costs.items()}
 
 
+async def measure_passed(
+    home: Path, history: PassedHistory, paths: Mapping[str, str], measure: Measure, repeats: int
+) -> dict[str, float]:
+    """Return the median cost of the commune's pages at these `paths`, directly after a comment there."""
+    commune, parent, _ = (format_operation_id(log[0].operation.id) for log in history.logs)
+    question = format_operation_id(history.question)
+    costs = {}
+    async with open_pages(home, cast(Any, history), is_empty=True) as pages:
+        service = pages.node.service
+        await _submit(service, [one for log in history.logs for one in log])
+        for name, path in paths.items():
+            view = partial(pages.page, history.reader, f"//c/{commune}{path.format(parent=parent, question=question)}")
+            await view()
+            values = []
+            for _ in range(repeats):
+                await _submit(service, [_write_comment(service, history.logs[0][0].operation.id, 0, history.reader)])
+                values.append(await measure(view))
+            costs[name] = median(values)
+    return costs
+
+
 async def _submit_due(service: CouncilService, unsent: Sequence[deque[Envelope]]) -> None:
     """Move the operations that were signed by the node's present time from these logs to the node."""
     for log in unsent:
@@ -184,8 +221,10 @@ async def _submit(service: CouncilService, envelopes: Sequence[Envelope]) -> Non
         assert all(isinstance(one, Accepted) for one in outcomes), outcomes
 
 
-def _write_comment(service: CouncilService, council: bytes, device: int) -> Envelope:
-    heads, author, text = service.get_heads(council, (council,)), _READER.device(device), attachment("A cargo bike?")
+def _write_comment(service: CouncilService, council: bytes, device: int, who: Person = _READER) -> Envelope:
+    heads = service.get_heads(council, (council,))
+    author = who.device(device)
+    text = attachment("A cargo bike?")
     body = {"on": council, "text": 0}
     draft = Draft(council, author, heads.depth, heads.deps, service.clock(), "comment.write", body, (text,))
-    return draft.signed(_READER.device_seed(device))
+    return draft.signed(who.device_seed(device))

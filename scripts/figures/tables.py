@@ -262,6 +262,14 @@ def _list_waits(results: _Results) -> Rows:
     if one := results.get("gate"):
         through, without = (_time(one["ways"][way]["new"]) for way in ("gate", "without"))
         yield "a page loads through a gate", f"{through}, or {without} without one", "`gate`"
+    if passed := results.get("old_federation", {}).get("passed"):
+        (few, small), (many, large) = passed.items()
+        for page, seconds in large.items():
+            yield (
+                f"{page} after 52 passed questions, with {many} communes (processor time)",
+                f"{_time(seconds)}, or {_time(small[page])} with {few}",
+                "`old_federation`",
+            )
     if one := results.get("restart"):
         for label, part in (("plain operations", one), ("comments", one["comments"])):
             yield (

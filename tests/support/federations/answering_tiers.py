@@ -125,11 +125,15 @@ class Tier(Valley):
 
     # Founding
 
-    def seat(self, *tiers, communes, founder_stays=False, old_question=None):
-        """Seat new communes, and then these tiers. old_question: the id of a vote that all communes once answered."""
+    def seat(self, *tiers, communes, founder_stays=False, old_question=None, commune_terms=None):
+        """Seat new communes, and then these tiers.
+
+        old_question: the id of a vote that all communes once answered.
+        commune_terms: changes to the communes' charters.
+        """
         world = self.world
         for number in range(communes):
-            commune = self._found_commune(number)
+            commune = self._found_commune(number, **(commune_terms or {}))
             if old_question is not None:
                 decide(commune, [commune.founder], build_instruction(self, old_question, "yes"))
             self.communes.append(commune)
@@ -147,9 +151,9 @@ class Tier(Valley):
             world.epoch()
         assert len(self.council.head.seats) == len(self.communes)
 
-    def _found_commune(self, number):
+    def _found_commune(self, number, **terms):
         name = f"{self.name} commune {number}"
-        charter = small_charter(name, durations={"notice": 0, "discussion": 0})
+        charter = small_charter(name, durations={"notice": 0, "discussion": 0}, **terms)
         commune = QuorumWorld(Person(name), charter, (Teller(name),))
         commune.move(commune.founder, {"kind": "join", "parent": self.id})
         decide(commune, [commune.founder], build_mandate(commune, self.world, commune.founder))

@@ -3,11 +3,13 @@ square of its communes.
 """
 
 import pytest
+import trio
 from trio.testing import wait_all_tasks_blocked
 
-from bench.old_federation import create_logs, measure_pages, measure_size
+from bench.old_federation import create_logs, measure_pages, measure_passed, measure_size
 from node.views.queries.motions.decisions import list_decisions
 from tests.support.councils.small_councils import World, wire
+from tests.support.federations.passed_histories import play_passed_questions
 from tests.support.harness.step_counter import count_instructions
 from tests.support.pages.page_client import open_pages
 
@@ -36,6 +38,19 @@ async def test_each_further_commune_adds_about_the_same_cost_to_a_page(tmp_path)
     few, some, many = [await measure_size(tmp_path / str(size), size, count_steps, 1) for size in (8, 14, 20)]
     growth = {page: (many[page] - some[page]) / (some[page] - few[page]) for page in few}
     assert max(growth.values()) < 1.12, growth
+
+
+async def test_a_past_passed_question_costs_about_the_same_with_four_times_the_communes(tmp_path):
+    """The pages skip all rows, since a row that is shown has to read every commune's answer."""
+    paths = {"federation": "/federation/{parent}?skip=99", "delegate": "/federation/{parent}/delegate?skip=99"}
+    added = []
+    for size in (2, 8):
+        folder = tmp_path / str(size)
+        histories = await trio.to_thread.run_sync(play_passed_questions, folder, size, [1, 3])
+        young, old = [await measure_passed(folder / str(one.clock), one, paths, count_steps, 1) for one in histories]
+        added.append({page: old[page] - young[page] for page in paths})
+    growth = {page: added[1][page] / added[0][page] for page in paths}
+    assert max(growth.values()) < 1.3, growth
 
 
 async def test_the_latest_decisions_are_the_beginning_of_the_whole_list(tmp_path):
