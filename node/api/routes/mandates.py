@@ -55,12 +55,14 @@ def get_mandate_end(
 
 
 @get(f"{_BASE}/stands", sync_to_thread=False)
-def list_stands(local: NodeDependency, council: FromPath[str]) -> list[StandAnswer]:
+def list_stands(local: NodeDependency, council: FromPath[str], since: FromQuery[int] = 0) -> list[StandAnswer]:
     """List how the council votes in the ballots of its parent councils, and whether its delegate votes as it decided.
 
     This includes the ballots of councils further up, if this node has their logs.
+
+    since: leave out the counted ballots whose deadline was before this time.
     """
-    return list_seat_standings(local.service, local.get_council(council))
+    return list_seat_standings(local.service, local.get_council(council), since=since)
 
 
 @get(f"{_BASE}/delegate-assents", sync_to_thread=False)

@@ -12,18 +12,21 @@ from protocol.council.council import Council
 from protocol.ids import format_operation_id
 
 
-def list_seat_standings(service: CouncilSource, council: Council, *, running: bool = False) -> list[StandAnswer]:
+def list_seat_standings(
+    service: CouncilSource, council: Council, *, running: bool = False, since: int = 0
+) -> list[StandAnswer]:
     """List how this council votes in the ballots of its parent councils, and then how those vote in their own parents.
 
     Only councils whose logs are on this node are included. For each, running ballots come first, then the latest.
 
     running: whether to leave out the ballots that have a result.
+    since: leave out those with a result whose deadline was before this time (ms).
     """
-    return list(_iterate_standings(service, council, {council.id}, running))
+    return list(_iterate_standings(service, council, {council.id}, running, since))
 
 
 def _iterate_standings(
-    service: CouncilSource, council: Council, seen: set[bytes], running: bool
+    service: CouncilSource, council: Council, seen: set[bytes], running: bool, since: int
 ) -> Iterator[StandAnswer]:
     parents = [service.councils[id] for id in council.head.parents - seen if id in service.councils]
     for parent in sorted(parents, key=lambda other: (other.charter.name.casefold(), other.id)):
@@ -31,18 +34,21 @@ def _iterate_standings(
             continue
         seen.add(parent.id)
         yield from sorted(
-            _list_standings_in_parent(service, council, parent, running),
+            _list_standings_in_parent(service, council, parent, running, since),
             key=lambda row: (row.ballot.phase in ("decided", "failed"), -row.ballot.deadline, row.ballot.ballot),
         )
-        yield from _iterate_standings(service, parent, seen, running)
+        yield from _iterate_standings(service, parent, seen, running, since)
 
 
 def _list_standings_in_parent(
-    service: CouncilSource, council: Council, parent: Council, running: bool
+    service: CouncilSource, council: Council, parent: Council, running: bool, since: int
 ) -> Iterator[StandAnswer]:
     names = PeopleNames(service, parent)
     ballots = parent.box.running if running else parent.box.ballots
+    now = service.earliest_clock()
     for ballot in ballots.values():
+        if ballot.final is not None and ballot.get_end(ballot.current, now) < since:
+            continue
         for membership, member in ballot.roll.items():
             if member.seat is None or member.person != council.id or ballot.drawn:
                 continue

@@ -205,3 +205,17 @@ def test_a_new_delegate_starts_again_if_her_predecessor_used_up_the_revisions(us
     valley.recall(0)
     valley.deliver(0, id)
     assert [cast.revision for cast in list_replaceable_votes(ballot, seat)] == continued
+
+
+def test_stands_since_a_time_leave_out_only_counted_ballots_that_ended_before(tmp_path: Path) -> None:
+    sitting = FederationBallot()
+    deadline = sitting.parent.council.box.ballots[sitting.ballot].body.deadline
+
+    def count_stands() -> list[int]:
+        with run_node_with_logs(tmp_path, sitting) as service:
+            child = service.councils[sitting.child.council.id]
+            return [len(list_seat_standings(service, child, since=since)) for since in (deadline, deadline + 1)]
+
+    assert count_stands() == [1, 1]
+    sitting.answers()
+    assert count_stands() == [1, 0]
