@@ -7,23 +7,31 @@ from pathlib import Path
 from typing import Final
 
 from scripts.figures import SAVED_RUN
-from scripts.figures.tables import RESULT_TABLES, Rows, list_readme_figures, list_setup
+from scripts.figures.tables import RESULT_TABLES, Rows, describe_headline, list_setup
 from scripts.links import ROOT
 
-__all__ = ["FIGURES", "fill_figures", "replace_tables"]
+__all__ = ["FIGURES", "fill_figures", "replace_headline", "replace_tables"]
 
 FIGURES: Final = ROOT / "docs" / "figures.md"
+_README: Final = ROOT / "README.md"
+_HEADLINE_START: Final = "In [the benchmarks](docs/figures.md), "
 
 
 def fill_figures() -> dict[Path, str]:
     """Return the text that each document with figures should have."""
     run = json.loads(SAVED_RUN.read_text())
     results = {name: one["result"] for name, one in run["benchmarks"].items()}
-    documents = {
-        FIGURES: [list_setup(run), *(table(results) for table in RESULT_TABLES)],
-        ROOT / "README.md": [list_readme_figures(results)],
-    }
-    return {path: replace_tables(path, tables) for path, tables in documents.items()}
+    tables = [list_setup(run), *(table(results) for table in RESULT_TABLES)]
+    return {FIGURES: replace_tables(FIGURES, tables), _README: replace_headline(_README, describe_headline(results))}
+
+
+def replace_headline(path: Path, figures: str) -> str:
+    """Return a document's text with `figures` in its line on the benchmarks. Raise ValueError if it has none."""
+    before, start, rest = path.read_text().partition(_HEADLINE_START)
+    if not start:
+        raise ValueError(f"{path} needs a line that begins with {_HEADLINE_START!r}.")
+    after = rest.partition("\n")[2]
+    return f"{before}{start}{figures}\n{after}"
 
 
 def replace_tables(path: Path, tables: Iterable[Rows]) -> str:

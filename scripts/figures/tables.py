@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, Final
 
-__all__ = ["RESULT_TABLES", "Rows", "list_readme_figures", "list_setup"]
+__all__ = ["RESULT_TABLES", "Rows", "describe_headline", "list_setup"]
 
 Rows = Iterator[tuple[str, ...]]
 _Results = Mapping[str, Any]
@@ -69,13 +69,18 @@ def list_setup(run: Mapping[str, Any]) -> Rows:
             yield name, peers["result"]["versions"][key]
 
 
-def list_readme_figures(results: _Results) -> Rows:
-    """Yield the README's table: our processor time, and that of other programs."""
-    columns = [("processor time", "Folkmoot", *_PEERS.values())]
-    if peers := results.get("peers"):
-        for label, task, times in _list_peer_tasks(peers):
-            columns.append((label, *(_time(peers[name][task]["cpu"] / times) for name in ("folkmoot", *_PEERS))))
-    yield from zip(*columns, strict=True)
+def describe_headline(results: _Results) -> str:
+    """Return the rest of the README's sentence on the benchmarks: our processor time, and that of other programs."""
+    peers = results.get("peers")
+    if peers is None:
+        return "nothing has been measured yet."
+    fresh = {name: _time(peers[name]["fresh"]["cpu"]) for name in ("folkmoot", "hypercore", "orbitdb")}
+    back = {name: _time(peers[name]["back"]["cpu"] / peers["times"]) for name in ("folkmoot", "hypercore")}
+    return (
+        f"syncing {peers['entries']:,} signed texts takes {fresh['folkmoot']} of processor time "
+        f"(hypercore {fresh['hypercore']}, OrbitDB {fresh['orbitdb']}), "
+        f"and a restart {back['folkmoot']} (hypercore {back['hypercore']})."
+    )
 
 
 def _list_room_waits(results: _Results) -> Rows:

@@ -68,9 +68,6 @@ def test_the_guide_lists_what_checks_load(tmp_path: Path) -> None:
     everything = set[Path]().union(*loaded.values())
     deciding = list_named_files(sections["The claims, in their order of reading"])
     assert deciding - everything == set()
-    (in_readme,) = re.findall(r"the files that decide, about ([\d,]+) lines", (ROOT / "README.md").read_text("utf-8"))
-    lines = sum(len(file.read_bytes().splitlines()) for file in deciding)
-    assert int(in_readme.replace(",", "")) == pytest.approx(lines, rel=0.1), "correct the number in the README"
     assert list_named_files(sections["What no check loads"]) & everything == set()
 
 

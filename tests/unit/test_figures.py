@@ -8,8 +8,8 @@ import pytest
 
 from protocol.council.rules import NEWEST_RULES
 from scripts.figures import SAVED_RUN, measure
-from scripts.figures.documents import FIGURES, fill_figures, replace_tables
-from scripts.figures.tables import RESULT_TABLES, list_readme_figures
+from scripts.figures.documents import FIGURES, fill_figures, replace_headline, replace_tables
+from scripts.figures.tables import RESULT_TABLES, describe_headline
 
 _BENCH = """
 import pathlib, sys
@@ -39,21 +39,30 @@ def test_close_comparisons_are_medians_of_several_runs(name):
 
 
 def test_a_table_is_replaced_and_a_missing_one_is_an_error(tmp_path):
-    times = {"folkmoot": 2.04, "orbitdb": 250, "hypercore": 0.51, "automerge": 2.04}
-    peers = {name: {"fresh": {"cpu": cpu}, "back": {"cpu": cpu}} for name, cpu in times.items()}
-    results, page = {"peers": {"entries": 5000, "times": 100, **peers}}, tmp_path / "page.md"
-    page.write_text("Before\n\n| processor time | old |\n|---|---|\n| old | 1 |\n\n| other |\n")
-    assert replace_tables(page, [list_readme_figures(results)]).splitlines()[4:] == [
-        "| Folkmoot | 2 s | 20 ms |",
-        "| OrbitDB | 250 s | 2.5 s |",
-        "| hypercore | 510 ms | 5.1 ms |",
-        "| automerge-repo (unsigned) | 2 s | 20 ms |",
-        "",
-        "| other |",
-    ]
+    page = tmp_path / "page.md"
+    rows = [("task", "time"), ("sync", "2 s")]
+    page.write_text("Before\n\n| task | old |\n|---|---|\n| old | 1 |\n\n| other |\n")
+    assert replace_tables(page, [rows]) == "Before\n\n| task | time |\n|---|---|\n| sync | 2 s |\n\n| other |\n"
     page.write_text("Before\n\n| other |\n")
     with pytest.raises(ValueError, match="exactly one table"):
-        replace_tables(page, [list_readme_figures(results)])
+        replace_tables(page, [rows])
+
+
+def test_the_headline_is_replaced_and_a_missing_one_is_an_error(tmp_path):
+    times = {"folkmoot": 2.04, "orbitdb": 250, "hypercore": 0.51}
+    peers = {name: {"fresh": {"cpu": cpu}, "back": {"cpu": cpu}} for name, cpu in times.items()}
+    headline = describe_headline({"peers": {"entries": 5000, "times": 100, **peers}})
+    page = tmp_path / "page.md"
+    page.write_text("Before\nIn [the benchmarks](docs/figures.md), old.\nAfter\n")
+    assert replace_headline(page, headline).splitlines() == [
+        "Before",
+        "In [the benchmarks](docs/figures.md), syncing 5,000 signed texts takes 2 s of processor time "
+        "(hypercore 510 ms, OrbitDB 250 s), and a restart 20 ms (hypercore 5.1 ms).",
+        "After",
+    ]
+    page.write_text("Before\n")
+    with pytest.raises(ValueError, match="needs a line"):
+        replace_headline(page, headline)
 
 
 def test_a_run_continues_after_a_failure_but_never_mixes_commits(tmp_path, monkeypatch):

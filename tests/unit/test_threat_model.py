@@ -36,7 +36,7 @@ def test_every_quoted_claim_is_in_its_document() -> None:
 
 
 def test_every_headline_of_the_readme_has_a_test() -> None:
-    guarantees = read_words("README.md").split("\n## Guarantees")[1].split("\n## ")[0]
+    guarantees = read_words("README.md").split("\n## What you can rely on")[1].split("\n## ")[0]
     headlines = re.findall(r"(?m)^- \*\*(.+?)\*\*(.*)", guarantees)
     quotes = list_quotes("README.md")
     assert headlines

@@ -71,11 +71,11 @@ class Step:
         return re.compile(r"\s*" + r"\n".join(parts) + r"\s*", re.DOTALL)
 
 
-def parse_steps(page: Path) -> list[Step]:
-    """Return the commands of a guide's `console` blocks, in order."""
+def parse_steps(page: Path, language: str = "console") -> list[Step]:
+    """Return the commands of a guide's code blocks in this language, in order."""
     commands: list[Step] = []
     for token in MarkdownIt().parse(page.read_text()):
-        if token.type == "fence" and token.info == "console":
+        if token.type == "fence" and token.info == language:
             for line in token.content.splitlines():
                 if typed := re.fullmatch(r"(\w*)\$ (.+)", line):
                     commands.append(Step(typed[2], who=typed[1]))

@@ -1,4 +1,4 @@
-"""Tests that run the README's first council, transcript and program on real nodes."""
+"""Tests that run the README's council and program, and the guides' next steps, on real nodes."""
 
 import json
 import re
@@ -16,12 +16,18 @@ from tests.warm_moot import PreloadedMoot
 from .terminal import Step, Terminal, parse_steps
 
 README = Path(__file__).parents[2] / "README.md"
+GUIDES = README.parent / "docs/guides"
 AGREEING = ["Agree? [y/N]: y"]
 
 
-def list_readme_commands(heading: str = "Make a first decision") -> list[str]:
-    """Return the commands in a section of the README, without their comments."""
-    text = README.read_text().split(f"## {heading}")[1].split("\n## ")[0]
+def list_readme_commands() -> list[str]:
+    """Return the commands of the README's first decision."""
+    return list_commands(README, "Make a first decision")
+
+
+def list_commands(page: Path, heading: str) -> list[str]:
+    """Return the commands in a section of a page, without their comments."""
+    text = page.read_text().split(f"## {heading}")[1].split("\n## ")[0]
     lines = [line.partition("  #")[0].strip() for line in text.splitlines() if line.startswith("moot ")]
     assert len(lines) > 3
     return lines
@@ -56,7 +62,7 @@ def test_the_readmes_council_decides_and_gets_four_tellers(computers: list[Termi
     shown = "".join(first.run(Step(line, AGREEING)) for line in list_readme_commands())
     check_first_decision(shown)
 
-    show, offer, propose, agree = list_readme_commands("Count on four computers")
+    show, offer, propose, agree = list_commands(GUIDES / "counting-computers.md", "Choose them for an existing council")
     council = re.search(r"bafyrei\w{40,}", first.run(Step(show)))[0]
     for computer in computers[1:]:
         computer.run(Step("moot node start"))
@@ -96,7 +102,7 @@ def test_the_delegates_transcript_is_what_moot_prints() -> None:
         (load_config(lea.home).keys_dir / "otto.key").unlink()  # Lea's laptop has only her own key.
 
         laptop = Terminal(lea.home, {"lea": PASSPHRASE})
-        free, instructed = parse_steps(README)
+        free, instructed = parse_steps(GUIDES / "delegates.md", "text")[-2:]
         for step, code in (free, 0), (instructed, 1):
             shown = laptop.run(step, code)
             assert step.pattern.fullmatch(shown), shown
