@@ -9,7 +9,7 @@ ALLOWED = {
     "views/messages/discussion/current_text.py": 1,  # the definition
     "views/queries/discussion/proposals.py": 1,  # the key `latest`
     "views/queries/discussion/proposal_status.py": 1,  # the key `standing.texts`
-    "views/schemas/decisions.py": 2,  # whether a script has to name a version
+    "views/schemas/proposals.py": 2,  # whether a script has to name a version
     "cli/actions/discussion/proposals.py": 2,
     "cli/actions/discussion/seen_versions.py": 1,
 }

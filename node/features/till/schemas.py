@@ -5,8 +5,8 @@ from typing import Literal
 import msgspec
 
 from node.features.accounts.schemas import SilenceAnswer
+from node.views.schemas.attachments import FileAnswer
 from node.views.schemas.base import Answer
-from node.views.schemas.decisions import FileAnswer
 from node.views.schemas.people import PersonAnswer
 
 

@@ -4,10 +4,12 @@ from node.views.schemas.answer_totals import AnswerTotals as AnswerTotals
 from node.views.schemas.asked import AskedItem as AskedItem
 from node.views.schemas.asked import AskedLine as AskedLine
 from node.views.schemas.asked import CommuneArguments as CommuneArguments
+from node.views.schemas.attachments import FileAnswer as FileAnswer
 from node.views.schemas.ballots import BallotAnswer as BallotAnswer
 from node.views.schemas.ballots import BallotLine as BallotLine
 from node.views.schemas.ballots import SettledAnswer as SettledAnswer
 from node.views.schemas.ballots import SupportAnswer as SupportAnswer
+from node.views.schemas.comments import CommentAnswer as CommentAnswer
 from node.views.schemas.committees import ComingAnswer as ComingAnswer
 from node.views.schemas.committees import CommitteeAnswer as CommitteeAnswer
 from node.views.schemas.councils import CharterAnswer as CharterAnswer
@@ -16,14 +18,6 @@ from node.views.schemas.councils import EpochAnswer as EpochAnswer
 from node.views.schemas.councils import ReplacementAnswer as ReplacementAnswer
 from node.views.schemas.councils import RivalAnswer as RivalAnswer
 from node.views.schemas.councils import SidesAnswer as SidesAnswer
-from node.views.schemas.decisions import AgreeingAnswer as AgreeingAnswer
-from node.views.schemas.decisions import CommentAnswer as CommentAnswer
-from node.views.schemas.decisions import FileAnswer as FileAnswer
-from node.views.schemas.decisions import InvitationAnswer as InvitationAnswer
-from node.views.schemas.decisions import MotionAnswer as MotionAnswer
-from node.views.schemas.decisions import ProposalAnswer as ProposalAnswer
-from node.views.schemas.decisions import ProposalLine as ProposalLine
-from node.views.schemas.decisions import RequestAnswer as RequestAnswer
 from node.views.schemas.endorsements import EndorsementAnswer as EndorsementAnswer
 from node.views.schemas.endorsements import EndorsementsAnswer as EndorsementsAnswer
 from node.views.schemas.endorsements import MattersAnswer as MattersAnswer
@@ -32,6 +26,8 @@ from node.views.schemas.federation_start import StartPlan as StartPlan
 from node.views.schemas.federation_state import FederationActivity as FederationActivity
 from node.views.schemas.federation_state import InstructionAnswer as InstructionAnswer
 from node.views.schemas.federation_state import QuestionProgress as QuestionProgress
+from node.views.schemas.invitations import InvitationAnswer as InvitationAnswer
+from node.views.schemas.invitations import RequestAnswer as RequestAnswer
 from node.views.schemas.joining import NameAnswer as NameAnswer
 from node.views.schemas.leads import AnswerStanding as AnswerStanding
 from node.views.schemas.log import OperationAnswer as OperationAnswer
@@ -44,6 +40,8 @@ from node.views.schemas.mandates import StandAnswer as StandAnswer
 from node.views.schemas.mandates import VoiceAnswer as VoiceAnswer
 from node.views.schemas.mandates import WordAnswer as WordAnswer
 from node.views.schemas.margin import MarginAnswer as MarginAnswer
+from node.views.schemas.motions import AgreeingAnswer as AgreeingAnswer
+from node.views.schemas.motions import MotionAnswer as MotionAnswer
 from node.views.schemas.news import DecidedAnswer as DecidedAnswer
 from node.views.schemas.news import NewsAnswer as NewsAnswer
 from node.views.schemas.news import OwnAnswer as OwnAnswer
@@ -52,6 +50,8 @@ from node.views.schemas.pending import TurnAnswer as TurnAnswer
 from node.views.schemas.people import ConsequenceAnswer as ConsequenceAnswer
 from node.views.schemas.people import MemberAnswer as MemberAnswer
 from node.views.schemas.period_report import PeriodReport as PeriodReport
+from node.views.schemas.proposals import ProposalAnswer as ProposalAnswer
+from node.views.schemas.proposals import ProposalLine as ProposalLine
 from node.views.schemas.reviews import ReviewAnswer as ReviewAnswer
 from node.views.schemas.seats import RepairAnswer as RepairAnswer
 from node.views.schemas.seats import SeatsAnswer as SeatsAnswer

@@ -32,7 +32,8 @@ from node.views.schemas import (
     ProposalLine,
     StandingAnswer,
 )
-from node.views.schemas.decisions import Reservation, Twin
+from node.views.schemas.motions import Twin
+from node.views.schemas.proposals import Reservation
 from protocol.council import lapse_reasons
 from protocol.time_units import DAY_MS
 

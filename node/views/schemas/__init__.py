@@ -6,7 +6,9 @@ null does not exist, or is unknown here. docs/reference/json.md lists all types.
 and are never renamed.
 """
 
+from node.views.schemas.attachments import FileAnswer
 from node.views.schemas.base import Answer
+from node.views.schemas.comments import CommentAnswer
 from node.views.schemas.councils import (
     BranchAsked,
     CharterAnswer,
@@ -26,24 +28,10 @@ from node.views.schemas.councils import (
     TellerAnswer,
     TellerNamed,
 )
-from node.views.schemas.decisions import (
-    AdoptedAnswer,
-    AgreeingAnswer,
-    Assent,
-    CommentAnswer,
-    FileAnswer,
-    InvitationAnswer,
-    MotionAnswer,
-    ProposalAnswer,
-    ProposalLine,
-    RequestAnswer,
-    RipeAnswer,
-    StandingAnswer,
-    Twin,
-    VersionAnswer,
-)
+from node.views.schemas.invitations import InvitationAnswer, RequestAnswer
 from node.views.schemas.joining import FollowAsked, JoinAnswer, JoinAsked, JoinNode, ReturnAsked
 from node.views.schemas.log import Accepted, ContentAnswer, DraftAnswer, DraftAsked, OperationAnswer, Outcome, Resolved
+from node.views.schemas.motions import AgreeingAnswer, Assent, MotionAnswer, Twin
 from node.views.schemas.nodes import (
     AddPeer,
     AwayAsked,
@@ -56,6 +44,14 @@ from node.views.schemas.nodes import (
     PeerAnswer,
 )
 from node.views.schemas.people import ConsequenceAnswer, IntentAsked, MemberAnswer, PersonAnswer, PetnameAsked
+from node.views.schemas.proposals import (
+    AdoptedAnswer,
+    ProposalAnswer,
+    ProposalLine,
+    RipeAnswer,
+    StandingAnswer,
+    VersionAnswer,
+)
 
 __all__ = [
     "Accepted",

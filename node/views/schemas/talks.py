@@ -1,8 +1,9 @@
 """The API's answers about talks: discussions without a proposal."""
 
 from node.views.schemas.annotations import FoldingAnswer
+from node.views.schemas.attachments import FileAnswer
 from node.views.schemas.base import Answer
-from node.views.schemas.decisions import CommentAnswer, FileAnswer
+from node.views.schemas.comments import CommentAnswer
 from node.views.schemas.people import PersonAnswer
 
 

@@ -27,7 +27,7 @@ FAULTS = {
     "morning": partial(patch, f"{_TERMINAL}.typed_times.list_hour_readings", return_value=None),
     "no quotes": partial(patch, f"{_TERMINAL}.typed_command.quote_argument", str),
     "latest version": partial(
-        patch, "node.views.schemas.decisions.ProposalAnswer.find_undisputed_version", _take_latest_version
+        patch, "node.views.schemas.proposals.ProposalAnswer.find_undisputed_version", _take_latest_version
     ),
     "signs first": partial(patch.object, _ballot_cast, "cast_vote", _refuse_after_signing),
     "void is done": partial(

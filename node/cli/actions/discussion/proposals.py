@@ -9,7 +9,7 @@ from node.cli.terminal.reader_language import terminal_reader
 from node.errors import Refused
 from node.support.white_space import collapse_spaces
 from node.views.schemas import ProposalAnswer, VersionAnswer
-from node.views.schemas.decisions import CurrentAnswer, SuggestionAnswer
+from node.views.schemas.proposals import CurrentAnswer, SuggestionAnswer
 
 _MINUTE_MS = 60_000
 _ID_PREFIX = "bafyrei"

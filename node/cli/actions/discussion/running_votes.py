@@ -7,7 +7,7 @@ from node.cli.terminal.formatting import one_line, short_id
 from node.views.messages.ballots.ballot_ends import describe_until
 from node.views.messages.reader_context import Reader
 from node.views.schemas import ProposalAnswer
-from node.views.schemas.decisions import ProposalVote
+from node.views.schemas.proposals import ProposalVote
 
 
 def describe_other_votes(proposal: ProposalAnswer, reader: Reader, *, offers_cancel: bool = False) -> Iterator[str]:

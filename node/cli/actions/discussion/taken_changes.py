@@ -8,7 +8,7 @@ from node.cli.terminal.formatting import clean_text, indent, short_id
 from node.errors import Refused
 from node.formats.texts.merge import merge_changes
 from node.views.schemas import ProposalAnswer, VersionAnswer
-from node.views.schemas.decisions import SuggestionAnswer
+from node.views.schemas.proposals import SuggestionAnswer
 
 
 class TakenChange(NamedTuple):

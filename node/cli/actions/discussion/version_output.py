@@ -12,7 +12,7 @@ from node.formats.texts.changes import compare_texts
 from node.formats.texts.paragraphs import normalize_line_breaks
 from node.views.messages.discussion.change_lines import format_differences
 from node.views.schemas import FileAnswer, ProposalAnswer, VersionAnswer
-from node.views.schemas.decisions import SuggestionAnswer
+from node.views.schemas.proposals import SuggestionAnswer
 
 _FILE_STATE_NOTES: Final = {"here": "", "fetching": ", not received yet", "erased": ", deleted"}
 """The note for a file that cannot be read, by its state."""

@@ -17,7 +17,7 @@ from node.views.messages.discussion.current_text import find_current_text
 from node.views.queries.ballots.ballot_results import read_outcome
 from node.views.queries.ballots.ballot_states import find_standing, is_undecided
 from node.views.queries.cache import cache_value, cached_by_proposals_and_ballots
-from node.views.schemas.decisions import HandoverAnswer
+from node.views.schemas.proposals import HandoverAnswer
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
 from protocol.council.operations.ballot_effects import read_effect

@@ -20,7 +20,7 @@ from node.views.queries.discussion.amendments import Amendments, AmendmentTracer
 from node.views.queries.discussion.drafts import is_draft
 from node.views.queries.federation.deciding_delegates import name_deciding_federation
 from node.views.schemas import StandingAnswer
-from node.views.schemas.decisions import Reservation
+from node.views.schemas.proposals import Reservation
 from protocol.council.assembly.assemblies import Assembly
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version

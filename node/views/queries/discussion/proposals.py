@@ -41,7 +41,7 @@ from node.views.queries.motions.rules_and_tasks import is_rule
 from node.views.queries.motions.twins import group_twins
 from node.views.schemas import AdoptedAnswer, ProposalAnswer, ProposalLine, VersionAnswer
 from node.views.schemas.annotations import SummaryAnswer
-from node.views.schemas.decisions import AlternativeAnswer, AmendmentAnswer, CurrentAnswer, ProposalVote
+from node.views.schemas.proposals import AlternativeAnswer, AmendmentAnswer, CurrentAnswer, ProposalVote
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.epoch.motions import MotionCount

@@ -6,7 +6,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.discussion.attachments import attachment_text, load_title
 from node.views.messages.people import PeopleNames
 from node.views.queries.discussion.hidden_comments import build_hiding_answer, is_hidden
-from node.views.schemas.decisions import SuggestionAnswer
+from node.views.schemas.proposals import SuggestionAnswer
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import Annotation
 from protocol.council.discussion.proposals import Proposal
