@@ -8,7 +8,7 @@ from scripts.links import ROOT
 __all__ = ["build_sidebar"]
 
 _INDEX = ROOT / "docs" / "index.md"
-_FOLDERS = {"protocol": "spec", "threat-model": "limits"}
+_FOLDERS = {"protocol": "spec"}
 """An overview -> the folder of its parts, if their names differ."""
 _LINK = re.compile(r"\[([^]]+)]\(([\w./-]+\.md)\)")
 _Item = dict[str, object]
