@@ -27,10 +27,10 @@ def list_sources() -> list[Path]:
         "*.md",
         "protocol/*.md",
         "docs/**/*.md",
-        "tests/life/README.md",
-        "tests/oracles/README.md",
-        "tests/vectors/README.md",
+        "tests/*/README.md",
         "tests/interop/libp2p/README.md",
+        "tests/pages/*/README.md",
+        "tests/simulation/*/**/README.md",
     )
     return sorted(path for pattern in patterns for path in ROOT.glob(pattern))
 

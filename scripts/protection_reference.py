@@ -17,7 +17,7 @@ This page lists what Folkmoot prevents. Below each protection are the tests that
 
 `make test-all` runs `tests/attacks/` under every version of the rules that each applies to, and random councils and \
 simulations draw from all versions. Other tests use the newest, unless they name another. \
-[A random adversary](../testing.md) also tries to break the guarantee."""
+[A random adversary](../../tests/adversary/README.md) also tries to break the guarantee."""
 
 
 class Protection(TypedDict):

@@ -1,4 +1,4 @@
-"""The laws that hold after each step. `docs/testing.md` lists them."""
+"""The laws that hold after each step. `README.md` lists them."""
 
 from .storage import format_hidden_answer
 

@@ -1,1 +1,1 @@
-"""An exhaustive search of the tellers' agreement, on the real classes. `docs/testing.md` lists its shortcuts."""
+"""An exhaustive search of the tellers' agreement, on the real classes. `README.md` lists its shortcuts."""

@@ -4,7 +4,7 @@ from collections import Counter, defaultdict
 
 
 class BrokenLaw(AssertionError):
-    """law: its name in docs/testing.md."""
+    """law: its name in README.md."""
 
     def __init__(self, law, details):
         super().__init__(f"{law}: {details}")

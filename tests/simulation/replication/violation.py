@@ -2,7 +2,7 @@
 
 
 class BrokenLaw(AssertionError):
-    """Raised if a history breaks one of the laws that docs/testing.md lists."""
+    """Raised if a history breaks one of the laws that README.md lists."""
 
     def __init__(self, law: str, detail: str) -> None:
         super().__init__(f"{law}: {detail}")
