@@ -25,7 +25,7 @@ _HEAD = """# The Python library
 - Ids, digests, tickets and offers are text. Pass them on as you got them.
 - A `Duration` is a `timedelta`, or a text such as `"3d"`.
 - A call that is refused raises [`Refused`](#refused), with [one of these rules](errors.md).
-- `folkmoot` also exports [the types of the API's answers](json.md#answers) about councils, such as `BallotLine`."""
+- `folkmoot` also exports [the types of the API's answers](json.md#answers) about councils, such as `BallotLine`, and those of their keys, such as `PersonAnswer`."""
 
 
 def library_reference() -> str:

@@ -9,6 +9,7 @@ from typing import Final
 
 import msgspec
 
+from scripts.api import add_contained_types
 from scripts.typescript_types import build_schema
 
 __all__ = ["MODULE", "list_result_types", "main"]
@@ -17,7 +18,7 @@ MODULE: Final = Path(__file__).parents[1] / "node" / "top-level" / "folkmoot" / 
 
 
 def list_result_types() -> list[type]:
-    """Return the core's classes that the paths return, alone or in a list, sorted by module and name."""
+    """Return the core's classes that the paths return, and all that these contain, sorted by module and name."""
     names = set(re.findall(r"#/components/schemas/(\w+)", json.dumps(build_schema()["properties"]["Routes"])))
     # `folkmoot` belongs to the core, which imports no feature.
     found = {
@@ -25,7 +26,7 @@ def list_result_types() -> list[type]:
         for one in _walk_subclasses(msgspec.Struct)
         if one.__name__ in names and one.__module__.startswith(("node.api.", "node.views."))
     }
-    return sorted(found, key=lambda one: (one.__module__, one.__name__))
+    return sorted(add_contained_types(found), key=lambda one: (one.__module__, one.__name__))
 
 
 def _walk_subclasses(base: type[msgspec.Struct]) -> Iterator[type]:

@@ -1,8 +1,10 @@
 """What mypy reports in other people's programs."""
 
+import inspect
 import re
 import subprocess
 import sys
+import typing
 
 import folkmoot
 import pytest
@@ -39,6 +41,26 @@ def run(bot: Program, text: str, fields: dict[str, str]) -> None:
 def test_every_result_type_is_exported():
     missing = [one for one in list_result_types() if getattr(folkmoot, one.__name__, None) is not one]
     assert not missing, "Run: python -m scripts.python_types"
+
+
+def list_own_classes(hint):
+    own = [hint] if isinstance(hint, type) and hint.__module__.startswith(("node.", "protocol.")) else []
+    return own + [one for argument in typing.get_args(hint) for one in list_own_classes(argument)]
+
+
+def test_every_type_that_the_library_returns_is_exported():
+    methods = [
+        method
+        for owner in (folkmoot.Person, folkmoot.Program, folkmoot.Reader)
+        for name, method in inspect.getmembers(owner, inspect.isroutine)
+        if not name.startswith("_")
+    ]
+    hints = [inspect.get_annotations(one, eval_str=True)["return"] for one in (*methods, folkmoot.run_node)]
+    for result in list_result_types():
+        hints += typing.get_type_hints(result).values()
+    returned = {one for hint in hints for one in list_own_classes(hint)}
+    assert {"Event", "EmbeddedNode", "PersonAnswer", "SeatVote"} <= {one.__name__ for one in returned}
+    assert [one for one in returned if getattr(folkmoot, one.__name__, None) is not one] == []
 
 
 @pytest.mark.long

@@ -66,18 +66,29 @@ def test_every_answer_is_described() -> None:
         assert [key for key in answer.__struct_encode_fields__ if f"`{key}`" not in listed] == [], name
 
 
-def test_every_key_of_councils_ballots_motions_and_mandates_is_described() -> None:
-    main = re.compile(r"node\.views\.schemas\.(council|ballot|vote|motion|mandate)")
-    others = ("CouncilLine", "MemberAnswer", "MotionAnswer", "AgreeingAnswer")
-    answers = [answer for name, answer in api._list_answer_types() if main.match(answer.__module__) or name in others]
+def test_every_key_of_councils_votes_answers_seats_and_totals_is_described() -> None:
+    main = re.compile(r"node\.views\.schemas\.(council|committee|margin)")
+    answers = [
+        answer
+        for name, answer in api._list_answer_types()
+        if main.match(answer.__module__)
+        or api._find_type_subject(answer) in api._EXPLAINED_SUBJECTS
+        or name in ("CouncilLine", "MemberAnswer")
+    ]
     assert {"CouncilAnswer", "BallotAnswer", "MandateAnswer"} <= {answer.__name__ for answer in answers}
-    keys = [(answer, key) for answer in api._add_contained_types(answers) for key in answer.__struct_fields__]
+    keys = [(answer, key) for answer in api.add_contained_types(answers) for key in answer.__struct_fields__]
     assert len(keys) > 300
     assert [(answer, key) for answer, key in keys if key not in read_attribute_docs(answer)] == []
 
     sections = dict(read_type_sections())
     for name in "CouncilAnswer", "BallotAnswer", "MandateAnswer", "MotionAnswer", "SeatVote":
         assert "\n- `" in sections[name], "the manual itself explains what commands print about decisions"
+    for name in "CastAsked", "AgreeingAnswer", "AnswerTotals", "SeatActivity", "MarginAnswer":
+        assert "\n- `" in sections[name], "and what only the API has about them"
+
+
+def test_no_type_refers_to_a_source_file() -> None:
+    assert [name for name, section in read_type_sections() if re.search(r"\w\.py\b", section)] == []
 
 
 @pytest.mark.parametrize(

@@ -20,14 +20,19 @@ class ForeignComment(Answer, frozen=True):
     """A comment or an argument in the log of a council above."""
 
     id: _Id
+    """The id of its operation."""
     author: str
+    """The author's name. For an argument, only `A member of` and the commune's name."""
     time: _Time
+    """The time at which it was signed, but never later than now."""
     text: str | None
     """Null if it was erased or has not arrived."""
     erased: bool
+    """True if the text was erased."""
     hidden: str | None
     """Why that council hides it, which may be empty; null if it is not hidden."""
     edited: bool = False
+    """True if its author has edited the comment."""
     reply_to: str | None = None
     """The author of the comment that it answers."""
 
@@ -36,7 +41,9 @@ class DebateAnswer(Answer, frozen=True):
     """The latest comments of one council on a subject."""
 
     name: str
+    """The council's name."""
     comments: list[ForeignComment]
+    """The comments and suggested changes, in the order of their arrival."""
     earlier: int
     """The number of comments that are left out."""
 
@@ -45,20 +52,26 @@ class CommuneArguments(Answer, frozen=True):
     """What members of one commune passed on. The commune has decided only its `reasons`."""
 
     name: str
+    """The commune's name."""
     through: str | None
     """The council through which it has a seat, if it is two tiers down."""
     reasons: list[str]
     """The reasons in its instructions."""
     arguments: list[ForeignComment]
+    """The arguments that its members passed on. Their number and length are limited."""
 
 
 class _Heading(Answer, frozen=True):
     """The fields that name a ballot or proposal of a council above."""
 
     id: _Id
+    """The id of the ballot or proposal."""
     title: str | None
+    """Its title; null if none is known here."""
     council: _Id
+    """The id of the council above."""
     council_name: str
+    """The name of the council that asks."""
     open: bool
     """True for a running ballot, and for a proposal that is undecided or being changed."""
 
@@ -74,6 +87,7 @@ class TierStanding(Answer, frozen=True):
     """How an answer to a vote further up is doing in one tier."""
 
     council_name: str
+    """The name of the tier's council."""
     state: Literal["voting", "counting", "answered", "no answer", "asks"]
     """`asks`: the vote is this council's own."""
     choice: _Choice | None = None
@@ -81,7 +95,9 @@ class TierStanding(Answer, frozen=True):
     agree: _Count = 0
     """How many of its `voters` give that answer so far."""
     needed: _Count = 0
+    """How many have to give the same answer; 0 unless it is `voting`."""
     voters: _Count = 0
+    """How many can vote in this tier; 0 unless it is `voting`."""
 
 
 class PassedVote(Answer, frozen=True):
@@ -90,6 +106,7 @@ class PassedVote(Answer, frozen=True):
     parent: _Id
     """The council that this council's instruction names, together with the id of the vote."""
     choices: list[str]
+    """The answers that can be given, the one in favour first."""
     by_vote: bool
     """True if the members are delegates, who vote in the tellers' ballots instead of signing an instruction."""
     bound: list[str]
@@ -119,20 +136,25 @@ class AskedItem(_Heading, frozen=True):
     on: _Id
     """The operation of `council` that anchors and passes name."""
     text: str | None
+    """The words that are decided on; null if there are none, or they are not here."""
     changes: list[str]
     """What the text changes, as lines for people to read."""
     options: list[str]
+    """The ballot's options; empty for a proposal."""
     asks: bool
     """True if `id` is a ballot in which this council has a vote."""
     readers: list[str]
     """The names of the councils that get an argument, the nearest first."""
     can_pass: bool
+    """True if members can pass an argument on to `council`. The rules of each council on the way have to allow it."""
     public: bool
     """True if anyone may read the log of one of the `readers`."""
     readable: bool
     """False if the debate in `council` is only for its members, or its log is not here."""
     debates: list[DebateAnswer]
+    """The comments in the councils above that share their debate, the highest first."""
     arguments: list[CommuneArguments]
+    """The arguments that communes passed on, by the commune's name."""
     arrived: dict[str, str]
     """The id of each comment that was passed on -> the name of the highest council that has the same words."""
     instruction: str | None
@@ -140,6 +162,7 @@ class AskedItem(_Heading, frozen=True):
     anchor: str | None = None
     """The operation on which to comment at home; null before the first comment."""
     discussion: list[CommentAnswer] = field(default_factory=list)
+    """The comments at home."""
     reported_by: str | None = None
     """The computer that supplied all but the discussion at home, unchecked; null if it is from logs on this node."""
     aliases: list[_Id] = field(default_factory=list)

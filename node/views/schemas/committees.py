@@ -16,11 +16,13 @@ class CommitteeDecision(Answer, frozen=True):
     """A decision that a committee made by a ballot, and whether it stands, was set aside by the council, or lapsed."""
 
     ballot: str
+    """The ballot's id."""
     title: str | None
     """The ballot's title; null if it was erased or has not arrived on this node yet."""
     epoch: int
     """The number of the council's signed state (epoch) in which the decision took effect or was found to have none."""
     state: Literal["stands", "set aside", "lapsed"]
+    """Whether the decision stands, was set aside by the council, or lapsed."""
     words: str
     """The decision, or why it has no effect, in a sentence."""
 
@@ -29,6 +31,7 @@ class CommitteeElection(Answer, frozen=True):
     """A committee's latest standing election for a role. It gives the winners no rights."""
 
     ballot: str
+    """The ballot's id."""
     committee: str
     """The name of the committee that voted."""
     role: str
@@ -47,12 +50,14 @@ class CommitteeAnswer(Answer, frozen=True):
     remit: str
     """The decisions that the committee may take; empty if it was dissolved."""
     members: list[PersonAnswer]
+    """The committee's members; empty if it was dissolved."""
     since: int | None
     """The number of the epoch (the council's signed state) since which the committee may take these decisions.
 
     Null if the committee was dissolved.
     """
     dissolved: bool
+    """True if the committee no longer exists."""
     decisions: list[CommitteeDecision]
     """The committee's decisions, the latest first."""
     elections: list[CommitteeElection] = msgspec.field(default_factory=list)
@@ -66,6 +71,7 @@ class ComingAnswer(Answer, frozen=True):
     """
 
     offices: list[OfficeAnswer]
+    """The offices, with their holders."""
     committees: list[CommitteeAnswer]
     """The committees. Their lists of decisions and elections are empty here."""
     matters: list[tuple[str, str]]

@@ -162,6 +162,7 @@ class AnswerTime(Answer, frozen=True):
     """
 
     end: int
+    """The deadline of the council's members."""
     all_answered: bool
     """True if all councils have answered, so that it ends ten minutes after the last answer."""
 
@@ -170,11 +171,13 @@ class AskedAnswer(Answer, frozen=True):
     """A parent council's request that a member council agree to (endorse) a text, with the member council's answer."""
 
     council: str
+    """The id of the council that has to answer."""
     council_name: str
     """The name of the council that has to answer."""
     passes: bool
     """True if the council asks its own member councils, and passes on their decision."""
     answer: EndorserAnswer
+    """That council's answer so far, as in `endorsement.councils`."""
     endorsement: EndorsementAnswer
     """The text that the parent council asks about, and its status."""
     answer_time: AnswerTime | None = None
@@ -234,8 +237,11 @@ class HandedAnswer(Answer, frozen=True):
     """A subject, such as transport, that a council has delegated to a parent council, with the parent's id and name."""
 
     matter: str
+    """The subject."""
     parent: str
+    """The parent council's id."""
     parent_name: str
+    """The parent council's name."""
     heard: bool | None
     """True if the parent council's log already shows that it may decide on the subject.
 
@@ -247,6 +253,7 @@ class MatterAnswer(Answer, frozen=True):
     """A subject, such as transport, that member councils have delegated to this council, with their names."""
 
     matter: str
+    """The subject."""
     councils: list[str]
     """The names of the councils that let this one decide on the subject. Texts about it bind only them."""
 

@@ -12,7 +12,9 @@ class StartApplicant(Answer, frozen=True):
     """A council that has applied to a federation which has not started yet."""
 
     council: str
+    """The council's id."""
     name: str
+    """The council's name."""
     people: int | None
     """The number of people that the council claims to have; null if it did not say."""
     code: str
@@ -37,6 +39,7 @@ class StartPlan(Answer, frozen=True):
     """What a founder signs to choose the tellers, seat the applicants and leave, all in one epoch."""
 
     applicants: list[StartApplicant]
+    """The councils that have applied, whether or not they are chosen."""
     profile: str
     """The tellers' profile after the start. With `1`, this node remains the only teller."""
     unreachable: list[str]
@@ -68,6 +71,7 @@ class StartAnswer(Answer, frozen=True):
     """The start of a federation, as its founder has signed it."""
 
     plan: StartPlan
+    """What the founder has signed."""
     operation: str
     """The id under which the founder's departure was recorded."""
     effective: bool

@@ -11,6 +11,7 @@ class SeatActivity(Answer, frozen=True):
     """How a member council takes part in its federation."""
 
     council: str
+    """The member council's id."""
     until: int | None
     """The end of its delegate's term; null if no delegate is in office."""
     answered: int | None
@@ -23,9 +24,13 @@ class FederationActivity(Answer, frozen=True):
     """A federation's member councils, and how many tellers it has, this node reaches, and a result needs."""
 
     seats: list[SeatActivity]
+    """The member councils."""
     tellers: int
+    """The number of the federation's tellers."""
     reached: int
+    """How many of them this node reaches now."""
     needed: int
+    """How many of them have to sign a result."""
 
 
 class QuestionProgress(Answer, frozen=True):
@@ -56,8 +61,12 @@ class InstructionAnswer(Answer, frozen=True):
     """A council's latest decision on its vote in a ballot of its parent council."""
 
     ballot: str
+    """The id of the parent council's ballot."""
     title: str | None
+    """The ballot's title, or a label for the vote further up that it answers; null if there is none."""
     deadline: int
+    """The time at which the ballot ends."""
     seat: SeatVote
+    """The council's vote in that ballot, with its instruction."""
     reason: str | None
     """The reason in the decision, or else its proposer's. Null if there is none, or it was erased."""

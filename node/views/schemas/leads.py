@@ -20,6 +20,7 @@ class LeadNotice(Answer, frozen=True):
     """The recorded lead on a question that a member has yet to answer."""
 
     answer: SupportedAnswer
+    """The leading answer."""
     sides: int | None
     """How many take a side; null if only the recorded supporters of `answer` are known."""
 

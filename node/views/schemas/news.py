@@ -42,6 +42,7 @@ class DecidedAnswer(Answer, frozen=True):
     sort: Literal["ballot", "proposal", "motion"]
     """Whether `id` is that of a ballot, of a proposal that members agreed to, or of another motion."""
     id: str
+    """The id of the ballot, proposal or motion."""
     title: str | None
     """The title of a ballot or a proposal."""
     kind: str | None

@@ -20,7 +20,9 @@ class ReadingAnswer(Answer, frozen=True):
     """
 
     council: str
+    """The id of the council whose log is to be read."""
     name: str
+    """That council's name."""
     child: str
     child_name: str
     person: str

@@ -12,7 +12,9 @@ class SeatRival(Answer, frozen=True):
     """Proof that a council's tellers contradicted themselves: they signed two states (epochs) with the same number."""
 
     number: int
+    """The number that the epochs share."""
     digests: list[str]
+    """The digests of the epochs."""
 
 
 class CarriageRefused(Answer, frozen=True):
@@ -22,14 +24,18 @@ class CarriageRefused(Answer, frozen=True):
     """
 
     operation: str
+    """The id of the operation with the copy."""
     by: PersonAnswer
+    """Who signed that operation."""
     time: int
+    """The time at which it was signed, by the signer's clock."""
     rule: str
     """The rule that was broken, such as `seat-signatures` if the member council's tellers did not sign the decisions.
 
     docs/protocol.md lists all rules in 15.1 and 15.2.
     """
     why: str
+    """The reason for the rejection, in words."""
 
 
 class SeatAnswer(Answer, frozen=True):
@@ -41,16 +47,20 @@ class SeatAnswer(Answer, frozen=True):
     seat: str
     """The id of the council's membership, which is that of its application."""
     council: str
+    """The council's id."""
     name: str
+    """The council's name."""
     people: int | None
     """The number of people that the council claims to have, which no one here has checked.
 
     Null if it did not say.
     """
     epoch: int
+    """The number of its latest signed state (epoch) that is accepted here."""
     since: int
     """The number of this council's signed state (epoch) in which it admitted the member council."""
     suspended: bool
+    """True if the council cannot vote here for now, because it is suspended."""
     reviews: bool
     """True if the charter names the council to review what is adopted here. It then never votes."""
     delegates: list[str]
@@ -69,7 +79,9 @@ class SeatAnswer(Answer, frozen=True):
     Null if this node does not have the council's log.
     """
     rivals: list[SeatRival]
+    """The proofs that its tellers contradicted themselves."""
     refused: list[CarriageRefused]
+    """The rejected attempts to copy its epochs into this log, the latest first."""
     replaced: list[str]
     """Signed states (epochs) in which the member council's members replaced its tellers without these signing.
 
@@ -89,17 +101,23 @@ class ApplicationAnswer(Answer, frozen=True):
     """Another council's application to join this one: its name, size and letter, and the motions to admit it."""
 
     application: str
+    """The application's id."""
     council: str
+    """The council's id."""
     name: str
+    """The council's name."""
     people: int | None
     """The number of people that the council claims to have; null if it did not say."""
     epoch: int
+    """The number of its latest signed state (epoch) that has been verified for this application."""
     belongs: bool
     """True if the council decided to join this one. Without that decision it cannot be admitted."""
     letter: str | None
+    """The letter that came with the application; null if there is none, or it was erased or is not here."""
     by: PersonAnswer
     """The member who handed in the application."""
     time: int
+    """The time at which it was handed in, by that member's clock."""
     motions: list[str]
     """The open motions to admit the council."""
     replaced: list[str]
@@ -129,7 +147,9 @@ class ApplicationReceipt(Answer, frozen=True):
     """What this node has found in another council's application."""
 
     council: str
+    """The council's id."""
     name: str
+    """The council's name."""
     state: Literal["applicant", "seated", "rescued", "split"]
     """`applicant`: the council has no seat. `seated`: it has one, and there is nothing to decide. `rescued`: its
     members have replaced its tellers, which the delegates have to accept. `split`: it first has to resume a lost epoch.
@@ -143,7 +163,9 @@ class ArrivedAnswer(Answer, frozen=True):
     """
 
     council: str
+    """The council's id."""
     name: str
+    """The council's name."""
     people: int | None
     """The number of people that the council claims to have; null if it did not say."""
     time: int
@@ -156,7 +178,9 @@ class ParentAnswer(Answer, frozen=True):
     """The status of this council's membership in a parent council, such as whether it was suspended or removed."""
 
     council: str
+    """The parent council's id."""
     name: str
+    """The parent council's name."""
     here: bool
     """True if this node has the parent council's log, and receives new operations."""
     way: bool
@@ -179,6 +203,7 @@ class ParentAnswer(Answer, frozen=True):
     Decisions since then do not count there.
     """
     suspended: bool
+    """True if the parent's log on this node shows that this council is suspended there."""
     reviews: bool
     """True if the parent's charter names this council to review what is adopted there. It then never votes."""
     split: bool = False
@@ -197,11 +222,13 @@ class RepairStep(Answer, frozen=True):
     """One of the decisions by which a council repairs its seat in a parent council."""
 
     words: str
+    """The change in words."""
     effect: str
     """The change to propose, as canonical CBOR in hex."""
     motion: str | None
     """The motion that proposes it; null if there is none yet."""
     agree: int
+    """The number of members who agree to the motion; 0 without one."""
     needed: int | None
     """The number of members who have to agree; null without a motion."""
     to_sign: bool
@@ -227,9 +254,13 @@ class SeatsAnswer(Answer, frozen=True):
     """A council's member councils, the councils that apply to join it, and its parent councils."""
 
     council: str
+    """The council's id."""
     seats: list[SeatAnswer]
+    """The member councils, in the order of their admission."""
     applications: list[ApplicationAnswer]
+    """The applications of councils that could be admitted, the earliest first."""
     parents: list[ParentAnswer]
+    """The councils of which this one has decided to be a member."""
     people: int
     """The number of members who are people and not councils.
 
@@ -243,10 +274,13 @@ class BranchLine(Answer, frozen=True):
     """A council in the tree of councils that this node knows: its name, size and delegates, and its member councils."""
 
     council: str
+    """The council's id."""
     name: str
+    """The council's name."""
     people: int | None
     """The number of people that the council claims to represent; null if it did not say."""
     epoch: int
+    """The number of its latest signed state (epoch); without its log, the latest that its parent has accepted."""
     here: bool
     """True if this node has the council's log."""
     suspended: bool

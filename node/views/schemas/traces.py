@@ -10,10 +10,14 @@ class AboveLine(Answer, frozen=True):
     """
 
     ballot: str
+    """The ballot's id."""
     title: str | None
+    """The ballot's title; null if the proof does not have it."""
     council: str
+    """The id of the council that opened the ballot."""
     name: str
     """The name with which the council that opened the ballot was founded."""
     words: str | None
     """The result of the ballot in words."""
     deadline: int
+    """The deadline with which the ballot was opened."""
