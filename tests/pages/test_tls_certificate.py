@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 from playwright.sync_api import Browser, expect
 
-from node.cli.actions.ballots.ballots import find_ballot_url
+from node.cli.actions.page_urls import find_ballot_url
 from node.client import Client
 from node.engine.home.config import load_config
 from protocol.ids import format_operation_id

@@ -3,7 +3,8 @@
 from collections.abc import Callable, Iterable, Sequence
 from typing import Final
 
-from node.cli.actions.ballots.ballots import list_running_ballots, quoted_title
+from node.cli.actions.ballots.ballot_phrases import quoted_title
+from node.cli.actions.ballots.ballot_selection import list_running_ballots
 from node.cli.actions.signing import Signer
 from node.cli.terminal.advice import name_council
 from node.cli.terminal.confirmation import confirm

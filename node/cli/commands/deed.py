@@ -4,7 +4,7 @@ from typing import Any, Literal
 
 import click
 
-from node.cli.actions.ballots.ballots import quoted_title
+from node.cli.actions.ballots.ballot_phrases import quoted_title
 from node.cli.actions.motions.decisions import is_open_task
 from node.cli.actions.signing import connect_to_node, unlock_signer
 from node.cli.terminal.advice import print_advice

@@ -2,8 +2,8 @@
 
 import click
 
+from node.cli.actions.ballots.ballot_phrases import quoted_title
 from node.cli.actions.ballots.ballot_withdrawal import withdraw_ballot
-from node.cli.actions.ballots.ballots import quoted_title
 from node.cli.actions.discussion.erasures import sign_erasure
 from node.cli.actions.members.consequences import confirm_consequences
 from node.cli.actions.signing import Signer, unlock_signer

@@ -7,12 +7,14 @@ import click
 import msgspec
 
 from node.cli.actions.answer_hints import suggest_answer, suggest_command, suggest_vote
-from node.cli.actions.ballots.ballots import find_ballot_url, find_page_url, pick_ballot, quoted_title
+from node.cli.actions.ballots.ballot_phrases import quoted_title
+from node.cli.actions.ballots.ballot_selection import pick_ballot
 from node.cli.actions.federation.endorsement_output import describe_answer_command, select_actionable, show_endorsements
 from node.cli.actions.federation.endorsements import fetch_labels, list_endorsements
 from node.cli.actions.federation.missing_answers import MissingAnswers, list_missing_answers
 from node.cli.actions.federation.reviews import show_reviews
 from node.cli.actions.open_questions import list_local_signers
+from node.cli.actions.page_urls import find_ballot_url, find_page_url
 from node.cli.actions.pending_items import can_vote, list_due_assents, list_unanswered_reviews
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.advice import make_pasteable

@@ -2,7 +2,7 @@
 
 import click
 
-from node.cli.actions.ballots.ballots import quoted_title
+from node.cli.actions.ballots.ballot_phrases import quoted_title
 from node.cli.actions.discussion.proposals import check_not_withdrawn, get_named_version
 from node.cli.actions.signing import unlock_signer
 from node.cli.terminal.common_options import signs_in_council

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from node.cli.actions.ballots.ballots import describe_classes, describe_no_effect, format_options, quoted_title
+from node.cli.actions.ballots.ballot_phrases import describe_classes, describe_no_effect, format_options, quoted_title
 from node.cli.actions.minutes_parts import (
     MAX_TITLE_LENGTH,
     describe_endorsers,

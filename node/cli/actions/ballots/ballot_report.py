@@ -1,7 +1,7 @@
 """Print everything about one ballot, as `moot ballot show` and `moot show` do."""
 
 from node.cli.actions.answer_hints import is_answer_offered, suggest_command, suggest_vote
-from node.cli.actions.ballots.ballots import BallotHints, fetch_ballot_changes, show_ballot, show_ballot_comments
+from node.cli.actions.ballots.ballot_output import BallotHints, fetch_ballot_changes, show_ballot, show_ballot_comments
 from node.cli.actions.ballots.proxy_reminders import remind_proxy
 from node.cli.actions.federation.asked import find_asked
 from node.cli.actions.federation.endorsement_output import describe_answer_command

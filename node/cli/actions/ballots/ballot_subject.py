@@ -5,7 +5,7 @@ An effect is the change that a decision makes, such as a new rule or an adopted 
 
 from typing import Any
 
-from node.cli.actions.ballots.ballots import quoted_title
+from node.cli.actions.ballots.ballot_phrases import quoted_title
 from node.cli.actions.discussion.proposals import (
     check_not_reserved,
     check_not_withdrawn,

@@ -1,6 +1,7 @@
 """End a ballot that was opened by mistake."""
 
-from node.cli.actions.ballots.ballots import check_result_possible, format_status, quoted_title
+from node.cli.actions.ballots.ballot_phrases import format_status, quoted_title
+from node.cli.actions.ballots.ballot_waiting import check_result_possible
 from node.cli.actions.signing import Signer
 from node.cli.actions.wait_for_effect import wait_until
 from node.errors import Refused

@@ -6,7 +6,8 @@ An assent is a member's signature under a proposal.
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-from node.cli.actions.ballots.ballots import list_running_ballots, quoted_title
+from node.cli.actions.ballots.ballot_phrases import quoted_title
+from node.cli.actions.ballots.ballot_selection import list_running_ballots
 from node.cli.actions.signing import Signer
 from node.cli.terminal.formatting import clean_text, format_time, one_line, short_id
 from node.client.signer import cast_vote

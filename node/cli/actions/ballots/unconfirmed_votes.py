@@ -4,7 +4,7 @@ import http.client
 from collections.abc import Iterable, Iterator
 from typing import Final
 
-from node.cli.actions.ballots.ballots import list_running_ballots
+from node.cli.actions.ballots.ballot_selection import list_running_ballots
 from node.cli.actions.pending_items import list_relevant_councils
 from node.cli.actions.signing import is_node_stopped
 from node.cli.actions.tellers.own_teller import describe_counting, list_counted_councils

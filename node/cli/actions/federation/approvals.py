@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from typing import TypeVar
 
-from node.cli.actions.ballots.ballots import pick_vote
+from node.cli.actions.ballots.ballot_selection import pick_vote
 from node.cli.terminal.advice import is_read_at_terminal
 from node.client import Client
 from node.support.name_matching import is_whole_title

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from node.cli.actions.ballots.ballots import wait_for_ballot
+from node.cli.actions.ballots.ballot_waiting import wait_for_ballot
 from node.cli.actions.federation.endorsement_output import describe_answer_command
 from node.cli.actions.signing import Signer, connect_to_node, unlock_signer
 from node.cli.actions.wait_for_effect import describe_offline_tellers, make_timeout_refusal

@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
-from node.cli.actions.ballots.ballots import format_options, show_ballot_texts
+from node.cli.actions.ballots.ballot_output import show_ballot_texts
+from node.cli.actions.ballots.ballot_phrases import format_options
 from node.cli.actions.federation.answer_standing import fetch_standing
 from node.cli.actions.federation.answer_warnings import describe_deciding_votes
 from node.cli.actions.federation.endorsement_output import format_answer_time

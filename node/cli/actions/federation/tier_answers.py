@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
-from node.cli.actions.ballots.ballots import check_result_possible
+from node.cli.actions.ballots.ballot_waiting import check_result_possible
 from node.cli.actions.federation.instructions import pick_parent_ballot
 from node.cli.actions.motions.motions import confirm_and_sign
 from node.cli.actions.signing import Signer

@@ -5,7 +5,8 @@ from typing import Any
 import click
 
 from node.cli.actions.answer_hints import suggest_vote
-from node.cli.actions.ballots.ballots import quoted_title, wait_for_ballot
+from node.cli.actions.ballots.ballot_phrases import quoted_title
+from node.cli.actions.ballots.ballot_waiting import wait_for_ballot
 from node.cli.actions.ballots.pledge_rounds import check_options
 from node.cli.actions.motions.charter import class_options
 from node.cli.actions.signing import unlock_signer

@@ -6,7 +6,8 @@ from pathlib import Path
 import click
 
 from node.cli.actions import hooks
-from node.cli.actions.ballots.ballots import format_status, pick_ballot, quoted_title
+from node.cli.actions.ballots.ballot_phrases import format_status, quoted_title
+from node.cli.actions.ballots.ballot_selection import pick_ballot
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.common_options import in_council
 from node.cli.terminal.confirmation import is_at_terminal

@@ -9,7 +9,8 @@ from typing import Any, Final
 
 import click
 
-from node.cli.actions.ballots.ballots import format_options, show_ballot_texts
+from node.cli.actions.ballots.ballot_output import show_ballot_texts
+from node.cli.actions.ballots.ballot_phrases import format_options
 from node.cli.actions.bundle_files import get_offline_operations
 from node.cli.actions.federation.passed_answers import show_passed_words
 from node.cli.actions.federation.start_steps import list_start_steps

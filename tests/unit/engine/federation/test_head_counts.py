@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 import pytest
 
-from node.cli.actions.ballots.ballots import BallotHints, show_ballot
+from node.cli.actions.ballots.ballot_output import BallotHints, show_ballot
 from node.engine.councils.visitor_view import VisitorView
 from node.engine.federation import head_count_delivery
 from node.engine.federation.head_count_delivery import HeadCountCarrier

@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from node.cli.actions.ballots.ballots import BallotHints, show_ballot
+from node.cli.actions.ballots.ballot_output import BallotHints, show_ballot
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.views.messages.status import Reader
 from node.views.queries.ballots.ballots import build_ballot_answer, encode_certificate

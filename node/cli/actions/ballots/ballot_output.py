@@ -1,9 +1,16 @@
-"""Helpers for commands about ballots: find one by title or id, print it, and wait until it is opened or counted."""
+"""Print a list of ballots, or one ballot with its question, votes and result."""
 
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from typing import NamedTuple
 
+from node.cli.actions.ballots.ballot_phrases import (
+    describe_classes,
+    describe_no_effect,
+    describe_pledge_needs,
+    format_options,
+    format_status,
+)
 from node.cli.actions.ballots.strongly_affected import show_affected_by_ballot
 from node.cli.actions.discussion.comment_output import show_comments
 from node.cli.actions.discussion.version_output import fetch_changes
@@ -12,12 +19,7 @@ from node.cli.actions.federation.delegate_output import show_ballot_instructions
 from node.cli.actions.federation.endorsement_output import show_endorsing_councils
 from node.cli.actions.federation.head_counts import show_head_rows
 from node.cli.actions.federation.reviews import describe_review
-from node.cli.actions.wait_for_effect import (
-    announce_wait,
-    describe_offline_tellers,
-    suggest_endorsement_step,
-    wait_until,
-)
+from node.cli.actions.wait_for_effect import suggest_endorsement_step
 from node.cli.terminal.advice import make_pasteable, name_council
 from node.cli.terminal.effect_rows import print_rows
 from node.cli.terminal.formatting import (
@@ -35,30 +37,21 @@ from node.cli.terminal.formatting import (
 )
 from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.reader_language import table_reader, terminal_language
-from node.cli.terminal.selection import BALLOT_KINDS, pick_operation
 from node.client import Client
-from node.errors import Refused
-from node.formats.parsing.pledges import read_pledge_question, restore_question
-from node.formats.parsing.pledges import read_pledge_question as giving
-from node.support.name_matching import LATEST_WORDS, is_whole_title, normalized_name
+from node.formats.parsing.pledges import restore_question
 from node.support.system.shell import quote_argument
 from node.support.text_width import measure_width, pad_text
 from node.views.messages import status
-from node.views.messages.ballots.assembly_declines import ASSEMBLY_DECLINES, explain_decline
+from node.views.messages.ballots.assembly_declines import ASSEMBLY_DECLINES
 from node.views.messages.ballots.ballot_outcomes import is_unconfirmed_lot
 from node.views.messages.ballots.ballot_status import describe_exposure, shorten_ballot_status
 from node.views.messages.ballots.elections import describe_dropped_winners
-from node.views.messages.ballots.pledges import describe_needs
 from node.views.messages.reader_context import capitalize
 from node.views.messages.status import Reader
-from node.views.schemas import CommentAnswer, Resolved
+from node.views.schemas import CommentAnswer
 from node.views.schemas.ballots import BallotAnswer, BallotLine, BallotTeller, PinnedText, ResultAnswer, VoterAnswer
-from node.views.schemas.hall import HallAnswer
 from protocol.ids import format_operation_id
 
-"""The stages of a ballot that a command can wait for: enough tellers have agreed to count it, the result is certified,
-and the result is final.
-"""
 _COLUMN_WIDTH = 30
 
 
@@ -67,127 +60,6 @@ class BallotHints(NamedTuple):
 
     line: str | None = None
     is_voter: bool = False
-
-
-def find_ballot_url(client: Client, council: str, ballot: str) -> str | None:
-    """Return the address where members vote with their phones, or None if phones cannot open this node's pages."""
-    return find_page_url(client, council, f"b/{ballot}")
-
-
-def find_page_url(client: Client, council: str, page: str) -> str | None:
-    """Do as `find_ballot_url` for any page, given its address below the council's."""
-    try:
-        hall = client.get("/v1/hall", HallAnswer)
-    except Refused:
-        return None  # the node has no hall
-    return None if hall.phone_url is None else f"{hall.phone_url}/c/{council}/{page}"
-
-
-def quoted_title(title: str | None) -> str:
-    """Return a ballot's title on one line and in single quotes, or the words `without a title` if it has none."""
-    return f"'{one_line(title)}'" if title else "without a title"
-
-
-def list_running_ballots(client: Client, council: str) -> list[BallotLine]:
-    """Return the ballots that have no result yet, the next deadline first."""
-    # `since` leaves out the ballots that have already ended.
-    lines = client.get(f"/v1/councils/{council}/ballots", list[BallotLine], since=now_ms())
-    return [line for line in lines if line.state in ("waiting", "open", "closed")]
-
-
-def pick_vote(
-    client: Client,
-    council: str | None,
-    query: str,
-    *,
-    prefer_open: bool = False,
-    narrow: Callable[[list[Resolved]], list[Resolved]] = list,
-) -> Resolved:
-    """Return the ballot that `query` names by title or id. Of two with that title, a vote at an assembly comes last.
-
-    council: the id of the council to search, or None for all.
-    narrow: as for `pick_operation`.
-    """
-    try:
-        matches = client.get("/v1/resolve", list[Resolved], what=query, council=council, kind="ballot")
-        if normalized_name(query) in LATEST_WORDS or all(is_whole_title(match.title, query) for match in matches):
-            return pick_operation(client, query, council, ("ballot.open",), prefer_open=prefer_open, narrow=narrow)
-    except Refused as refused:
-        if refused.rule != "id-kind":
-            raise
-    return pick_operation(client, query, council, BALLOT_KINDS, prefer_open=prefer_open, narrow=narrow)
-
-
-def pick_ballot(client: Client, council: str, query: str | None, *, prefer_open: bool = False) -> str:
-    """Return the id of the ballot that `query` names by title or id, or of the only running one if it is None.
-
-    prefer_open: if several ballots have the same title, choose the only open one.
-    """
-
-    if query is not None:
-        return pick_vote(client, council, query, prefer_open=prefer_open).id
-    running = [line for line in list_running_ballots(client, council) if line.is_undecided]
-    if len(running) != 1:
-        titles = ", ".join(f"{quoted_title(line.title)} ({short_id(line.ballot)})" for line in running)
-        summary = f"{len(running)} votes are open ({titles})" if running else "No vote is open"
-        raise Refused("ballot-which", f"{summary}. Name the one you mean. To see all: moot ballot list --all")
-    return running[0].ballot
-
-
-def wait_for_ballot(client: Client, path: str, ballot: str, until: str | None, seconds: float | None) -> BallotAnswer:
-    """Wait until a ballot reaches the stage `until`, and return it.
-
-    Raise `Refused` if it can no longer reach that stage, or has not reached it after `seconds`.
-
-    path: the council's path in the API.
-    until: `accepted`, `certified`, `final`, or None to return the ballot at once.
-    """
-
-    def poll() -> BallotAnswer | None:
-        answer = client.get(f"{path}/ballots/{ballot}", BallotAnswer)
-        reached = {
-            "accepted": answer.state not in ("waiting", "declined"),
-            "certified": answer.result is not None,
-            "final": answer.result is not None and answer.result.beyond_recall,
-        }
-        if reached.get(until or "", True):
-            return answer
-        check_result_possible(answer)
-        return None
-
-    has_many_tellers = len(client.get(f"{path}/ballots/{ballot}", BallotAnswer).tellers) > 1
-    notice, timeout_reason = {
-        "accepted": (
-            "It is on its way to the counting computers.",
-            "too few of the counting computers have received it",
-        )
-        if has_many_tellers
-        else ("It is on its way to the counting computer.", "the counting computer has not received it"),
-        "certified": ("There is no result yet.", "there is no result yet"),
-    }.get(until or "", ("The result is not final yet.", "the result is not final yet"))
-    council = path.rpartition("/")[2]
-
-    def announce() -> None:
-        announce_wait(lambda: f"{notice} {describe_offline_tellers(client, path)}")
-
-    return wait_until(client, council, poll, seconds, timeout_reason, tell=announce, counted=True)
-
-
-def format_status(answer: BallotAnswer) -> str:
-    """Return a ballot's status for printing, without a full stop."""
-    if answer.state != "declined":
-        return clean_text(answer.words)
-    return clean_text(explain_decline(answer.words, [teller.rule for teller in answer.tellers]))
-
-
-def check_result_possible(answer: BallotAnswer) -> None:
-    """Raise `Refused` if a ballot can no longer have a result, because its tellers refused to count it, or because it
-    has become void.
-    """
-    declined = answer.state == "declined"
-    if declined or answer.void is not None:
-        rule = "ballot-declined" if declined else "ballot-void"
-        raise Refused(rule, f"The vote {quoted_title(answer.title)} is {format_status(answer)}.")
 
 
 def show_ballots(lines: list[BallotLine], *, off: bool = False, parents: Sequence[tuple[BallotLine, str]] = ()) -> None:
@@ -315,19 +187,6 @@ def show_ballot_comments(client: Client, answer: BallotAnswer) -> None:
     show_comments(client.get(f"/v1/councils/{answer.council}/comments/{answer.ballot}", list[CommentAnswer]))
 
 
-def describe_pledge_needs(answer: BallotAnswer, reader: Reader) -> list[str]:
-    """Return the goals of a ballot that collects pledges: `We need 600. If each of us gives 50, that is enough.`
-
-    Empty for any other ballot.
-    """
-    question = read_pledge_question(answer.question)
-    return (
-        []
-        if question is None
-        else [clean_text(line) for line in describe_needs(question, answer.people, reader.language)]
-    )
-
-
 def fetch_ballot_changes(client: Client, answer: BallotAnswer) -> list[str]:
     """Return what the texts of a running ballot would change."""
     ids = [*(text.version for text in answer.texts), answer.ballot] if answer.takes_votes else []
@@ -344,34 +203,6 @@ def show_ballot_texts(answer: BallotAnswer) -> None:
 
 def _name_text(text: PinnedText) -> str:
     return f"“{one_line(text.title, 200)}” by {clean_text(text.author.name)}"
-
-
-def format_options(answer: BallotAnswer) -> list[str]:
-    """Return each option in full, on one line, with its cost if the ballot divides a budget."""
-    question = answer.question
-    if not question.options or giving(question) is not None:
-        return []  # the counting rule already names the answers
-    from protocol.counting.elections import BudgetElection
-    from protocol.counting.rules import COUNTING_RULES
-
-    options = [one_line(option, 200) for option in question.options]
-    if COUNTING_RULES[question.rule].takes is not BudgetElection:
-        return options
-    return [f"{option}, costs {cost}" for option, cost in zip(options, question.settings["costs"], strict=True)]
-
-
-def describe_classes(answer: BallotAnswer) -> list[str]:
-    """Return a line that lists the classes of voters in a ballot, such as workers and users. Empty if it has none."""
-    if answer.by_class is None:
-        return []
-    by_shares = answer.by_class == "shares"
-    labels = [
-        f"{clean_text(group.name)} ({group.people}"
-        + (f", share {group.share}, {group.weight} for each vote)" if by_shares else ")")
-        for group in answer.classes
-    ]
-    rule = "votes are weighted by the shares of the classes" if by_shares else "each class has to pass it too"
-    return [f"{rule}: {', '.join(labels)}"]
 
 
 def _describe_voters(answer: BallotAnswer) -> str:
@@ -494,11 +325,6 @@ def _format_confirming_command(answer: BallotAnswer, result: ResultAnswer) -> st
     drawn = (effect["candidates"][one] for one in result.result["elected"])
     winners = [short_id(format_operation_id(bytes.fromhex(one))) for one in drawn if one is not None]
     return " ".join(map(quote_argument, ["moot", "motion", "office", one_line(effect["office"], 200), *winners]))
-
-
-def describe_no_effect(result: ResultAnswer) -> str:
-    """Return a sentence that explains why a ballot that passed changes nothing."""
-    return f"It has no effect: {result.vain}."
 
 
 def format_result_bars(answer: BallotAnswer) -> list[tuple[str, str, str]]:
