@@ -6,8 +6,9 @@ import pytest
 
 from node.features.meeting.agenda_pending import build_agenda
 from node.features.meeting.queries import get_stage
-from node.views.messages import status
+from node.views.messages.discussion.proposal_status import describe_proposal_status
 from node.views.messages.members.consequences import list_absence_consequences
+from node.views.messages.overview import describe_pending_item
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import Reader
 from node.views.queries.ballots.ballot_results import build_result_line
@@ -141,7 +142,7 @@ def test_an_ended_mandate_has_the_right_reason(steps: str, why: str) -> None:
 def test_members_are_notified_when_their_delegate_is_away() -> None:
     c = commune_after("Ada asks; Ben away", above=True)
     (item,) = c.now("Ada")
-    assert "our delegate there is away" in status.describe_pending_item(item, Reader(c.world.clock)).words
+    assert "our delegate there is away" in describe_pending_item(item, Reader(c.world.clock)).words
     me, above = c.member("Ben"), [c.valley.world.council]
     (warning,) = list_absence_consequences(c.council, PeopleNames(c.shelf, c.council), me, above)
     assert warning.words.startswith(
@@ -157,7 +158,7 @@ def test_status_of_a_rejected_text_reports_the_vote() -> None:
     shown = build_proposal_line(
         c.shelf, c.council, ProposalStatuses(c.shelf, c.council, PeopleNames(c.shelf, c.council)), proposal
     )
-    assert status.describe_proposal_status(shown, Reader(c.world.clock)).words == (
+    assert describe_proposal_status(shown, Reader(c.world.clock)).words == (
         "We voted on this text, and too few of us were in favour."
     )
 

@@ -1,7 +1,5 @@
 """The parts that the minutes of ballots and of motions share: texts that fit on one sheet, and endorsements."""
 
-from typing import TYPE_CHECKING
-
 from node.cli.actions.federation.endorsement_output import describe_endorser
 from node.cli.terminal.formatting import now_ms
 from node.client import Client
@@ -13,9 +11,6 @@ from node.views.schemas.ballots import PinnedText
 from node.views.schemas.endorsements import EndorsementAnswer
 from node.views.schemas.proposals import VersionAnswer
 from protocol.ids import format_operation_id
-
-if TYPE_CHECKING:
-    pass
 
 _MAX_TEXT_LENGTH = 1_200
 """The largest number of characters of a text that fits on one sheet."""

@@ -15,7 +15,8 @@ from node.client import Client
 from node.errors import Refused
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.views.messages.failure_reasons import NOT_IN_FORCE_YET, describe_failure
-from node.views.messages.status import describe_lacking_classes, is_short_of_shares
+from node.views.messages.motions.assent_counts import describe_lacking_classes
+from node.views.messages.motions.motion_status import is_short_of_shares
 from node.views.messages.tellers.tellers import describe_unreachable_tellers
 from node.views.schemas import CouncilAnswer, EffectAnswer, EpochAnswer, MotionAnswer
 from node.views.schemas.log import ProgressAnswer

@@ -23,6 +23,7 @@ from node.formats.i18n.languages import Language
 from node.formats.parsing.dates import today
 from node.formats.parsing.elections import is_election
 from node.formats.parsing.opened_ballots import opens_election
+from node.views.messages.ballots.ballot_status import describe_ballot_status
 from node.views.messages.ballots.count_rounds import describe_count
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import format_choice
@@ -30,7 +31,6 @@ from node.views.messages.motions.effect_lines import list_row_lines
 from node.views.messages.motions.effect_wording import word_entry
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import Reader
-from node.views.messages.status import describe_ballot_status
 from node.views.queries.ballots.ballot_results import build_result_line, find_counted_votes, find_epoch_effect
 from node.views.queries.ballots.ballot_texts import build_pinned_text
 from node.views.queries.ballots.ballots import build_ballot_line, build_question

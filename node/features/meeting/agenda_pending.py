@@ -13,9 +13,9 @@ from node.features.meeting.schemas import PointAnswer, Sort
 from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.ballot_ends import describe_until
 from node.views.messages.discussion.attachments import title_text
+from node.views.messages.motions.motion_status import SHARES_NOTE
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import Reader
-from node.views.messages.status import SHARES_NOTE
 from node.views.pending.feature import PendingItem
 from node.views.pending.registry import list_pending_items
 from node.views.queries.ballots.ballot_states import find_standing

@@ -5,10 +5,10 @@ from typing import NamedTuple
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.meeting.queries import find_topic_title
 from node.features.meeting.schemas import PointAnswer
-from node.views.messages import status
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.discussion.current_text import find_current_text
 from node.views.messages.motions.assignments import describe_assignment
+from node.views.messages.overview import describe_decision, format_decision_title
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import Reader
 from node.views.pending.registry import list_pending_items
@@ -131,8 +131,8 @@ def build_closed_point(
         id=id,
         about=decision.on or id,
         sort="decided",
-        title=status.format_decision_title(decision),
-        words=status.describe_decision(decision, reader).words,
+        title=format_decision_title(decision),
+        words=describe_decision(decision, reader).words,
         page=decision.page,
         decided=decision.brief is None or decision.brief.is_decision,
         does=None if decision.deed is None else describe_assignment(decision.deed, reader),

@@ -7,7 +7,7 @@ from litestar import Response
 
 from node.features.meeting import queries
 from node.features.meeting.minutes_queries import build_minutes
-from node.views.messages import status
+from node.views.messages.overview import describe_minutes
 from node.views.queries.impersonal_items import is_impersonal_item, list_impersonal_decisions
 from node.web.components import guest_hooks
 from node.web.components.guests import Guest, GuestLine, build_decision_line
@@ -18,7 +18,7 @@ from protocol.ids import parse_operation_id
 def list_guest_minutes(guest: Guest) -> Iterator[GuestLine]:
     """Yield the minutes of past meetings, the latest first. The place may be a member's home, so it is left out."""
     for begun, line in queries.list_past_lines(guest.service, guest.council):
-        yield GuestLine(status.describe_minutes(begun, guest.reader), "", f"{guest.path}/meet/{line.meeting}")
+        yield GuestLine(describe_minutes(begun, guest.reader), "", f"{guest.path}/meet/{line.meeting}")
 
 
 @guest_hooks.show_guest_page.implement

@@ -11,9 +11,9 @@ from node.features.meeting.schemas import MeetingAnswer, MinutesAnswer, TopicAns
 from node.features.meeting.selection_command import find_meeting
 from node.formats.i18n.english import PRINTED_LANGUAGE
 from node.support.white_space import collapse_spaces
-from node.views.messages import status
 from node.views.messages.motions.assignments import describe_assignment
 from node.views.messages.motions.effect_lines import format_decided_title, list_decided_lines
+from node.views.messages.overview import describe_decision, format_decision_title
 from node.views.schemas import CouncilLine
 
 if TYPE_CHECKING:
@@ -90,8 +90,8 @@ def _build_minutes_sheet(
     called = f"{meeting.line.by.name} called the meeting on {when(meeting.line.called)}."
     decisions: list[Entry] = []
     for decision in minutes.decided:
-        title = status.format_decision_title(decision) if is_piped else format_decided_title(decision, reader.language)
-        details = [status.describe_decision(decision, reader).words]
+        title = format_decision_title(decision) if is_piped else format_decided_title(decision, reader.language)
+        details = [describe_decision(decision, reader).words]
         if decision.deed:
             details.append(describe_assignment(decision.deed, reader))
         details += list_decided_lines(decision, reader.language)

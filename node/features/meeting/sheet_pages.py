@@ -15,9 +15,9 @@ from node.features.meeting.messages import (
     list_confirming_members,
 )
 from node.features.meeting.minutes_queries import build_minutes
-from node.views.messages import status
 from node.views.messages.motions.assignments import describe_assignment
 from node.views.messages.motions.effect_lines import format_decided_title, list_decided_lines
+from node.views.messages.overview import describe_decision
 from node.web import hooks
 from node.web.rendering import get_reader, render_page
 from node.web.visits import VisitDependency
@@ -39,7 +39,7 @@ def show_meeting_sheet(visit: VisitDependency, meeting: FromPath[str]) -> Respon
             attendance = describe_attendance(minutes.held, minutes.roll, reader.language)
         for decision in minutes.decided:
             title = format_decided_title(decision, reader.language)
-            outcome = status.describe_decision(decision, reader).words
+            outcome = describe_decision(decision, reader).words
             assignment = describe_assignment(decision.deed, reader) if decision.deed else None
             decided.append((title, outcome, assignment, list_decided_lines(decision, reader.language)))
     return render_page(

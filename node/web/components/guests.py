@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from litestar import Response
 
 from node.engine.councils.visitor_view import VisitorView
-from node.views.messages import status
+from node.views.messages.overview import describe_decision
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import Reader
 from node.views.schemas.news import DecidedAnswer
@@ -96,5 +96,5 @@ class Guest:
 def build_decision_line(guest: Guest, decision: DecidedAnswer) -> GuestLine:
     """Return the list item for a decision on a public page: its title, its outcome and its link."""
     return GuestLine(
-        decision.title or "", status.describe_decision(decision, guest.reader).words, f"{guest.path}/{decision.page}"
+        decision.title or "", describe_decision(decision, guest.reader).words, f"{guest.path}/{decision.page}"
     )

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from node.errors import Refused
 from node.support.white_space import collapse_spaces
-from node.views.messages import status
+from node.views.messages.ballots.ballot_status import describe_ballot_status
 from node.views.messages.federation.leads import describe_lead
 from node.views.messages.reader_context import StatusText
 from node.views.pending.overtaken_rules import STILL_AGREE
@@ -234,7 +234,7 @@ def _describe_extended_vote(visit: Visit, item: TurnAnswer) -> StatusText | None
         return None
     ballot = ballots.get_ballot(visit.council, parse_operation_id(item.id))
     line = ballots.build_ballot_line(visit.service, visit.council, visit.names, ballot)
-    state = status.describe_ballot_status(line, get_reader(visit))
+    state = describe_ballot_status(line, get_reader(visit))
     return state._replace(words=f"{item.warning} {state.words}".lstrip()) if state.name == "extended" else None
 
 

@@ -10,8 +10,8 @@ from typing import Final, NamedTuple
 from msgspec.structs import replace
 
 from node.engine.councils.visitor_view import VisitorView
-from node.views.messages import status
 from node.views.messages.discussion.attachments import content_state
+from node.views.messages.overview import describe_news
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import Reader
 from node.views.queries.discussion.discussion_news import (
@@ -172,7 +172,7 @@ def _describe(council: Council, event: DiscussionEvent, item: NewsAnswer, reader
     elif item.kind == "answered" and event.id not in council.talk.remarks and event.id not in council.beside.said:
         sentence = language.gettext("%(people)s cannot live with it", people=name)
     else:
-        return status.describe_news(item, reader)
+        return describe_news(item, reader)
     return f"{item.title}: {sentence}" if item.title else sentence
 
 

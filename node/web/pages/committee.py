@@ -3,7 +3,7 @@
 from litestar import Response, get
 from litestar.params import FromQuery
 
-from node.views.messages import status
+from node.views.messages.ballots.ballot_status import describe_ballot_status
 from node.views.queries.ballots import ballots
 from node.views.queries.motions.committees import list_committees
 from node.views.schemas import PersonAnswer
@@ -48,9 +48,7 @@ def show_committee(
         "us",
         it=committee,
         votes=[one for one in lines if one.state in ("waiting", "open", "closed")],
-        states={
-            one.ballot: status.describe_ballot_status(one, reader, off=is_off, held=is_held).words for one in lines
-        },
+        states={one.ballot: describe_ballot_status(one, reader, off=is_off, held=is_held).words for one in lines},
         is_mine=is_in_committee(visit, name),
     )
 

@@ -9,7 +9,7 @@ from litestar import Response, get
 from litestar.params import FromQuery
 from litestar.response import Redirect
 
-from node.views.messages import status
+from node.views.messages.ballots.ballot_outcomes import describe_result
 from node.views.messages.discussion.attachments import attachment_text, proposal_title, signed_at
 from node.views.messages.overview import describe_reporter
 from node.views.messages.phrases import format_task
@@ -193,7 +193,7 @@ def _build_decision(visit: Visit, decision: bytes) -> _Decision:
         assert ballot.final is not None
         title = find_ballot_title(service, council, ballot)
         address = f"b/{format_operation_id(ballot.id)}"
-        outcome = status.describe_result(result, reader.language).words if result.elected else ""
+        outcome = describe_result(result, reader.language).words if result.elected else ""
         time = ballot.final.time
     return _Decision(
         format_operation_id(decision),

@@ -9,7 +9,7 @@ from litestar.params import FromPath, JSONBody
 
 from node.views.messages.motions.effect_sentences import format_question
 from node.views.messages.motions.effect_wording import word_line
-from node.views.messages.status import describe_progress
+from node.views.messages.motions.motion_status import describe_progress
 from node.views.queries.federation.matter_motions import MatterDraft, draft_matter_motion, list_matter_motions
 from node.views.queries.federation.matters import (
     MatterPeriod,

@@ -3,7 +3,7 @@
 import pytest
 
 from node.formats.i18n.languages import Language
-from node.views.messages.status import Reader
+from node.views.messages.reader_context import Reader
 from node.views.pending.inbox import list_votes_to_cast
 from node.views.queries.ballots.ballot_warnings import describe_reversal
 from node.views.queries.ballots.ballots import build_ballot_answer

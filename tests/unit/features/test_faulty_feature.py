@@ -9,7 +9,10 @@ from typing import Any
 import pytest
 
 from node.support.hook_registry import ListHook
-from node.views.messages import status
+from node.views.messages.ballots.ballot_status import describe_ballot_status
+from node.views.messages.discussion.proposal_status import describe_proposal_status
+from node.views.messages.motions.motion_status import describe_motion_status
+from node.views.messages.overview import describe_decision, describe_news, describe_pending_item
 from node.views.pending import inbox, registry
 from node.views.queries import news
 from node.views.queries.motions import decisions
@@ -113,20 +116,26 @@ async def test_other_decisions_are_listed_when_one_cannot_be_described(
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "name",
+    "describe",
     [
-        "describe_ballot_status",
-        "describe_decision",
-        "describe_motion_status",
-        "describe_news",
-        "describe_pending_item",
-        "describe_proposal_status",
+        describe_ballot_status,
+        describe_decision,
+        describe_motion_status,
+        describe_news,
+        describe_pending_item,
+        describe_proposal_status,
     ],
+    ids=lambda describe: describe.__name__,
 )
-async def test_lists_open_when_a_line_in_them_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: str) -> None:
+async def test_lists_open_when_a_line_in_them_fails(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, describe: Any
+) -> None:
+    def raise_fault(*_: Any, **__: Any) -> None:
+        raise ValueError("year 10000 is out of range")
+
     c = commune_after("Ada propose; Ben agree 1; Cyd agree 1; Ada propose; Ada office Ben; Ada ask; Cyd remark 4")
     c.world.say(c.people["Cyd"].person, "talk.open", {"title": 0}, texts=("Slugs, @Ada?",))
-    monkeypatch.setattr(status, name, lambda *_, **__: next(fail()))
+    monkeypatch.setattr(describe, "__code__", raise_fault.__code__)  # reaches every module that imports it
     async with open_pages(tmp_path, c.world) as hall:
         for path in ("", "/proposals", "/decided"):
             for who in ("Ada", "Cyd"):

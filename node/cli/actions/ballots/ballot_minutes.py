@@ -19,7 +19,7 @@ from node.errors import Refused
 from node.formats.documents.result_explanation import list_bars
 from node.formats.i18n.english import PRINTED_LANGUAGE
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
-from node.views.messages import status
+from node.views.messages.ballots.ballot_outcomes import describe_result
 from node.views.messages.ballots.strongly_affected import describe_affected_votes
 from node.views.messages.federation.delegate_wording import adapt_language
 from node.views.messages.motions.effect_lines import format_row
@@ -147,7 +147,7 @@ def _build_minutes(
         quorum=_describe_quorum(answer),
         outcome=result.words
         if answer.brief is None
-        else status.describe_result(answer.brief, adapt_language(PRINTED_LANGUAGE, answer.federation)).words,
+        else describe_result(answer.brief, adapt_language(PRINTED_LANGUAGE, answer.federation)).words,
         figures=result.figures,
         adopted=answer.brief is not None and answer.brief.is_decision,
         bars=tuple(bars),

@@ -41,13 +41,16 @@ from node.client import Client
 from node.formats.parsing.pledges import restore_question
 from node.support.system.shell import quote_argument
 from node.support.text_width import measure_width, pad_text
-from node.views.messages import status
 from node.views.messages.ballots.assembly_declines import ASSEMBLY_DECLINES
 from node.views.messages.ballots.ballot_outcomes import is_unconfirmed_lot
-from node.views.messages.ballots.ballot_status import describe_exposure, shorten_ballot_status
+from node.views.messages.ballots.ballot_status import (
+    describe_ballot_status,
+    describe_exposure,
+    describe_vote_status,
+    shorten_ballot_status,
+)
 from node.views.messages.ballots.elections import describe_dropped_winners
-from node.views.messages.reader_context import capitalize
-from node.views.messages.status import Reader
+from node.views.messages.reader_context import Reader, capitalize
 from node.views.schemas import CommentAnswer
 from node.views.schemas.ballots import BallotAnswer, BallotLine, BallotTeller, PinnedText, ResultAnswer, VoterAnswer
 from protocol.ids import format_operation_id
@@ -83,7 +86,7 @@ def show_ballots(lines: list[BallotLine], *, off: bool = False, parents: Sequenc
 def _describe_listed_state(line: BallotLine, *, off: bool) -> str:
     """Return a ballot's status for a list. At a terminal, the usual ones are short, and do not repeat the deadline."""
     reader = table_reader()
-    state = status.describe_ballot_status(line, reader, off=off)
+    state = describe_ballot_status(line, reader, off=off)
     return shorten_ballot_status(state, line, reader.language) if sys.stdout.isatty() else str(state)
 
 
@@ -144,7 +147,7 @@ def show_ballot(
     if details:
         _show_tellers(answer)
     print_lines("")
-    state = status.describe_ballot_status(answer, reader, off=off)
+    state = describe_ballot_status(answer, reader, off=off)
     print_lines(clean_text(str(state)))
     if details:
         print_lines(f"  {capitalize(format_status(answer))}.")
@@ -276,9 +279,7 @@ def _format_vote(vote: VoterAnswer, answer: BallotAnswer, details: bool) -> list
         choice += f", through {clean_text(cast.proxy.name)}"
     reason = f': "{one_line(cast.reason, 60)}"' if cast.reason else ""
     vote_status = clean_text(
-        cast.stands
-        if details or vote.last is None
-        else status.describe_vote_status(cast, vote.last, terminal_language())
+        cast.stands if details or vote.last is None else describe_vote_status(cast, vote.last, terminal_language())
     )
     return [clean_text(vote.voter.name), weight, choice, vote_status + reason]
 

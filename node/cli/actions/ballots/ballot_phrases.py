@@ -2,10 +2,9 @@
 
 from node.cli.terminal.formatting import clean_text, one_line
 from node.formats.parsing.pledges import read_pledge_question
-from node.formats.parsing.pledges import read_pledge_question as giving
 from node.views.messages.ballots.assembly_declines import explain_decline
 from node.views.messages.ballots.pledges import describe_needs
-from node.views.messages.status import Reader
+from node.views.messages.reader_context import Reader
 from node.views.schemas.ballots import BallotAnswer, ResultAnswer
 
 
@@ -37,7 +36,7 @@ def describe_pledge_needs(answer: BallotAnswer, reader: Reader) -> list[str]:
 def format_options(answer: BallotAnswer) -> list[str]:
     """Return each option in full, on one line, with its cost if the ballot divides a budget."""
     question = answer.question
-    if not question.options or giving(question) is not None:
+    if not question.options or read_pledge_question(question) is not None:
         return []  # the counting rule already names the answers
     from protocol.counting.elections import BudgetElection
     from protocol.counting.rules import COUNTING_RULES

@@ -129,7 +129,7 @@ def get_title(proposal: ProposalAnswer, version: VersionAnswer) -> str | None:
 
 def check_not_reserved(proposal: ProposalAnswer) -> None:
     """Raise `Refused` with the reason if only an assembly can adopt a version of the proposal."""
-    from node.views.messages.status import describe_reservation
+    from node.views.messages.discussion.proposal_status import describe_reservation
 
     if proposal.standing is not None and proposal.standing.assembly is not None:
         raise Refused("assembly-text", describe_reservation(proposal.standing.assembly, terminal_reader()).words)

@@ -1,6 +1,6 @@
 """Build the minutes of a decision that members made by agreeing to a motion or a proposal."""
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from node.cli.actions.federation.reviews import describe_review
 from node.cli.actions.minutes_parts import (
@@ -20,14 +20,11 @@ from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.views.messages.ballots.strongly_affected import describe_affected
 from node.views.messages.failure_reasons import describe_failure
 from node.views.messages.motions.effect_lines import list_row_lines
+from node.views.messages.motions.movers import list_signed_reasons
 from node.views.messages.reader_context import Reader
-from node.views.messages.status import list_signed_reasons
 from node.views.schemas import CouncilAnswer, EpochAnswer, MotionAnswer, ProposalAnswer
 from node.views.schemas.endorsements import EndorsementAnswer
 from protocol.ids import format_operation_id as operation_text
-
-if TYPE_CHECKING:
-    pass
 
 _HOW_TO_CHECK = (
     "Everyone who agreed has signed this. Any member can check the signatures on their computer: moot verify"

@@ -44,7 +44,7 @@ from node.cli.terminal.selection import is_council_typed, pick_council
 from node.client import Client
 from node.errors import Refused
 from node.support.system import discard_typed_input
-from node.views.messages import status
+from node.views.messages.overview import describe_pending_item
 from node.views.schemas import RequestAnswer
 from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.endorsements import EndorsementAnswer
@@ -126,7 +126,7 @@ class _Walk:
         print_lines(f"{heading} ({short_id(item.turns[-1].id)})", bold=True)
         for turn in map(unquote_title, item.turns):
             title = "" if turn.title is None else f"“{one_line(turn.title, 200)}”: "
-            print_lines(f"  {title}{clean_text(status.describe_pending_item(turn, terminal_reader()).words)}")
+            print_lines(f"  {title}{clean_text(describe_pending_item(turn, terminal_reader()).words)}")
 
     def _try_item(self, item: WaitingItem) -> bool:
         """Ask about an item, and print a refusal instead of raising it. Return False if she should be asked again."""

@@ -4,7 +4,7 @@ from typing import Final
 
 from node.formats.documents.assembly_notice import add_clock_change
 from node.formats.i18n.languages import Language, gettext_noop
-from node.views.messages.status import SHARES_NOTE
+from node.views.messages.motions.motion_status import SHARES_NOTE
 from protocol.council.assembly.charter_rules import AssemblyRules, MajoritySettings
 from protocol.council.council import Council
 from protocol.time_units import DAY_SECONDS, HOUR_SECONDS

@@ -3,8 +3,8 @@
 from typing import NamedTuple
 
 from node.views.messages.motions.motion_details import preview_assent_count
+from node.views.messages.motions.motion_status import describe_progress
 from node.views.messages.motions.objections import list_objections
-from node.views.messages.status import describe_progress
 from node.views.queries import councils
 from node.views.schemas import RequestAnswer
 from node.web.visits import Visit

@@ -6,8 +6,8 @@ from typing import Any, Final, NamedTuple
 
 from node.views.messages.members.contact_details import find_contact_details
 from node.views.messages.motions.motions import describe_motion
+from node.views.messages.motions.movers import list_reasons
 from node.views.messages.motions.objections import list_objections
-from node.views.messages.status import list_reasons
 from node.views.queries.members.margin import find_return, list_quiet_members, list_revived_motions
 from node.views.queries.motions.motions import build_motion_answer
 from node.views.queries.motions.twins import group_twins

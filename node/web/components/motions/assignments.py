@@ -3,9 +3,9 @@
 from typing import Final, NamedTuple
 
 from node.formats.parsing.dates import today
-from node.views.messages import status
 from node.views.messages.motions.assignments import describe_assignment, describe_review
 from node.views.messages.motions.frozen_labels import find_rule_label
+from node.views.messages.overview import describe_pending_item
 from node.views.messages.reader_context import StatusText
 from node.views.pending.inbox import list_inbox_items
 from node.views.queries.motions.rules_and_tasks import find_subject, get_author
@@ -92,7 +92,7 @@ def build_assignment_section(
         mine=reader.me in people,
         others=any(member != reader.me for member in people),
         due=[
-            status.describe_pending_item(item, reader)
+            describe_pending_item(item, reader)
             for item in list_inbox_items(
                 visit.service, visit.council, visit.me, zone=reader.language.zone, only=_DUE_KINDS
             )

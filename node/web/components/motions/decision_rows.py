@@ -3,13 +3,13 @@
 from typing import Final, NamedTuple
 
 from node.formats.texts.changes import Differences
-from node.views.messages import status
 from node.views.messages.ballots.ballot_outcomes import describe_lot
 from node.views.messages.ballots.elections import describe_candidates
 from node.views.messages.discussion.attachments import proposal_title
 from node.views.messages.federation.head_counts import WEIGHTS_NOTE, add_reported_heads
 from node.views.messages.motions.assignments import describe_assignment
 from node.views.messages.motions.effect_sentences import format_question, summarize_effect
+from node.views.messages.overview import describe_decision, format_decision_title
 from node.views.queries.discussion.proposal_status import ProposalStatuses
 from node.views.queries.discussion.text_changes import compare_versions
 from node.views.schemas.news import DecidedAnswer
@@ -78,7 +78,7 @@ def build_decision_row(visit: Visit, decision: DecidedAnswer) -> DecisionRow:
     if (adopted := find_adopted(visit, decision)) is not None:
         proposal, version = adopted
         title = proposal_title(visit.service, visit.council, proposal, version) or title
-    words = status.describe_decision(decision, reader).words
+    words = describe_decision(decision, reader).words
     if decision.brief and decision.brief.is_decision and decision.ended is None:
         words = " ".join([words, *describe_lot(decision.brief, reader.language)])
     if decision.brief and decision.brief.candidates:
@@ -96,7 +96,7 @@ def build_decision_row(visit: Visit, decision: DecidedAnswer) -> DecisionRow:
         words = f"{words} {line}."  # A member wrote the vote's title, which need not say what it changes.
     return DecisionRow(
         decision.time,
-        title or f"{status.format_decision_title(decision)}.",
+        title or f"{format_decision_title(decision)}.",
         words,
         f"{visit.path}/{decision.page}",
         None if decision.deed is None else describe_assignment(decision.deed, reader),

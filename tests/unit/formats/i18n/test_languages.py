@@ -25,10 +25,12 @@ from node.formats.i18n.languages import (
     load_language,
     parse_accept_language,
 )
-from node.views.messages import status
+from node.views.messages.ballots.ballot_status import describe_ballot_status
 from node.views.messages.ballots.paper_votes import ON_PAPER, is_paper_vote_comment
-from node.views.messages.reader_context import ACTION_LABELS, button_label, capitalize
-from node.views.messages.status import Reader
+from node.views.messages.discussion.proposal_status import describe_proposal_status
+from node.views.messages.motions.motion_status import describe_motion_status
+from node.views.messages.overview import describe_news, describe_pending_item, format_inbox_headline
+from node.views.messages.reader_context import ACTION_LABELS, Reader, button_label, capitalize
 from node.web.rendering import _build_environment
 from scripts import texts
 from tests.support.harness.table_tests import for_each_row
@@ -144,14 +146,14 @@ def untranslated_words(text: str) -> str:
 def status_texts(language: Language) -> list[str]:
     """Return the status texts of every kind of vote, proposal, motion, pending item and news item."""
     reader = Reader(told.NOW, "nina", language)
-    sentences = [str(status.describe_ballot_status(answer, reader)) for _, answer, *_ in told.VOTES]
-    sentences += [str(status.describe_proposal_status(answer, reader)) for _, answer, *_ in told.PROPOSALS]
-    sentences += [str(status.describe_motion_status(answer, reader)) for _, answer, *_ in told.MOTIONS]
-    sentences += [status.format_inbox_headline("Nina", number, language) for number in range(3)]
+    sentences = [str(describe_ballot_status(answer, reader)) for _, answer, *_ in told.VOTES]
+    sentences += [str(describe_proposal_status(answer, reader)) for _, answer, *_ in told.PROPOSALS]
+    sentences += [str(describe_motion_status(answer, reader)) for _, answer, *_ in told.MOTIONS]
+    sentences += [format_inbox_headline("Nina", number, language) for number in range(3)]
     turns = [answer for answer, *_ in told.TURNS if answer.says != "%(words)s"]  # The others arrive translated.
-    sentences += [status.describe_pending_item(answer, reader).words for answer in turns]
-    sentences += [status.describe_news(answer, reader) for answer, _ in told.NEWS]
-    sentences += [status.describe_ballot_status(told.make_ballot(), reader, kept=True).words]
+    sentences += [describe_pending_item(answer, reader).words for answer in turns]
+    sentences += [describe_news(answer, reader) for answer, _ in told.NEWS]
+    sentences += [describe_ballot_status(told.make_ballot(), reader, kept=True).words]
     return sentences + [button_label(deed, language) for deed in ACTION_LABELS]
 
 
@@ -375,13 +377,13 @@ def test_terminal_language_follows_the_locale_variables(
 def test_an_english_terminal_keeps_the_words_that_scripts_expect(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LC_ALL", "C")
     ballot, reader = told.make_counted_ballot(waits=True, final=False), Reader(told.NOW, "nina", terminal_language())
-    assert "our member councils" in status.describe_ballot_status(ballot, reader).words
+    assert "our member councils" in describe_ballot_status(ballot, reader).words
 
 
 def test_a_terminal_explains_in_its_language_why_something_no_longer_applies() -> None:
     reader = Reader(told.NOW, "nina", load_language("de"))
     assert "der Text wurde gelöscht" in str(
-        status.describe_ballot_status(told.make_counted_ballot(ended="its text was deleted"), reader)
+        describe_ballot_status(told.make_counted_ballot(ended="its text was deleted"), reader)
     )
 
 

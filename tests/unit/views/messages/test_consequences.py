@@ -12,7 +12,7 @@ from node.engine.councils.council_service import CouncilService
 from node.engine.storage.store import Store
 from node.formats.i18n.languages import TERMINAL_LANGUAGE, Language
 from node.runtime.maintenance.council_doctor import examine_stray_tellers
-from node.views.messages import status
+from node.views.messages.council_status import describe_council_status
 from node.views.messages.json_data import effect_data
 from node.views.messages.members.consequences import (
     list_absence_consequences,
@@ -79,7 +79,7 @@ async def test_a_tellers_owner_is_named_before_and_after_leaving(tmp_path: Path)
     assert councils.build_council_line(hall.service, hall.council).stray
     answer = councils.build_council_answer(hall.service, hall.council, set(), None, {})
     assert [teller.formerly for teller in answer.tellers] == ["Ben"]
-    state = status.describe_council_status(answer, TERMINAL_LANGUAGE)
+    state = describe_council_status(answer, TERMINAL_LANGUAGE)
     assert state is not None
     assert (state.name, state.words.partition(",")[0]) == ("stray", "The computer that Ben ran still counts for us")
     (finding,) = examine_stray_tellers("Mill", answer)
@@ -118,7 +118,7 @@ async def test_former_teller_is_listed_until_its_ballots_end(tmp_path: Path) -> 
     answer = councils.build_council_answer(hall.service, hall.council, set(), None, {})
     assert [teller.formerly for teller in (*answer.tellers, *answer.former)] == [None, "Ben"]
     assert [one.state for one in examine_stray_tellers("Mill", answer)] == ["note"]
-    assert status.describe_council_status(answer, TERMINAL_LANGUAGE) is None
+    assert describe_council_status(answer, TERMINAL_LANGUAGE) is None
     await hall.end(ballot)
     assert councils.build_council_answer(hall.service, hall.council, set(), None, {}).former == []
 

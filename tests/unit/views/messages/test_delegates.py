@@ -1,7 +1,7 @@
 """Tests of messages about a council's delegates in its federation, and about a federation whose founders have left."""
 
-from node.views.messages import status
 from node.views.messages.motions.effect_wording import word_effect
+from node.views.messages.overview import describe_pending_item
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import Reader
 from node.views.pending.inbox import list_inbox_items
@@ -30,7 +30,7 @@ def get_inbox_texts(sitting: FederationBallot, seen: int = 0) -> list[dict[str, 
     me, reader = council.head.persons(), Reader(shelf.clock())
     return [
         {
-            one.kind: status.describe_pending_item(one, reader).words
+            one.kind: describe_pending_item(one, reader).words
             for one in list_inbox_items(shelf, council, me[who.key], seen)
         }
         for who in sitting.people

@@ -10,7 +10,7 @@ import pytest
 from node.engine.councils.council_service import CouncilService
 from node.engine.storage.store import Store
 from node.formats.i18n.languages import Language
-from node.views.messages import status
+from node.views.messages.ballots.ballot_status import describe_ballot_status, is_running
 from node.views.messages.ballots.secret_ballots import (
     describe_opening_quorum,
     describe_vote_secrecy,
@@ -252,13 +252,11 @@ async def test_withdrawn_secret_vote_is_shown_as_withdrawn_at_once(tmp_path: Pat
     assert not stored.certified
     assert answer.words == "withdrawn by the council"
     reader = Reader(0, None, LANGUAGE)
-    assert str(status.describe_ballot_status(answer, reader)).startswith(
-        "This vote was cancelled, so it has no result."
-    )
+    assert str(describe_ballot_status(answer, reader)).startswith("This vote was cancelled, so it has no result.")
     listed = build_ballot_line(service, council, PeopleNames(service, council), stored)
-    assert status.is_running(listed, listed.deadline)
-    assert not status.is_running(listed, listed.deadline + 7 * 86_400_000)
-    assert str(status.describe_ballot_status(listed, reader)).startswith("This vote was")
+    assert is_running(listed, listed.deadline)
+    assert not is_running(listed, listed.deadline + 7 * 86_400_000)
+    assert str(describe_ballot_status(listed, reader)).startswith("This vote was")
     service.close()
 
 

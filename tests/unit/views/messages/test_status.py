@@ -5,9 +5,12 @@ from typing import Any
 
 from node.features.month.messages import name_month
 from node.formats.i18n.languages import Language, load_language
-from node.views.messages import status
-from node.views.messages.reader_context import ACTION_LABELS, button_label
-from node.views.messages.status import Reader, StatusText
+from node.views.messages.ballots.ballot_status import describe_ballot_status, describe_vote_status
+from node.views.messages.council_status import describe_council_status
+from node.views.messages.discussion.proposal_status import describe_proposal_status
+from node.views.messages.motions.motion_status import describe_motion_status
+from node.views.messages.overview import describe_news, describe_pending_item, format_inbox_headline
+from node.views.messages.reader_context import ACTION_LABELS, Reader, StatusText, button_label, join_names
 from node.views.pending.registry import load_features, load_item_kinds
 from node.views.schemas import (
     Assent,
@@ -191,28 +194,26 @@ VOTES: list[tuple[str, BallotAnswer, str, tuple[str, ...]]] = [
 
 @for_each_row(("name", "answer", "words", "can"), VOTES)
 def test_the_state_of_a_vote_is_described(name: str, answer: BallotAnswer, words: str, can: tuple[str, ...]) -> None:
-    state = status.describe_ballot_status(answer, Reader(NOW, "nina", ENGLISH))
+    state = describe_ballot_status(answer, Reader(NOW, "nina", ENGLISH))
     assert (state.name, str(state), state.can) == (name, words, can)
 
 
 def test_unsent_vote_is_described_as_kept_on_the_phone() -> None:
     """The voter reads that the vote is not sent yet, and shortly before the end, when the voting ends."""
-    later = status.describe_ballot_status(make_ballot(), Reader(NOW, "nina", ENGLISH), kept=True)
+    later = describe_ballot_status(make_ballot(), Reader(NOW, "nina", ENGLISH), kept=True)
     assert later.name == "kept"
-    soon = status.describe_ballot_status(make_ballot(), Reader(TONIGHT - 50 * 60_000, "nina", ENGLISH), kept=True)
+    soon = describe_ballot_status(make_ballot(), Reader(TONIGHT - 50 * 60_000, "nina", ENGLISH), kept=True)
     assert soon.name == "kept-late"
     assert "voting ends at 8 pm." in soon.words
 
 
 def test_closed_vote_reports_an_offline_teller() -> None:
-    lots = status.describe_ballot_status(
-        make_ballot(drawn=True, state="closed"), Reader(NOW, "nina", ENGLISH), off=True
-    )
+    lots = describe_ballot_status(make_ballot(drawn=True, state="closed"), Reader(NOW, "nina", ENGLISH), off=True)
     assert lots.words.startswith("The lots have not been drawn yet: the counting computer is off.")
-    state = status.describe_ballot_status(make_ballot(state="closed"), Reader(NOW, "nina", ENGLISH), off=True)
+    state = describe_ballot_status(make_ballot(state="closed"), Reader(NOW, "nina", ENGLISH), off=True)
     assert (state.name, state.can) == ("closed-off", ("whose",))
     assert state.words == "Voting is over. The counting computer is off. Someone has to switch it on."
-    state = status.describe_ballot_status(
+    state = describe_ballot_status(
         make_ballot(state="closed", may_continue=True), Reader(NOW, "nina", ENGLISH), off=True
     )
     assert state.words.startswith("No answers are taken now. The counting computer is off.")
@@ -224,14 +225,14 @@ def test_closed_vote_reports_a_teller_waiting_for_its_administrator() -> None:
         (make_ballot(state="closed"), "Voting is over."),
         (make_ballot(drawn=True, state="closed"), "The lots"),
     ):
-        state = status.describe_ballot_status(answer, Reader(NOW, "nina", ENGLISH), held=True)
+        state = describe_ballot_status(answer, Reader(NOW, "nina", ENGLISH), held=True)
         assert state.words.startswith(prefix)
         assert state.words.endswith("The server is waiting for its administrator.")
-    assert status.describe_ballot_status(make_ballot(), Reader(NOW, "nina", ENGLISH), held=True).name == "open"
+    assert describe_ballot_status(make_ballot(), Reader(NOW, "nina", ENGLISH), held=True).name == "open"
 
 
 def test_closed_secret_vote_reports_too_few_online_tellers() -> None:
-    state = status.describe_ballot_status(make_ballot(**SECRET, state="closed"), Reader(NOW, "nina", ENGLISH), off=True)
+    state = describe_ballot_status(make_ballot(**SECRET, state="closed"), Reader(NOW, "nina", ENGLISH), off=True)
     assert (state.name, state.can) == ("closed-secret-off", ("whose",))
     assert "It takes 2 of the computers run by Ana, Ben and Cleo to open the votes" in state.words
 
@@ -243,10 +244,10 @@ def test_vote_in_a_withdrawn_ballot_is_not_called_late() -> None:
     )
     (vote,) = (one.cast for one in withdrawn.votes if one.cast is not None)
     assert (
-        str(status.describe_ballot_status(withdrawn, Reader(NOW, "nina", ENGLISH)))
+        str(describe_ballot_status(withdrawn, Reader(NOW, "nina", ENGLISH)))
         == "This vote was cancelled, so it has no result."
     )
-    assert status.describe_vote_status(vote, make_last("lapsed"), ENGLISH) == ""
+    assert describe_vote_status(vote, make_last("lapsed"), ENGLISH) == ""
 
 
 def test_a_late_vote_is_reported_as_not_counted() -> None:
@@ -254,7 +255,7 @@ def test_a_late_vote_is_reported_as_not_counted() -> None:
     late = BallotAnswer(
         **{name: getattr(answer, name) for name in answer.__struct_fields__} | make_votes_field("late", **NO_STANDS)
     )
-    assert status.describe_ballot_status(late, Reader(NOW, "nina", ENGLISH)).more == (
+    assert describe_ballot_status(late, Reader(NOW, "nina", ENGLISH)).more == (
         "This is final.",
         "Your “Yes” was not counted. The counting computer did not confirm it in time. “No” counts instead.",
     )
@@ -262,7 +263,7 @@ def test_a_late_vote_is_reported_as_not_counted() -> None:
 
 def test_the_state_of_a_members_vote_is_described() -> None:
     def describe(fate: str, **changes: Any) -> str:
-        return status.describe_vote_status(make_cast(counted=fate == "counted"), make_last(fate, **changes), ENGLISH)
+        return describe_vote_status(make_cast(counted=fate == "counted"), make_last(fate, **changes), ENGLISH)
 
     assert [describe(fate) for fate in ("sent", "confirmed", "counted")] == ["on its way", "received", "counted"]
     assert describe("void", why="device") == "from a lost phone or computer, does not count"
@@ -294,22 +295,21 @@ MOTIONS: list[tuple[str, MotionAnswer, str, tuple[str, ...]]] = [
 
 @for_each_row(("name", "answer", "words", "can"), MOTIONS)
 def test_the_state_of_a_motion_is_described(name: str, answer: MotionAnswer, words: str, can: tuple[str, ...]) -> None:
-    state = status.describe_motion_status(answer, Reader(NOW, "nina", ENGLISH))
+    state = describe_motion_status(answer, Reader(NOW, "nina", ENGLISH))
     assert (state.name, str(state), state.can) == (name, words, can)
 
 
 def test_inbox_headline_gives_the_number_of_items() -> None:
     """The headline above the open tasks of a member says how many there are."""
-    assert status.format_inbox_headline("Nina", 0, ENGLISH) == "Nothing is waiting for you, Nina."
-    assert status.format_inbox_headline("Nina", 1, ENGLISH) == "Nina, one thing is waiting for you."
-    assert status.format_inbox_headline("Nina", 3, ENGLISH) == "Nina, 3 things are waiting for you."
+    assert format_inbox_headline("Nina", 0, ENGLISH) == "Nothing is waiting for you, Nina."
+    assert format_inbox_headline("Nina", 1, ENGLISH) == "Nina, one thing is waiting for you."
+    assert format_inbox_headline("Nina", 3, ENGLISH) == "Nina, 3 things are waiting for you."
 
 
 def test_a_line_in_a_shared_list_does_not_depend_on_the_reader() -> None:
     line = BallotLine(**LINE, rule="majority-simple/1")
     assert (
-        str(status.describe_ballot_status(line, Reader(NOW, "nina", ENGLISH)))
-        == "Until 8 this evening. 17 of 24 have voted."
+        str(describe_ballot_status(line, Reader(NOW, "nina", ENGLISH))) == "Until 8 this evening. 17 of 24 have voted."
     )
 
 
@@ -373,7 +373,7 @@ PROPOSALS: list[tuple[str, ProposalAnswer, str, tuple[str, ...]]] = [
 def test_the_state_of_a_proposal_is_described(
     name: str, answer: ProposalAnswer, words: str, can: tuple[str, ...]
 ) -> None:
-    state = status.describe_proposal_status(answer, Reader(NOW, "nina", ENGLISH))
+    state = describe_proposal_status(answer, Reader(NOW, "nina", ENGLISH))
     assert (state.name, str(state), state.can) == (name, words, can)
 
 
@@ -388,7 +388,7 @@ def test_proposal_has_the_same_status_in_a_list() -> None:
         standing=make_standing(),
     )
     assert (
-        status.describe_proposal_status(line, Reader(NOW, "nina", ENGLISH)).words
+        describe_proposal_status(line, Reader(NOW, "nina", ENGLISH)).words
         == "9 of us agree. It is decided once 13 agree."
     )
 
@@ -404,20 +404,20 @@ def make_council(**changes: Any) -> CouncilAnswer:
 
 
 def test_a_councils_state_is_described_if_it_matters_to_all() -> None:
-    assert status.describe_council_status(make_council(), ENGLISH) is None
-    few = status.describe_council_status(make_council(forming=True), ENGLISH)
+    assert describe_council_status(make_council(), ENGLISH) is None
+    few = describe_council_status(make_council(forming=True), ENGLISH)
     assert few == StatusText("forming", "There are 12 of us. We can decide once there are 25.", ("invite",))
-    alone = status.describe_council_status(make_council(forming=True, members=1), ENGLISH)
+    alone = describe_council_status(make_council(forming=True, members=1), ENGLISH)
     assert alone is not None
     assert alone.words == "You are the only member so far. We can decide once there are 25 of us."
     for forked in (make_council(rivals=1), make_council(baseless="its tellers signed")):
-        divided = status.describe_council_status(forked, ENGLISH)
+        divided = describe_council_status(forked, ENGLISH)
         assert divided is not None
         assert divided.name == "divided"
     line = CouncilLine(
         council="c", name="Mill", purpose="", epoch=1, members=2, forming=True, operations=1, current=True
     )
-    assert status.describe_council_status(line, ENGLISH) == StatusText(
+    assert describe_council_status(line, ENGLISH) == StatusText(
         "forming", "There are too few of us to decide yet.", ("invite",)
     )
 
@@ -517,7 +517,7 @@ TURNS: list[tuple[TurnAnswer, str, tuple[str, ...]]] = [
 
 @for_each_row(("answer", "words", "can"), TURNS)
 def test_pending_items_are_described(answer: TurnAnswer, words: str, can: tuple[str, ...]) -> None:
-    assert status.describe_pending_item(answer, Reader(NOW, "nina", ENGLISH)) == StatusText(answer.kind, words, can)
+    assert describe_pending_item(answer, Reader(NOW, "nina", ENGLISH)) == StatusText(answer.kind, words, can)
 
 
 def test_every_kind_of_pending_item_has_a_test_case() -> None:
@@ -548,7 +548,7 @@ NEWS = [
 
 @for_each_row(("answer", "words"), NEWS)
 def test_news_items_are_described(answer: NewsAnswer, words: str) -> None:
-    assert status.describe_news(answer, Reader(NOW, "nina", ENGLISH)) == words
+    assert describe_news(answer, Reader(NOW, "nina", ENGLISH)) == words
 
 
 def test_every_action_has_a_button_label() -> None:
@@ -558,8 +558,8 @@ def test_every_action_has_a_button_label() -> None:
 
 
 def test_a_long_list_of_people_names_the_first_ones() -> None:
-    assert status.join_names(["Ana"], ENGLISH) == "Ana"
-    assert status.join_names(["Ana", "Ben", "Cleo", "Dan", "Eva"], ENGLISH) == "Ana, Ben, Cleo and 2 others"
+    assert join_names(["Ana"], ENGLISH) == "Ana"
+    assert join_names(["Ana", "Ben", "Cleo", "Dan", "Eva"], ENGLISH) == "Ana, Ben, Cleo and 2 others"
 
 
 @for_each_row(

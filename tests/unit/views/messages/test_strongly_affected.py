@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.views.messages import status
 from node.views.messages.ballots.strongly_affected import describe_affected, describe_affected_votes
+from node.views.messages.overview import describe_pending_item
 from node.views.messages.reader_context import Reader
 from node.views.pending.inbox import list_inbox_items
 from protocol.ids import format_operation_id
@@ -32,7 +32,7 @@ def mark_strongly_affected(hall: CouncilOnNode, who: Person, on: bytes, words: s
 def pending_texts(hall: CouncilOnNode, who: Person) -> list[str]:
     reader = Reader(hall.clock[0])
     return [
-        status.describe_pending_item(one, reader).words
+        describe_pending_item(one, reader).words
         for one in list_inbox_items(hall.service, hall.council, membership(hall, who))
         if one.kind == "touched"
     ]

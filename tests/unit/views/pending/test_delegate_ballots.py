@@ -7,7 +7,8 @@ from typing import Any
 
 import pytest
 
-from node.views.messages import status
+from node.views.messages.ballots.ballot_status import describe_ballot_status
+from node.views.messages.overview import describe_pending_item
 from node.views.messages.reader_context import Reader
 from node.views.pending.inbox import list_votes_to_cast
 from node.views.queries.ballots.ballots import build_ballot_answer
@@ -32,13 +33,10 @@ def describe_vote(path: Path, sitting: FederationBallot, **more: Any) -> tuple[l
         council = service.councils[parent.id]
         reader = Reader(sitting.parent.clock, format_operation_id(sitting.seat))
         pending = [
-            status.describe_pending_item(one, reader).words
-            for one in list_votes_to_cast(service, council, sitting.seat)
+            describe_pending_item(one, reader).words for one in list_votes_to_cast(service, council, sitting.seat)
         ]
         return pending, str(
-            status.describe_ballot_status(
-                build_ballot_answer(service, council, council.box.ballots[sitting.ballot]), reader
-            )
+            describe_ballot_status(build_ballot_answer(service, council, council.box.ballots[sitting.ballot]), reader)
         )
 
 

@@ -6,7 +6,7 @@ from node.cli.actions.discussion.proposal_output import ProposalView, show_propo
 from node.cli.actions.motions.text_assents import ChosenVersion, present_version
 from node.formats.i18n.languages import Language
 from node.views.messages.people import PeopleNames
-from node.views.messages.status import Reader
+from node.views.messages.reader_context import Reader
 from node.views.pending.inbox import list_inbox_items
 from node.views.queries.discussion.drafts import is_draft
 from node.views.queries.discussion.proposal_status import ProposalStatuses

@@ -8,8 +8,9 @@ import pytest
 from trio.to_thread import run_sync
 
 from node.formats.i18n.languages import Language
-from node.views.messages import status
+from node.views.messages.ballots.ballot_outcomes import describe_result
 from node.views.messages.federation.binding_decisions import describe_parent_result
+from node.views.messages.overview import describe_decision
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import Reader
 from node.views.queries.ballots.ballot_results import build_result_line
@@ -63,7 +64,7 @@ def list_decisions_below(
         assert decisions == [
             one for one in list_decisions(service, council, since=1, above=True) if one.above is not None
         ]
-        return decisions, [str(status.describe_decision(one, Reader(top.world.clock))) for one in decisions]
+        return decisions, [str(describe_decision(one, Reader(top.world.clock))) for one in decisions]
 
 
 @pytest.mark.slow
@@ -159,9 +160,7 @@ def test_ballot_shows_whether_its_text_came_into_force(tmp_path: Path) -> None:
             council = service.councils[top.id]
             result = build_result_line(council, PeopleNames(service, council), council.box.ballots[vote])
             assert result is not None
-            return status.describe_result(result, Language()).words, describe_parent_result(
-                "The valley", result, Language()
-            )
+            return describe_result(result, Language()).words, describe_parent_result("The valley", result, Language())
 
     above, below = describe_results()
     assert above == "This is decided here, and comes into force once enough of our communes agree."
@@ -224,7 +223,7 @@ def test_decisions_include_results_of_the_parent_councils_ballots(tmp_path: Path
         council = service.councils[top.below[0].id]
         (decision,) = (one for one in list_decisions(service, council, above=True) if one.sort == "ballot")
         assert decision.title == "Shall a bus run?"
-        assert status.describe_decision(decision, Reader(top.world.clock)).words == "The valley: Approved, 4 to 0."
+        assert describe_decision(decision, Reader(top.world.clock)).words == "The valley: Approved, 4 to 0."
         assert not [one for one in list_decisions(service, council) if one.sort == "ballot"]
 
 

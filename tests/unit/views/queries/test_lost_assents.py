@@ -5,10 +5,10 @@ A motion that had enough may then need one more: members are asked again.
 
 import pytest
 
-from node.views.messages import status
 from node.views.messages.json_data import effect_data
+from node.views.messages.motions.motion_status import describe_motion_status
 from node.views.messages.people import PeopleNames
-from node.views.messages.status import Reader
+from node.views.messages.reader_context import Reader
 from node.views.pending.inbox import list_inbox_items
 from node.views.queries import councils
 from node.views.queries.discussion.proposals import list_proposals
@@ -36,7 +36,7 @@ async def upgrade_rules(hall: CouncilOnNode) -> None:
 def motion_status(hall: CouncilOnNode, motion: bytes, who: Person) -> str:
     council = hall.council
     answer = shown(hall.service, council, PeopleNames(hall.service, council), council.motions[motion])
-    return status.describe_motion_status(
+    return describe_motion_status(
         answer, Reader(now=hall.clock[0], me=format_operation_id(membership(hall, who)))
     ).words
 

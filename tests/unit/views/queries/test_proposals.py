@@ -9,9 +9,11 @@ from node.engine.councils.council_service import CouncilService
 from node.engine.councils.visitor_view import VisitorView
 from node.engine.storage.store import Store
 from node.errors import Refused
-from node.views.messages import status
+from node.views.messages.ballots.ballot_status import describe_ballot_status
+from node.views.messages.discussion.proposal_status import describe_proposal_status
+from node.views.messages.overview import describe_news, describe_pending_item
 from node.views.messages.people import PeopleNames
-from node.views.messages.status import Reader
+from node.views.messages.reader_context import Reader
 from node.views.pending.inbox import list_inbox_items
 from node.views.queries.discussion import proposals
 from node.views.queries.members.signed_operations import build_signed_operations
@@ -42,8 +44,8 @@ def proposal_state(hall: CouncilOnNode, proposal: bytes, who: Person) -> str:
         if one.proposal == format_operation_id(proposal)
     ]
     one, listed = (
-        status.describe_proposal_status(proposal_answer(hall, proposal), reader),
-        status.describe_proposal_status(line, reader),
+        describe_proposal_status(proposal_answer(hall, proposal), reader),
+        describe_proposal_status(line, reader),
     )
     assert one == listed
     return one.name
@@ -218,7 +220,7 @@ async def test_news_since_a_members_last_visit_is_listed(hall: CouncilOnNode) ->
     ]
     assert [one.membership for one in news[2].people] == [format_operation_id(dan)]
     assert [one.kind for one in list_news(hall.service, hall.council, None, since)] == ["decided", "joined"]
-    texts = [status.describe_news(one, Reader(hall.clock[0])) for one in news]
+    texts = [describe_news(one, Reader(hall.clock[0])) for one in news]
     assert texts[0].startswith("“A bench”: Decided ")
     assert texts[0].endswith(": 2 of us agreed.")
     assert texts[1].endswith(" have replied to you about “A bench”.")
@@ -234,7 +236,7 @@ def pending_items(hall: CouncilOnNode, who: Person, seen: int = 0) -> list[tuple
     reader = Reader(hall.clock[0], format_operation_id(me))
     items = list_inbox_items(hall.service, hall.council, me, seen)
     assert [one.urgency for one in items] == sorted(one.urgency for one in items)
-    return [(one.kind, status.describe_pending_item(one, reader).words) for one in items]
+    return [(one.kind, describe_pending_item(one, reader).words) for one in items]
 
 
 async def test_open_tasks_are_listed_by_urgency(hall: CouncilOnNode) -> None:
@@ -366,7 +368,7 @@ async def test_signed_operations_are_listed_by_device(hall: CouncilOnNode) -> No
     assert lost.until is not None
     assert lost.since < new.since <= lost.until
     assert len(lost.deeds) == 1
-    ballot_status = status.describe_ballot_status(hall.shown(ballot), Reader(hall.clock[0], format_operation_id(ben)))
+    ballot_status = describe_ballot_status(hall.shown(ballot), Reader(hall.clock[0], format_operation_id(ben)))
     assert (ballot_status.name, ballot_status.can) == ("lost", ("vote-again",))
 
     # Assents from the lost device are asked for again, as long as that version of the text is open.

@@ -7,7 +7,7 @@ import pytest
 
 from node.cli.actions.ballots.ballot_output import BallotHints, show_ballot
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
-from node.views.messages.status import Reader
+from node.views.messages.reader_context import Reader
 from node.views.queries.ballots.ballots import build_ballot_answer, encode_certificate
 from node.views.queries.ineffective_operations import reason_without_effect
 from protocol.council.assembly.assembly_file import build_assembly_file

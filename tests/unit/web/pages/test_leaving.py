@@ -4,7 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from node.views.messages import status
+from node.views.messages.ballots.ballot_status import describe_vote_status
+from node.views.messages.overview import describe_news
 from node.views.messages.reader_context import Reader
 from node.views.queries.ballots.ballots import build_ballot_answer as shown_vote
 from node.views.queries.ballots.ballots import list_ballots
@@ -85,7 +86,7 @@ async def test_the_others_read_a_departed_members_farewell(hall: CouncilOnNode) 
     await hall.settle()
     (news,) = list_news(hall.service, hall.council, member(hall, ADA), since)
     assert (news.kind, news.text) == ("gone", "I move to Hamburg.")
-    assert status.describe_news(news, Reader(hall.clock[0])).endswith(" left.")
+    assert describe_news(news, Reader(hall.clock[0])).endswith(" left.")
 
 
 async def test_a_departed_members_vote_is_not_shown_as_counting(hall: CouncilOnNode) -> None:
@@ -98,7 +99,7 @@ async def test_a_departed_members_vote_is_not_shown_as_counting(hall: CouncilOnN
     result = shown_vote(hall.service, hall.council, hall.council.box.ballots[ballot])
     (ben_vote,) = [one for one in result.votes if one.voter.membership == ben]
     assert ben_vote.cast is not None
-    assert (ben_vote.cast.lost, status.describe_vote_status(ben_vote.cast, ben_vote.last, Reader(0).language)) == (
+    assert (ben_vote.cast.lost, describe_vote_status(ben_vote.cast, ben_vote.last, Reader(0).language)) == (
         True,
         "has left, does not count",
     )

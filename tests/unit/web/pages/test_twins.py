@@ -7,8 +7,8 @@ import pytest
 from node.engine.home.keystore import NodeKeys
 from node.views.messages.json_data import is_same_effect
 from node.views.messages.motions.effect_wording import word_effect
+from node.views.messages.motions.motion_status import SHARES_NOTE
 from node.views.messages.people import PeopleNames
-from node.views.messages.status import SHARES_NOTE
 from node.views.pending.registry import list_pending_items
 from node.views.queries.federation.instructions import list_proposed_instructions
 from node.views.queries.motions.assent_operations import build_assent_plan
