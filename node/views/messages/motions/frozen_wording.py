@@ -149,23 +149,50 @@ def _map_values(
         title = title_of(service, council, council.box.ballots[id]) if id in council.box.ballots else None
         return "a vote" if title is None else f"the vote '{collapse_spaces(title)}'"
 
+    def list_shares() -> str:
+        return language.format_list([f"{names.person(who).name} {number:,}" for who, number in effect["shares"]])
+
+    def describe_needed() -> str:
+        if spare:
+            return f"of which {count - spare} must be on and reach each other"
+        return "which all have to be on"
+
+    def describe_rescue() -> str:
+        if "by" not in effect:
+            return ""
+        previous = "one" if count == 1 else "ones"
+        return f"; the members signed this without the previous {previous}"
+
+    def name_version() -> str:
+        version = describe_version(service, council, effect["version"])
+        return f"{version} about '{matter}'" if effect.get("matter") else version
+
+    def name_people() -> str:
+        if "members" in effect:
+            return format_member_names(names, effect["members"])
+        return "the person who is chosen"
+
+    def name_commune() -> str:
+        return names.applicant_council(effect.get("seat") or effect["application"]) or "an unknown council"
+
     language = names.language
     matter = format_one_line(effect.get("matter", ""))
     count = len(effect.get("tellers", ()))
-    spare = 0 if (profile := TELLER_PROFILES.get(effect.get("profile", ""))) is None else profile.n - profile.q
+    profile = TELLER_PROFILES.get(effect.get("profile", ""))
+    spare = 0 if profile is None else profile.n - profile.q
     return {
         "applicant": lambda: name_applicant(effect["request"]),
         "member": lambda: names.person(effect["membership"]).name,
         "key": lambda: short_key(format_did_key(effect["person"])),
-        "shares": lambda: language.format_list([f"{names.person(who).name} {number:,}" for who, number in effect["shares"]]),
+        "shares": list_shares,
         "computers": lambda: language.format_list([names.computer(one["node"]) for one in effect["tellers"]]),
-        "needed": lambda: f"of which {count - spare} must be on and reach each other" if spare else "which all have to be on",
-        "rescue": lambda: f"; the members signed this without the previous one{'s' * (count != 1)}" * ("by" in effect),
-        "version": lambda: describe_version(service, council, effect["version"]) + (f" about '{matter}'" if effect.get("matter") else ""),
+        "needed": describe_needed,
+        "rescue": describe_rescue,
+        "version": name_version,
         "attachment": lambda: effect["attachment"],
         "author": lambda: names.person(council.membership_of(effect["operation"])).name,
         "office": lambda: collapse_spaces(effect["office"]),
-        "people": lambda: format_member_names(names, effect["members"]) if "members" in effect else "the person who is chosen",
+        "people": name_people,
         "committee": lambda: collapse_spaces(effect["committee"]),
         "remit": lambda: format_one_line(effect.get("remit", "")),
         "new_remit": lambda: f", to decide on: {format_one_line(effect['remit'])}" if "remit" in effect else "",
@@ -175,12 +202,12 @@ def _map_values(
         "term": lambda: format_term(effect["since"], effect["until"], language),
         "person": lambda: names.key_holder(effect["person"]),
         "matter": lambda: matter,
-        "commune": lambda: names.applicant_council(effect.get("seat") or effect["application"]) or "an unknown council",
+        "commune": name_commune,
         "code": lambda: format_epoch_code(effect["epoch"]),
         "subject": lambda: describe_subject(service, service.councils.get(effect["parent"]), effect["subject"]),
         "question": lambda: describe_question(council, effect["subject"], effect["question"]),
         "text": lambda: format_statement(effect["text"]),
-    }  # fmt: skip
+    }
 
 
 def _find_instruction(service: CouncilSource, effect: Mapping[str, Any], title_of: TitleOf) -> tuple[str, str] | None:
