@@ -125,14 +125,42 @@ def _list_debts(snapshot: CouncilSnapshot) -> Iterator[Debt]:
             )
 
 
-FEATURE: Final = hooks.pending_items.provide(Feature(
-    list_items=_list_pending_items,
-    list_debts=_list_debts,
-    item_kinds={
-        "hours": ItemKind(6, gettext_noop("%(name)s recorded help that you received. Is this correct?"), ("tell",), "hours", "moot hours list"),
-        "ours": ItemKind(7, gettext_noop("Hours worked for all of us are waiting for someone to confirm them."), ("look",), "hours/all", "moot hours list"),
-        "unsaid": ItemKind(6, gettext_noop("Someone left before confirming the hours you recorded. Undo the entry."), ("look",), "hours/all", "moot hours list"),
-        "carry": ItemKind(6, gettext_noop("Some hours with other communes are missing from our records, or from those of %(words)s."), ("look",), "hours/others", "moot hours others"),
-    },
-    undo_operations={"book.entry": "book.sign", "book.sign": "book.entry"},
-))  # fmt: skip
+FEATURE: Final = hooks.pending_items.provide(
+    Feature(
+        list_items=_list_pending_items,
+        list_debts=_list_debts,
+        item_kinds={
+            "hours": ItemKind(
+                6,
+                gettext_noop("%(name)s recorded help that you received. Is this correct?"),
+                ("tell",),
+                "hours",
+                "moot hours list",
+            ),
+            "ours": ItemKind(
+                7,
+                gettext_noop("Hours worked for all of us are waiting for someone to confirm them."),
+                ("look",),
+                "hours/all",
+                "moot hours list",
+            ),
+            "unsaid": ItemKind(
+                6,
+                gettext_noop("Someone left before confirming the hours you recorded. Undo the entry."),
+                ("look",),
+                "hours/all",
+                "moot hours list",
+            ),
+            "carry": ItemKind(
+                6,
+                gettext_noop(
+                    "Some hours with other communes are missing from our records, or from those of %(words)s."
+                ),
+                ("look",),
+                "hours/others",
+                "moot hours others",
+            ),
+        },
+        undo_operations={"book.entry": "book.sign", "book.sign": "book.entry"},
+    )
+)

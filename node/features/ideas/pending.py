@@ -50,10 +50,24 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         )
 
 
-FEATURE: Final = hooks.pending_items.provide(Feature(
-    list_items=_list_pending_items,
-    item_kinds={
-        "ideas": ItemKind(6, gettext_noop("%(name)s asks for everyone’s ideas: %(words)s"), ("look",), "ideas/{id}", "moot ideas show {id}", is_question=True),
-    },
-    undo_operations={"topic.ask": "topic.end", "topic.idea": "talk.erase", "topic.mark": "topic.mark", "topic.end": ""},
-))  # fmt: skip
+FEATURE: Final = hooks.pending_items.provide(
+    Feature(
+        list_items=_list_pending_items,
+        item_kinds={
+            "ideas": ItemKind(
+                6,
+                gettext_noop("%(name)s asks for everyone’s ideas: %(words)s"),
+                ("look",),
+                "ideas/{id}",
+                "moot ideas show {id}",
+                is_question=True,
+            )
+        },
+        undo_operations={
+            "topic.ask": "topic.end",
+            "topic.idea": "talk.erase",
+            "topic.mark": "topic.mark",
+            "topic.end": "",
+        },
+    )
+)

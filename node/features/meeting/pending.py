@@ -193,16 +193,54 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
             )
 
 
-FEATURE: Final = hooks.pending_items.provide(Feature(
-    list_items=_list_pending_items,
-    list_responsibilities=_list_responsibilities,
-    item_kinds={
-        "meeting": ItemKind(1, gettext_noop("Join us in the room, or follow from where you are."), ("look",), "meet/{id}", "moot meeting show {id}", section="day"),
-        "today": ItemKind(6, gettext_noop("We meet today: %(words)s."), ("look",), "meet/{id}", "moot meeting show {id}", section="day"),
-        "called": ItemKind(6, gettext_noop("%(name)s has called a meeting: %(words)s."), ("look",), "meet/{id}", "moot meeting answer {how}", is_question=True),
-        "meeting-moved": ItemKind(6, _MOVED_TEXT, ("look",), "meet/{id}", "moot meeting show {id}"),
-        "unheld": ItemKind(7, gettext_noop("Did we meet? %(words)s."), ("look",), "meet/{id}", "moot meeting show {id}"),
-        "uncalled": ItemKind(6, gettext_noop("This meeting is cancelled: %(words)s."), ("look",), "meet/{id}", "moot meeting show {id}"),
-    },
-    undo_operations={"meet.call": "meet.call", "meet.say": "meet.say", "meet.point": "talk.erase", "meet.note": "meet.note", "meet.hold": "", "meet.attest": "meet.attest"},
-))  # fmt: skip
+FEATURE: Final = hooks.pending_items.provide(
+    Feature(
+        list_items=_list_pending_items,
+        list_responsibilities=_list_responsibilities,
+        item_kinds={
+            "meeting": ItemKind(
+                1,
+                gettext_noop("Join us in the room, or follow from where you are."),
+                ("look",),
+                "meet/{id}",
+                "moot meeting show {id}",
+                section="day",
+            ),
+            "today": ItemKind(
+                6,
+                gettext_noop("We meet today: %(words)s."),
+                ("look",),
+                "meet/{id}",
+                "moot meeting show {id}",
+                section="day",
+            ),
+            "called": ItemKind(
+                6,
+                gettext_noop("%(name)s has called a meeting: %(words)s."),
+                ("look",),
+                "meet/{id}",
+                "moot meeting answer {how}",
+                is_question=True,
+            ),
+            "meeting-moved": ItemKind(6, _MOVED_TEXT, ("look",), "meet/{id}", "moot meeting show {id}"),
+            "unheld": ItemKind(
+                7, gettext_noop("Did we meet? %(words)s."), ("look",), "meet/{id}", "moot meeting show {id}"
+            ),
+            "uncalled": ItemKind(
+                6,
+                gettext_noop("This meeting is cancelled: %(words)s."),
+                ("look",),
+                "meet/{id}",
+                "moot meeting show {id}",
+            ),
+        },
+        undo_operations={
+            "meet.call": "meet.call",
+            "meet.say": "meet.say",
+            "meet.point": "talk.erase",
+            "meet.note": "meet.note",
+            "meet.hold": "",
+            "meet.attest": "meet.attest",
+        },
+    )
+)

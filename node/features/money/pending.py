@@ -85,12 +85,26 @@ def _list_debts(snapshot: CouncilSnapshot) -> Iterator[Debt]:
         yield Debt(debtor, creditor, unit, amount, partial(snapshot.names.language.money, amount, unit), "money")
 
 
-FEATURE: Final = hooks.pending_items.provide(Feature(
-    list_items=_list_pending_items,
-    list_debts=_list_debts,
-    item_kinds={
-        "money": ItemKind(6, gettext_noop("%(name)s recorded your share of a cost. Is this correct?"), ("tell",), "money", "moot money list"),
-        "gone": ItemKind(6, gettext_noop("Someone left before confirming what you recorded. Undo it, or split the cost again."), ("look",), "money", "moot money list"),
-    },
-    undo_operations={"book.bill": "book.sign", "book.entry": "book.sign", "book.sign": "book.entry"},
-))  # fmt: skip
+FEATURE: Final = hooks.pending_items.provide(
+    Feature(
+        list_items=_list_pending_items,
+        list_debts=_list_debts,
+        item_kinds={
+            "money": ItemKind(
+                6,
+                gettext_noop("%(name)s recorded your share of a cost. Is this correct?"),
+                ("tell",),
+                "money",
+                "moot money list",
+            ),
+            "gone": ItemKind(
+                6,
+                gettext_noop("Someone left before confirming what you recorded. Undo it, or split the cost again."),
+                ("look",),
+                "money",
+                "moot money list",
+            ),
+        },
+        undo_operations={"book.bill": "book.sign", "book.entry": "book.sign", "book.sign": "book.entry"},
+    )
+)

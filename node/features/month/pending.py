@@ -22,10 +22,18 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         yield PendingItem(format_operation_id(ballot.id), (request,), title, can={"rota.list": snapshot.members})
 
 
-FEATURE: Final = hooks.pending_items.provide(Feature(
-    list_items=_list_pending_items,
-    item_kinds={
-        "list": ItemKind(6, gettext_noop("We know how many hours each of us can give. One press creates the rota."), ("look",), "month", "moot month propose"),
-    },
-    undo_operations={"rota.list": "proposal.withdraw"},
-))  # fmt: skip
+FEATURE: Final = hooks.pending_items.provide(
+    Feature(
+        list_items=_list_pending_items,
+        item_kinds={
+            "list": ItemKind(
+                6,
+                gettext_noop("We know how many hours each of us can give. One press creates the rota."),
+                ("look",),
+                "month",
+                "moot month propose",
+            )
+        },
+        undo_operations={"rota.list": "proposal.withdraw"},
+    )
+)

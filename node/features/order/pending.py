@@ -125,15 +125,49 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
                 )
 
 
-FEATURE: Final = hooks.pending_items.provide(Feature(
-    list_items=_list_pending_items,
-    list_responsibilities=_list_responsibilities,
-    item_kinds={
-        "order": ItemKind(6, gettext_noop("Time is up. Place the order now, or keep it open for longer."), ("look",), "orders/{id}", "moot order sent {id}"),
-        "offered": ItemKind(6, gettext_noop("%(name)s is ordering this. You can join %(until)s."), ("look",), "orders/{id}", "moot order show {id}"),
-        "bill": ItemKind(6, gettext_noop("You have placed this order. Record who pays what."), ("look",), "orders/{id}", "moot order bill {id}"),
-        "unordered": ItemKind(6, gettext_noop("%(name)s has left, and no one else can place this order. If you still want it, open a new one."), ("look",), "orders?like={id}#offer", "moot order show {id}"),
-        "missed": ItemKind(6, TOO_LATE, ("look",), "orders/{id}", "moot order show {id}"),
-    },
-    undo_operations={"order.open": "order.sent", "order.say": "order.say", "order.sent": "", "order.longer": "", "book.bill": "book.sign"},
-))  # fmt: skip
+FEATURE: Final = hooks.pending_items.provide(
+    Feature(
+        list_items=_list_pending_items,
+        list_responsibilities=_list_responsibilities,
+        item_kinds={
+            "order": ItemKind(
+                6,
+                gettext_noop("Time is up. Place the order now, or keep it open for longer."),
+                ("look",),
+                "orders/{id}",
+                "moot order sent {id}",
+            ),
+            "offered": ItemKind(
+                6,
+                gettext_noop("%(name)s is ordering this. You can join %(until)s."),
+                ("look",),
+                "orders/{id}",
+                "moot order show {id}",
+            ),
+            "bill": ItemKind(
+                6,
+                gettext_noop("You have placed this order. Record who pays what."),
+                ("look",),
+                "orders/{id}",
+                "moot order bill {id}",
+            ),
+            "unordered": ItemKind(
+                6,
+                gettext_noop(
+                    "%(name)s has left, and no one else can place this order. If you still want it, open a new one."
+                ),
+                ("look",),
+                "orders?like={id}#offer",
+                "moot order show {id}",
+            ),
+            "missed": ItemKind(6, TOO_LATE, ("look",), "orders/{id}", "moot order show {id}"),
+        },
+        undo_operations={
+            "order.open": "order.sent",
+            "order.say": "order.say",
+            "order.sent": "",
+            "order.longer": "",
+            "book.bill": "book.sign",
+        },
+    )
+)

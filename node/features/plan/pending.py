@@ -93,14 +93,36 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
                 yield Responsibility(member, waits, page, title)
 
 
-FEATURE: Final = hooks.pending_items.provide(Feature(
-    list_items=_list_items,
-    list_responsibilities=_list_responsibilities,
-    item_kinds={
-        "plan": ItemKind(6, gettext_noop("What do you need, and what can you provide?"), ("look",), "plans/{id}", "moot hall"),
-        "plan-pass": ItemKind(5, gettext_noop("%(words)s is making a plan. Ask our members for their figures."), ("look",), "plans/{id}", "moot hall"),
-        "plan-send": ItemKind(6, gettext_noop("%(words)s does not have our latest totals. Send them."), ("look",), "plans/{id}", "moot hall"),
-        "plan-propose": ItemKind(6, gettext_noop("The figures are in. Do you want to propose this plan?"), ("look",), "plans/{id}", "moot hall"),
-    },
-    undo_operations={"plan.open": "plan.end", "plan.say": "plan.say", "plan.again": "", "plan.pass": ""},
-))  # fmt: skip
+FEATURE: Final = hooks.pending_items.provide(
+    Feature(
+        list_items=_list_items,
+        list_responsibilities=_list_responsibilities,
+        item_kinds={
+            "plan": ItemKind(
+                6, gettext_noop("What do you need, and what can you provide?"), ("look",), "plans/{id}", "moot hall"
+            ),
+            "plan-pass": ItemKind(
+                5,
+                gettext_noop("%(words)s is making a plan. Ask our members for their figures."),
+                ("look",),
+                "plans/{id}",
+                "moot hall",
+            ),
+            "plan-send": ItemKind(
+                6,
+                gettext_noop("%(words)s does not have our latest totals. Send them."),
+                ("look",),
+                "plans/{id}",
+                "moot hall",
+            ),
+            "plan-propose": ItemKind(
+                6,
+                gettext_noop("The figures are in. Do you want to propose this plan?"),
+                ("look",),
+                "plans/{id}",
+                "moot hall",
+            ),
+        },
+        undo_operations={"plan.open": "plan.end", "plan.say": "plan.say", "plan.again": "", "plan.pass": ""},
+    )
+)

@@ -33,10 +33,19 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         )
 
 
-FEATURE: Final = hooks.pending_items.provide(Feature(
-    list_items=_list_pending_items,
-    item_kinds={
-        "quick": ItemKind(6, gettext_noop("%(name)s has a question, open %(until)s."), ("look",), "quick/{id}", "moot hall", is_question=True),
-    },
-    undo_operations={"quick.ask": "quick.end", "quick.say": "quick.say", "quick.end": ""},
-))  # fmt: skip
+FEATURE: Final = hooks.pending_items.provide(
+    Feature(
+        list_items=_list_pending_items,
+        item_kinds={
+            "quick": ItemKind(
+                6,
+                gettext_noop("%(name)s has a question, open %(until)s."),
+                ("look",),
+                "quick/{id}",
+                "moot hall",
+                is_question=True,
+            )
+        },
+        undo_operations={"quick.ask": "quick.end", "quick.say": "quick.say", "quick.end": ""},
+    )
+)

@@ -188,16 +188,52 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
             )
 
 
-FEATURE: Final = hooks.pending_items.provide(Feature(
-    list_items=_list_pending_items,
-    list_responsibilities=_list_responsibilities,
-    item_kinds={
-        "relist": ItemKind(6, gettext_noop("This rota has shifts for someone who has left: %(words)s. Make a new one."), ("look",), "rota/next", "moot rota propose", shown_on_page=True),
-        "shift": ItemKind(6, gettext_noop("Your shift today: %(words)s."), ("look",), "rota", "moot rota list", section="day"),
-        "swap": ItemKind(6, gettext_noop("%(name)s is looking for someone to take over: %(words)s."), ("look",), "rota", "moot rota list"),
-        "free": ItemKind(6, gettext_noop("No one is down for this yet: %(words)s. Can you do it?"), ("look",), "rota", "moot rota list"),
-        "taken": ItemKind(6, gettext_noop("%(name)s is taking over from you: %(words)s."), ("look",), "rota", "moot rota list"),
-        "late": ItemKind(6, gettext_noop("You wanted to take this on, but %(name)s was first: %(words)s."), ("look",), "rota", "moot rota list"),
-    },
-    undo_operations={"rota.list": "proposal.withdraw", "rota.swap": "rota.take", "rota.take": "rota.swap", "rota.task": "rota.task"},
-))  # fmt: skip
+FEATURE: Final = hooks.pending_items.provide(
+    Feature(
+        list_items=_list_pending_items,
+        list_responsibilities=_list_responsibilities,
+        item_kinds={
+            "relist": ItemKind(
+                6,
+                gettext_noop("This rota has shifts for someone who has left: %(words)s. Make a new one."),
+                ("look",),
+                "rota/next",
+                "moot rota propose",
+                shown_on_page=True,
+            ),
+            "shift": ItemKind(
+                6, gettext_noop("Your shift today: %(words)s."), ("look",), "rota", "moot rota list", section="day"
+            ),
+            "swap": ItemKind(
+                6,
+                gettext_noop("%(name)s is looking for someone to take over: %(words)s."),
+                ("look",),
+                "rota",
+                "moot rota list",
+            ),
+            "free": ItemKind(
+                6,
+                gettext_noop("No one is down for this yet: %(words)s. Can you do it?"),
+                ("look",),
+                "rota",
+                "moot rota list",
+            ),
+            "taken": ItemKind(
+                6, gettext_noop("%(name)s is taking over from you: %(words)s."), ("look",), "rota", "moot rota list"
+            ),
+            "late": ItemKind(
+                6,
+                gettext_noop("You wanted to take this on, but %(name)s was first: %(words)s."),
+                ("look",),
+                "rota",
+                "moot rota list",
+            ),
+        },
+        undo_operations={
+            "rota.list": "proposal.withdraw",
+            "rota.swap": "rota.take",
+            "rota.take": "rota.swap",
+            "rota.task": "rota.task",
+        },
+    )
+)

@@ -39,9 +39,17 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         yield PendingItem(it.proposal, tuple(requests), title=it.title, can=can, is_optional=True)
 
 
-FEATURE: Final = hooks.pending_items.provide(Feature(
-    list_items=_list_pending_items,
-    item_kinds={
-        "assess": ItemKind(6, gettext_noop("Has this service kept its promises? You are one of its assessors."), ("look",), "p/{id}", "moot show {id}"),
-    },
-))  # fmt: skip
+FEATURE: Final = hooks.pending_items.provide(
+    Feature(
+        list_items=_list_pending_items,
+        item_kinds={
+            "assess": ItemKind(
+                6,
+                gettext_noop("Has this service kept its promises? You are one of its assessors."),
+                ("look",),
+                "p/{id}",
+                "moot show {id}",
+            )
+        },
+    )
+)

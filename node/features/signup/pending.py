@@ -68,15 +68,41 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
                 )
 
 
-FEATURE: Final = hooks.pending_items.provide(Feature(
-    list_items=_list_pending_items,
-    list_responsibilities=_list_responsibilities,
-    item_kinds={
-        "signup": ItemKind(6, gettext_noop("%(name)s offers places for %(words)s."), ("look",), _PAGE, "moot hall"),
-        "signup-place": ItemKind(5, gettext_noop("You have moved up, and now have a place for %(words)s."), ("look",), _PAGE, "moot hall"),
-        "signup-wait": ItemKind(5, gettext_noop("There are not enough places, so you are on the waiting list for %(words)s."), ("look",), _PAGE, "moot hall"),
-        "signup-late": ItemKind(5, gettext_noop("Your sign-up arrived too late, so you have no place for %(words)s."), ("look",), _PAGE, "moot hall"),
-        "signup-cancelled": ItemKind(5, gettext_noop("%(name)s has cancelled this. It was planned for %(words)s."), ("look",), _PAGE, "moot hall"),
-    },
-    undo_operations={"signup.offer": "signup.change", "signup.answer": "signup.answer", "signup.change": "signup.change"},
-))  # fmt: skip
+FEATURE: Final = hooks.pending_items.provide(
+    Feature(
+        list_items=_list_pending_items,
+        list_responsibilities=_list_responsibilities,
+        item_kinds={
+            "signup": ItemKind(6, gettext_noop("%(name)s offers places for %(words)s."), ("look",), _PAGE, "moot hall"),
+            "signup-place": ItemKind(
+                5, gettext_noop("You have moved up, and now have a place for %(words)s."), ("look",), _PAGE, "moot hall"
+            ),
+            "signup-wait": ItemKind(
+                5,
+                gettext_noop("There are not enough places, so you are on the waiting list for %(words)s."),
+                ("look",),
+                _PAGE,
+                "moot hall",
+            ),
+            "signup-late": ItemKind(
+                5,
+                gettext_noop("Your sign-up arrived too late, so you have no place for %(words)s."),
+                ("look",),
+                _PAGE,
+                "moot hall",
+            ),
+            "signup-cancelled": ItemKind(
+                5,
+                gettext_noop("%(name)s has cancelled this. It was planned for %(words)s."),
+                ("look",),
+                _PAGE,
+                "moot hall",
+            ),
+        },
+        undo_operations={
+            "signup.offer": "signup.change",
+            "signup.answer": "signup.answer",
+            "signup.change": "signup.change",
+        },
+    )
+)

@@ -126,15 +126,39 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
             yield Responsibility(member, gettext_noop("You are our only treasurer."), f"tasks?task={TREASURER}")
 
 
-FEATURE: Final = hooks.pending_items.provide(Feature(
-    list_items=_list_pending_items,
-    list_responsibilities=_list_responsibilities,
-    list_debts=_list_debts,
-    item_kinds={
-        "till": ItemKind(6, gettext_noop("%(name)s recorded something in the common fund. Is this correct?"), ("tell",), "till", "moot till list"),
-        "contribution": ItemKind(6, FUND_DEBT, ("look",), _PAY_IN, "moot till put AMOUNT"),
-        "untold": ItemKind(6, gettext_noop("Someone left before confirming what you recorded. Undo it, or ask a treasurer to confirm it."), ("look",), "till", "moot till list"),
-        "keeper": ItemKind(6, gettext_noop("%(name)s bought something for us, and there is no other treasurer to confirm it. Who could take this on?"), ("look",), "till", "moot till list"),
-    },
-    undo_operations={"book.entry": "book.sign", "book.sign": "book.entry"},
-))  # fmt: skip
+FEATURE: Final = hooks.pending_items.provide(
+    Feature(
+        list_items=_list_pending_items,
+        list_responsibilities=_list_responsibilities,
+        list_debts=_list_debts,
+        item_kinds={
+            "till": ItemKind(
+                6,
+                gettext_noop("%(name)s recorded something in the common fund. Is this correct?"),
+                ("tell",),
+                "till",
+                "moot till list",
+            ),
+            "contribution": ItemKind(6, FUND_DEBT, ("look",), _PAY_IN, "moot till put AMOUNT"),
+            "untold": ItemKind(
+                6,
+                gettext_noop(
+                    "Someone left before confirming what you recorded. Undo it, or ask a treasurer to confirm it."
+                ),
+                ("look",),
+                "till",
+                "moot till list",
+            ),
+            "keeper": ItemKind(
+                6,
+                gettext_noop(
+                    "%(name)s bought something for us, and there is no other treasurer to confirm it. Who could take this on?"
+                ),
+                ("look",),
+                "till",
+                "moot till list",
+            ),
+        },
+        undo_operations={"book.entry": "book.sign", "book.sign": "book.entry"},
+    )
+)

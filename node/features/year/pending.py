@@ -83,13 +83,27 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
         )
 
 
-FEATURE: Final = hooks.pending_items.provide(Feature(
-    list_items=_list_pending_items,
-    list_responsibilities=_list_responsibilities,
-    item_kinds={
-        "twice": ItemKind(6, DUPLICATES_WARNING, ("look",), "year", "moot year undo --twice"),
-        "promised": ItemKind(6, gettext_noop("We know what each of us will give. Ask for it once or every month."), ("look",), "year#promised", "moot year ask {id}"),
-        "due": ItemKind(6, gettext_noop("A new month has begun. One press asks each household for its contribution."), ("look",), "year#due", "moot year due"),
-    },
-    undo_operations={"book.entry": "book.entry"},
-))  # fmt: skip
+FEATURE: Final = hooks.pending_items.provide(
+    Feature(
+        list_items=_list_pending_items,
+        list_responsibilities=_list_responsibilities,
+        item_kinds={
+            "twice": ItemKind(6, DUPLICATES_WARNING, ("look",), "year", "moot year undo --twice"),
+            "promised": ItemKind(
+                6,
+                gettext_noop("We know what each of us will give. Ask for it once or every month."),
+                ("look",),
+                "year#promised",
+                "moot year ask {id}",
+            ),
+            "due": ItemKind(
+                6,
+                gettext_noop("A new month has begun. One press asks each household for its contribution."),
+                ("look",),
+                "year#due",
+                "moot year due",
+            ),
+        },
+        undo_operations={"book.entry": "book.entry"},
+    )
+)

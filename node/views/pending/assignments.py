@@ -103,9 +103,27 @@ FEATURE: Final = Feature(
     list_items=_list_items,
     list_responsibilities=_list_responsibilities,
     item_kinds={
-        "deed": ItemKind(6, gettext_noop("You took this on, and it is due. How is it going?"), ("tell",), "", "moot deed {id} --stands done | going | stuck"),
-        "again": ItemKind(6, gettext_noop("We wanted to look at this again. Is it still right?"), ("say", "propose-else"), "", "moot show {id}"),
-        "folded": ItemKind(7, gettext_noop("%(name)s asks for their hidden comment to be shown again. Should it be?"), ("show", "keep-folded"), "w/{id}", "moot hide {id} --show"),
+        "deed": ItemKind(
+            6,
+            gettext_noop("You took this on, and it is due. How is it going?"),
+            ("tell",),
+            "",
+            "moot deed {id} --stands done | going | stuck",
+        ),
+        "again": ItemKind(
+            6,
+            gettext_noop("We wanted to look at this again. Is it still right?"),
+            ("say", "propose-else"),
+            "",
+            "moot show {id}",
+        ),
+        "folded": ItemKind(
+            7,
+            gettext_noop("%(name)s asks for their hidden comment to be shown again. Should it be?"),
+            ("show", "keep-folded"),
+            "w/{id}",
+            "moot hide {id} --show",
+        ),
     },
     undo_operations={"talk.deed": "talk.deed", "talk.hide": "talk.hide"},
-)  # fmt: skip
+)

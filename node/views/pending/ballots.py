@@ -317,12 +317,49 @@ FEATURE: Final = Feature(
     list_items=_list_items,
     list_notes=list_vote_notes,
     item_kinds={
-        "vote": ItemKind(5, gettext_noop("You can vote %(until)s."), ("vote",), "b/{id}", "moot ballot cast {id} {how}", vote=True),
-        "vote-again": ItemKind(3, gettext_noop("%(words)s You can vote again %(until)s."), ("vote-again",), "b/{id}", "moot ballot cast {id} {how}", vote=True),
-        "proxy-vote": ItemKind(2, gettext_noop("You have not voted on behalf of %(words)s yet. You can do that on the assembly’s page %(until)s."), ("look",), "b/{id}", "moot hall", vote=True),
-        "touched": ItemKind(3, gettext_noop("Since you voted, %(name)s has said that this strongly affects them."), ("look-again", "vote-stands"), "b/{id}", "moot ballot show {id}", vote=True),
-        "unopenable": ItemKind(3, gettext_noop("This secret vote cannot be counted, because its keys are lost. We have to vote again."), ("look",), "b/{id}", "moot ballot show {id}"),
-        "unopened": ItemKind(3, gettext_noop("This vote was not opened. Ask again, with more time."), ("vote-later",), "b/{id}", "moot ballot show {id}"),
+        "vote": ItemKind(
+            5, gettext_noop("You can vote %(until)s."), ("vote",), "b/{id}", "moot ballot cast {id} {how}", vote=True
+        ),
+        "vote-again": ItemKind(
+            3,
+            gettext_noop("%(words)s You can vote again %(until)s."),
+            ("vote-again",),
+            "b/{id}",
+            "moot ballot cast {id} {how}",
+            vote=True,
+        ),
+        "proxy-vote": ItemKind(
+            2,
+            gettext_noop(
+                "You have not voted on behalf of %(words)s yet. You can do that on the assembly’s page %(until)s."
+            ),
+            ("look",),
+            "b/{id}",
+            "moot hall",
+            vote=True,
+        ),
+        "touched": ItemKind(
+            3,
+            gettext_noop("Since you voted, %(name)s has said that this strongly affects them."),
+            ("look-again", "vote-stands"),
+            "b/{id}",
+            "moot ballot show {id}",
+            vote=True,
+        ),
+        "unopenable": ItemKind(
+            3,
+            gettext_noop("This secret vote cannot be counted, because its keys are lost. We have to vote again."),
+            ("look",),
+            "b/{id}",
+            "moot ballot show {id}",
+        ),
+        "unopened": ItemKind(
+            3,
+            gettext_noop("This vote was not opened. Ask again, with more time."),
+            ("vote-later",),
+            "b/{id}",
+            "moot ballot show {id}",
+        ),
     },
     undo_operations={"ballot.open": "ballot.withdraw", "ballot.cast": "ballot.cast"},
-)  # fmt: skip
+)

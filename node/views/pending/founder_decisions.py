@@ -64,6 +64,12 @@ def _find_first_signature(parent: Council, seat: bytes) -> int | None:
 FEATURE: Final = Feature(
     list_items=_list_items,
     item_kinds={
-        "founder": ItemKind(7, gettext_noop("Decided there: %(words)s. If we do not accept that, we can leave."), ("look",), "founder/{id}", "moot federation leave {id}"),
+        "founder": ItemKind(
+            7,
+            gettext_noop("Decided there: %(words)s. If we do not accept that, we can leave."),
+            ("look",),
+            "founder/{id}",
+            "moot federation leave {id}",
+        )
     },
-)  # fmt: skip
+)

@@ -73,8 +73,16 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 FEATURE: Final = Feature(
     list_items=_list_items,
     item_kinds={
-        "join": ItemKind(5, gettext_noop("%(name)s wants to join. Do you agree?"), ("agree",), "m/{id}", "moot admit {id}"),
-        "seat": ItemKind(5, gettext_noop("%(words)s would like to decide with us. Do you agree?"), ("agree",), "communes", "moot seat grant {id}"),
+        "join": ItemKind(
+            5, gettext_noop("%(name)s wants to join. Do you agree?"), ("agree",), "m/{id}", "moot admit {id}"
+        ),
+        "seat": ItemKind(
+            5,
+            gettext_noop("%(words)s would like to decide with us. Do you agree?"),
+            ("agree",),
+            "communes",
+            "moot seat grant {id}",
+        ),
     },
     undo_operations={"motion.assent": "motion.withdraw"},
-)  # fmt: skip
+)

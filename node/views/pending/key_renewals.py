@@ -54,7 +54,21 @@ FEATURE: Final = Feature(
     list_items=_list_items,
     item_kinds={
         "phone": ItemKind(1, _NEW_PHONE, ("look",), "#today", "moot hall"),
-        "renewed": ItemKind(1, gettext_noop("%(name)s has lost their phone and recovery words, and has new ones."), ("look",), "#today", "moot hall"),
-        "orphaned-node": ItemKind(1, gettext_noop("A computer that you added with an old key can still read everything here. Remove it if it is lost."), ("look",), "me#copies", "moot device list"),
+        "renewed": ItemKind(
+            1,
+            gettext_noop("%(name)s has lost their phone and recovery words, and has new ones."),
+            ("look",),
+            "#today",
+            "moot hall",
+        ),
+        "orphaned-node": ItemKind(
+            1,
+            gettext_noop(
+                "A computer that you added with an old key can still read everything here. Remove it if it is lost."
+            ),
+            ("look",),
+            "me#copies",
+            "moot device list",
+        ),
     },
-)  # fmt: skip
+)

@@ -237,10 +237,32 @@ FEATURE: Final = Feature(
     list_items=_list_items,
     list_responsibilities=_list_responsibilities,
     item_kinds={
-        "mine": ItemKind(1, gettext_noop("This is about you, so you are not asked to agree: %(words)s. If it is not right, tell the others at once."), ("say",), "m/{id}", "moot comment {id}"),
-        "returned": ItemKind(1, gettext_noop("%(name)s is still here. Do you withdraw your agreement to take them off the list?"), ("take-back",), "m/{id}", "moot assent {id} --withdraw"),
-        "keys": ItemKind(1, gettext_noop("%(name)s has new recovery words. Do you know about this?"), ("agree",), "m/{id}", "moot assent {id}"),
-        "motion": ItemKind(5, gettext_noop("%(name)s asks us to agree: %(words)s."), ("agree",), "m/{id}", "moot assent {id}"),
+        "mine": ItemKind(
+            1,
+            gettext_noop(
+                "This is about you, so you are not asked to agree: %(words)s. If it is not right, tell the others at once."
+            ),
+            ("say",),
+            "m/{id}",
+            "moot comment {id}",
+        ),
+        "returned": ItemKind(
+            1,
+            gettext_noop("%(name)s is still here. Do you withdraw your agreement to take them off the list?"),
+            ("take-back",),
+            "m/{id}",
+            "moot assent {id} --withdraw",
+        ),
+        "keys": ItemKind(
+            1,
+            gettext_noop("%(name)s has new recovery words. Do you know about this?"),
+            ("agree",),
+            "m/{id}",
+            "moot assent {id}",
+        ),
+        "motion": ItemKind(
+            5, gettext_noop("%(name)s asks us to agree: %(words)s."), ("agree",), "m/{id}", "moot assent {id}"
+        ),
     },
     undo_operations={"motion.move": "motion.withdraw", "motion.assent": "motion.withdraw"},
-)  # fmt: skip
+)

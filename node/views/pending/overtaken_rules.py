@@ -51,6 +51,14 @@ FEATURE: Final = Feature(
     list_items=_list_items,
     item_kinds={
         "rules-carried": ItemKind(3, STILL_AGREE, ("agree",), "m/{id}", "moot assent {id} --again"),
-        "rules-overlap": ItemKind(3, gettext_noop("The change by %(name)s is not decided: it conflicts with one that was decided first. Anyone can propose it again."), ("look",), "m/{id}", "moot show {id}"),
+        "rules-overlap": ItemKind(
+            3,
+            gettext_noop(
+                "The change by %(name)s is not decided: it conflicts with one that was decided first. Anyone can propose it again."
+            ),
+            ("look",),
+            "m/{id}",
+            "moot show {id}",
+        ),
     },
-)  # fmt: skip
+)

@@ -390,13 +390,45 @@ FEATURE: Final = Feature(
     list_notes=list_votes_above,
     list_responsibilities=_list_responsibilities,
     item_kinds={
-        "instruct": ItemKind(4, gettext_noop("%(words)s is voting on this %(until)s. What should we say there?"), ("answer",), "question/{id}", "moot mandate instruct {id} {how}"),
-        "instruct-by-vote": ItemKind(4, ASKS_US, ("answer",), "question/{id}", "moot mandate instruct --vote {id} {how}"),
-        "endorse": ItemKind(4, gettext_noop("%(words)s decided this. Do we agree? We can answer %(until)s. If enough councils agree, it can come into force here too."), ("answer",), "question/{id}", "moot endorse {id} yes | no | abstain"),
-        "unseen": ItemKind(6, gettext_noop("%(words)s is voting on this %(until)s, and no one sees the votes before the end. So we cannot say how to vote: our delegate decides alone."), ("look",), "question/{id}", "moot mandate check"),
-        "ask": ItemKind(4, gettext_noop("We decided this, but no one has asked the councils that have to agree before it comes into force."), ("ask-councils",), "question/{id}", "moot endorse ask {id} --in 7d"),
+        "instruct": ItemKind(
+            4,
+            gettext_noop("%(words)s is voting on this %(until)s. What should we say there?"),
+            ("answer",),
+            "question/{id}",
+            "moot mandate instruct {id} {how}",
+        ),
+        "instruct-by-vote": ItemKind(
+            4, ASKS_US, ("answer",), "question/{id}", "moot mandate instruct --vote {id} {how}"
+        ),
+        "endorse": ItemKind(
+            4,
+            gettext_noop(
+                "%(words)s decided this. Do we agree? We can answer %(until)s. If enough councils agree, it can come into force here too."
+            ),
+            ("answer",),
+            "question/{id}",
+            "moot endorse {id} yes | no | abstain",
+        ),
+        "unseen": ItemKind(
+            6,
+            gettext_noop(
+                "%(words)s is voting on this %(until)s, and no one sees the votes before the end. So we cannot say how to vote: our delegate decides alone."
+            ),
+            ("look",),
+            "question/{id}",
+            "moot mandate check",
+        ),
+        "ask": ItemKind(
+            4,
+            gettext_noop(
+                "We decided this, but no one has asked the councils that have to agree before it comes into force."
+            ),
+            ("ask-councils",),
+            "question/{id}",
+            "moot endorse ask {id} --in 7d",
+        ),
         "speaker": ItemKind(5, _NOT_REPRESENTED, ("look",), "federation/{id}/delegate", "moot mandate give me"),
         "joining": ItemKind(5, _NOT_REPRESENTED, ("look",), "together/{id}", "moot mandate give me"),
     },
     undo_operations={"motion.move": "motion.withdraw", "motion.assent": "motion.withdraw"},
-)  # fmt: skip
+)

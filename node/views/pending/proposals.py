@@ -461,15 +461,65 @@ def _find_earlier_comments(
 FEATURE: Final = Feature(
     list_items=_list_items,
     item_kinds={
-        "proposal": ItemKind(7, gettext_noop("%(name)s proposes this."), ("say", "agree"), "p/{id}", "moot show {id}", section="waiting"),
-        "handed-over": ItemKind(6, gettext_noop("We left this to your committee. One of you has to start its vote."), ("look",), "p/{id}", "moot show {id}"),
-        "stuck": ItemKind(6, gettext_noop("Everyone has answered, but too few agree. Change it, or withdraw it."), ("see-new",), "", "moot show {id}"),
-        "changed": ItemKind(3, gettext_noop("%(name)s changed the text after you agreed. Do you still agree?"), ("see-new", "agree"), "p/{id}", "moot show {id}"),
-        "carried": ItemKind(3, gettext_noop("Another change was decided first. Do you still agree to the change by %(name)s?"), ("look",), "p/{id}", "moot show {id}"),
-        "overlap": ItemKind(3, gettext_noop("The change by %(name)s is not decided: another one changed the same place first. Anyone can choose a new wording."), ("look",), "p/{id}", "moot show {id}", section="waiting"),
-        "suggestion": ItemKind(6, gettext_noop("%(name)s suggests a change to your text."), ("look",), "p/{id}", "moot show {id}"),
-        "alternative": ItemKind(7, gettext_noop("%(name)s proposes a different text."), ("look",), "p/{id}", "moot show {id}", section="waiting"),
-        "new-alternative": ItemKind(7, gettext_noop("%(name)s proposes a different text."), ("look",), "p/{id}", "moot show {id}"),
+        "proposal": ItemKind(
+            7, gettext_noop("%(name)s proposes this."), ("say", "agree"), "p/{id}", "moot show {id}", section="waiting"
+        ),
+        "handed-over": ItemKind(
+            6,
+            gettext_noop("We left this to your committee. One of you has to start its vote."),
+            ("look",),
+            "p/{id}",
+            "moot show {id}",
+        ),
+        "stuck": ItemKind(
+            6,
+            gettext_noop("Everyone has answered, but too few agree. Change it, or withdraw it."),
+            ("see-new",),
+            "",
+            "moot show {id}",
+        ),
+        "changed": ItemKind(
+            3,
+            gettext_noop("%(name)s changed the text after you agreed. Do you still agree?"),
+            ("see-new", "agree"),
+            "p/{id}",
+            "moot show {id}",
+        ),
+        "carried": ItemKind(
+            3,
+            gettext_noop("Another change was decided first. Do you still agree to the change by %(name)s?"),
+            ("look",),
+            "p/{id}",
+            "moot show {id}",
+        ),
+        "overlap": ItemKind(
+            3,
+            gettext_noop(
+                "The change by %(name)s is not decided: another one changed the same place first. Anyone can choose a new wording."
+            ),
+            ("look",),
+            "p/{id}",
+            "moot show {id}",
+            section="waiting",
+        ),
+        "suggestion": ItemKind(
+            6, gettext_noop("%(name)s suggests a change to your text."), ("look",), "p/{id}", "moot show {id}"
+        ),
+        "alternative": ItemKind(
+            7,
+            gettext_noop("%(name)s proposes a different text."),
+            ("look",),
+            "p/{id}",
+            "moot show {id}",
+            section="waiting",
+        ),
+        "new-alternative": ItemKind(
+            7, gettext_noop("%(name)s proposes a different text."), ("look",), "p/{id}", "moot show {id}"
+        ),
     },
-    undo_operations={"proposal.open": "proposal.withdraw", "motion.assent": "motion.withdraw", "proposal.amend": "talk.erase"},
-)  # fmt: skip
+    undo_operations={
+        "proposal.open": "proposal.withdraw",
+        "motion.assent": "motion.withdraw",
+        "proposal.amend": "talk.erase",
+    },
+)

@@ -36,6 +36,12 @@ def _is_worth_asking(snapshot: CouncilSnapshot, row: ReadingAnswer) -> bool:
 FEATURE: Final = Feature(
     list_items=_list_items,
     item_kinds={
-        "reading-pass": ItemKind(3, gettext_noop("You need them to vote in %(words)s."), ("look",), "federation/{id}/delegate", "moot mandate fetch"),
+        "reading-pass": ItemKind(
+            3,
+            gettext_noop("You need them to vote in %(words)s."),
+            ("look",),
+            "federation/{id}/delegate",
+            "moot mandate fetch",
+        )
     },
-)  # fmt: skip
+)

@@ -72,8 +72,28 @@ def _is_step_proposed(snapshot: CouncilSnapshot, review: ReviewAnswer) -> bool:
 FEATURE: Final = Feature(
     list_items=_list_items,
     item_kinds={
-        "review": ItemKind(4, gettext_noop("We review this for %(words)s. Until it is in force, we can ask about it or send it back. If we do nothing, it goes ahead once the communes agree."), ("look",), "question/{id}", "moot review list"),
-        "review-answer": ItemKind(4, gettext_noop("Our question was answered: “%(words)s” Until this is in force, we can still send it back."), ("look",), "question/{id}", "moot review list --all"),
-        "question": ItemKind(4, gettext_noop("We have been asked: %(words)s"), ("answer",), "reviews#{id}", "moot review answer {id:.12} ANSWER"),
+        "review": ItemKind(
+            4,
+            gettext_noop(
+                "We review this for %(words)s. Until it is in force, we can ask about it or send it back. If we do nothing, it goes ahead once the communes agree."
+            ),
+            ("look",),
+            "question/{id}",
+            "moot review list",
+        ),
+        "review-answer": ItemKind(
+            4,
+            gettext_noop("Our question was answered: “%(words)s” Until this is in force, we can still send it back."),
+            ("look",),
+            "question/{id}",
+            "moot review list --all",
+        ),
+        "question": ItemKind(
+            4,
+            gettext_noop("We have been asked: %(words)s"),
+            ("answer",),
+            "reviews#{id}",
+            "moot review answer {id:.12} ANSWER",
+        ),
     },
-)  # fmt: skip
+)

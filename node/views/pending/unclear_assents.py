@@ -143,4 +143,4 @@ FEATURE: Final = Feature(
         "endorse-again": ItemKind(2, "%(words)s", ("answer",), "question/{id}", "moot endorse {id} yes | no | abstain"),
         "instruct-again": ItemKind(2, "%(words)s", ("answer",), "question/{id}", "moot mandate instruct {id} {how}"),
     },
-)  # fmt: skip
+)

@@ -129,12 +129,42 @@ def _list_own_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 FEATURE: Final = Feature(
     list_items=_list_items,
     item_kinds={
-        "resume": ItemKind(1, gettext_noop("Some of our decisions were lost. Do you agree to repair this?"), ("look",), "unheard", "moot seat resume"),
-        "seat-split": ItemKind(6, gettext_noop("The two councils have different records of what was decided."), ("look",), "unheard", "moot doctor"),
+        "resume": ItemKind(
+            1,
+            gettext_noop("Some of our decisions were lost. Do you agree to repair this?"),
+            ("look",),
+            "unheard",
+            "moot seat resume",
+        ),
+        "seat-split": ItemKind(
+            6,
+            gettext_noop("The two councils have different records of what was decided."),
+            ("look",),
+            "unheard",
+            "moot doctor",
+        ),
         "seat-rivals": ItemKind(6, "%(words)s", ("look",), "unheard", "moot seat list"),
         "false-rescue": ItemKind(1, "%(words)s", ("look",), "unheard", "moot absent"),
-        "believe": ItemKind(6, gettext_noop("%(words)s has new counting computers. Do you accept them?"), ("look",), "unheard", "moot seat believe {id}"),
-        "unbelieved": ItemKind(6, gettext_noop("%(words)s has to accept our new counting computers. Tell the delegates there."), ("look",), "unheard", "moot doctor"),
-        "federation-margin": ItemKind(6, gettext_noop("See who still answers in %(words)s, and what we can do."), ("look",), "federation/{id}/margin", "moot doctor"),
+        "believe": ItemKind(
+            6,
+            gettext_noop("%(words)s has new counting computers. Do you accept them?"),
+            ("look",),
+            "unheard",
+            "moot seat believe {id}",
+        ),
+        "unbelieved": ItemKind(
+            6,
+            gettext_noop("%(words)s has to accept our new counting computers. Tell the delegates there."),
+            ("look",),
+            "unheard",
+            "moot doctor",
+        ),
+        "federation-margin": ItemKind(
+            6,
+            gettext_noop("See who still answers in %(words)s, and what we can do."),
+            ("look",),
+            "federation/{id}/margin",
+            "moot doctor",
+        ),
     },
-)  # fmt: skip
+)

@@ -68,8 +68,18 @@ def _tell_of_withdrawal(
 FEATURE: Final = Feature(
     list_items=_list_items,
     item_kinds={
-        "take-up": ItemKind(5, gettext_noop("%(name)s asks you to take this up to %(words)s."), ("look",), "", "moot propose --up {id}"),
-        "original-withdrawn": ItemKind(7, gettext_noop("%(name)s withdrew this, but its copy in %(words)s is not withdrawn."), ("look",), "", "moot show {id}"),
-        "copy-withdrawn": ItemKind(7, gettext_noop("This was taken up to %(words)s, and withdrawn there."), ("look",), "", "moot show {id}"),
+        "take-up": ItemKind(
+            5, gettext_noop("%(name)s asks you to take this up to %(words)s."), ("look",), "", "moot propose --up {id}"
+        ),
+        "original-withdrawn": ItemKind(
+            7,
+            gettext_noop("%(name)s withdrew this, but its copy in %(words)s is not withdrawn."),
+            ("look",),
+            "",
+            "moot show {id}",
+        ),
+        "copy-withdrawn": ItemKind(
+            7, gettext_noop("This was taken up to %(words)s, and withdrawn there."), ("look",), "", "moot show {id}"
+        ),
     },
-)  # fmt: skip
+)

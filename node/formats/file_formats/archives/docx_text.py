@@ -12,7 +12,13 @@ _SKIPPED: Final = frozenset(("del", "moveFrom", "Fallback", "pPr", "rPr", "sdtPr
 """Elements with deleted text, with a second copy of a text box, or with settings."""
 _CHARACTERS: Final = {"br": "\n", "cr": "\n", "tab": " ", "ptab": " ", "noBreakHyphen": "-"}
 _FORMULA_PARTS: Final = {"f": "({})", "den": "/{}", "sup": "^{}", "sub": "_{}"}
-_NUMBER_STYLES: Final = {"lowerLetter": "a", "upperLetter": "A", "lowerRoman": "i", "upperRoman": "I", "decimalZero": "01"}  # fmt: skip
+_NUMBER_STYLES: Final = {
+    "lowerLetter": "a",
+    "upperLetter": "A",
+    "lowerRoman": "i",
+    "upperRoman": "I",
+    "decimalZero": "01",
+}
 _LEVELS: Final = 9
 _MAX_ANCESTORS: Final = 20
 _MAX_SPAN: Final = 20

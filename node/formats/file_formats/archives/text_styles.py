@@ -12,18 +12,36 @@ _STRIKE_MARK: Final = re.compile(f"([{_STRIKE_START}{_STRIKE_END}])")
 _RAISED: Final = str.maketrans("0123456789", "⁰¹²³⁴⁵⁶⁷⁸⁹")
 _LOWERED: Final = str.maketrans("0123456789", "₀₁₂₃₄₅₆₇₈₉")
 _SYMBOL_FONTS: Final = {
-    "wingdings": dict(zip(b"\xfb\xfc\xfd\xfe\x6f\x70\x71\x72\xa8\x78\x4a\x4b\x4c\x43\x44\xdf\xe0\xe7\xe8\xef\xf0\xd8\x6c\x6e\x9f\xa7", "✗✓☒☑☐☐☐☐☐☒☺😐☹👍👎←→←→⇦⇨➢●■•▪", strict=True)),
+    "wingdings": dict(
+        zip(
+            b"\xfb\xfc\xfd\xfe\x6f\x70\x71\x72\xa8\x78\x4a\x4b\x4c\x43\x44\xdf\xe0\xe7\xe8\xef\xf0\xd8\x6c\x6e\x9f\xa7",
+            "✗✓☒☑☐☐☐☐☐☒☺😐☹👍👎←→←→⇦⇨➢●■•▪",
+            strict=True,
+        )
+    ),
     "wingdings 2": dict(zip(b"\x4f\x50\x51\x52\x53\x54\xa3\x2a", "✗✓☒☑☒☒☐☐", strict=True)),
     "webdings": dict(zip(b"\x61\x72\x63", "✓✗☐", strict=True)),
     "symbol": {
         **{code: chr(code) for code in b"!#%&()+,./0123456789:;<=>?[]_{|}"},
-        **dict(zip(b"\x2d\xa3\xb3\xb1\xb4\xb8\xb9\xbb\xb0\xb7\xae\xac\xde\xd6\xa0\x6d\x44\x53", "−≤≥±×÷≠≈°•→←⇒√€μΔΣ", strict=True)),
+        **dict(
+            zip(
+                b"\x2d\xa3\xb3\xb1\xb4\xb8\xb9\xbb\xb0\xb7\xae\xac\xde\xd6\xa0\x6d\x44\x53",
+                "−≤≥±×÷≠≈°•→←⇒√€μΔΣ",
+                strict=True,
+            )
+        ),
     },
-}  # fmt: skip
+}
 """Fonts that have pictures in the place of letters -> the code of each common picture -> its Unicode character."""
 _SYMBOL_AREA: Final = range(0xF000, 0xF100)
 """The private characters that office programs also use for the codes of such fonts."""
-_ROMAN: Final = tuple(zip((1000, 900, 500, 400, 100, 90, 50, 40, 10, 9, 5, 4, 1), ["m", "cm", "d", "cd", "c", "xc", "l", "xl", "x", "ix", "v", "iv", "i"], strict=True))  # fmt: skip
+_ROMAN: Final = tuple(
+    zip(
+        (1000, 900, 500, 400, 100, 90, 50, 40, 10, 9, 5, 4, 1),
+        ["m", "cm", "d", "cd", "c", "xc", "l", "xl", "x", "ix", "v", "iv", "i"],
+        strict=True,
+    )
+)
 MAX_LABEL: Final = 40
 """The most characters in the label of a list item. A label is stored once, but repeated for every item."""
 
