@@ -310,7 +310,8 @@ class _Histories:
     def _find_vote_stage(self, ballot: Ballot, entry: EpochEntry | None) -> Stage:
         if ballot.final is None:
             return "voting" if is_undecided(self._service, self._council, ballot) else "lapsed"
-        if ballot.withdrawn() or (entry and entry["kind"] == "lapse"):
+        has_failed = find_standing(self._service, self._council, ballot).phase == "failed"
+        if has_failed or (entry and entry["kind"] == "lapse"):
             return "lapsed"
         if is_adopted(ballot) and ballot.body.effect is not None and entry is None:
             return "voting"  # Only the next epoch shows what follows from it.

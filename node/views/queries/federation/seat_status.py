@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballots import build_ballot_line, find_ballot_title
 from node.views.queries.federation.binding_decisions import get_endorsement_title
 from node.views.queries.federation.seat_votes import build_seat_vote
@@ -45,9 +46,8 @@ def _list_standings_in_parent(
 ) -> Iterator[StandAnswer]:
     names = PeopleNames(service, parent)
     ballots = parent.box.running if running else parent.box.ballots
-    now = service.earliest_clock()
     for ballot in ballots.values():
-        if ballot.final is not None and ballot.get_end(ballot.current, now) < since:
+        if ballot.final is not None and find_standing(service, parent, ballot).end < since:
             continue
         for membership, member in ballot.roll.items():
             if member.seat is None or member.person != council.id or ballot.drawn:
