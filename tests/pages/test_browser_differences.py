@@ -66,7 +66,7 @@ def test_iphone_is_advised_to_install_the_page(phones: Phones, hall: RunningHall
     expect(phone.get_by_text("Add to Home Screen")).to_be_visible()
     expect(phone.get_by_text("Do not use a private window")).to_be_visible()
     assert find_barriers(phone) == []
-    phone.get_by_label("Your name").fill("Ines")
+    phone.get_by_label("Your name").fill("Irmela")
     phone.get_by_role("button", name="Ask to join").click()
     expect(phone.locator("#words li")).to_have_count(24)
     expect(phone.get_by_text("Do it now")).to_be_visible()

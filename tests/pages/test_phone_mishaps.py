@@ -259,8 +259,8 @@ def test_another_member_does_not_take_the_key_of_a_phone_that_waits_to_be_confir
 def test_an_applicant_does_not_take_the_key_of_a_phone_that_waits_to_be_confirmed(phones, hall):
     tablet = phones.new()
     bens = ask_to_add_phone(tablet, hall, BEN)
-    open_invitation(tablet, hall, ADA, hall.world.council.id, "a letter for Ines")
-    tablet.get_by_label("Your name").fill("Ines")
+    open_invitation(tablet, hall, ADA, hall.world.council.id, "a letter for Ingrid")
+    tablet.get_by_label("Your name").fill("Ingrid")
     tablet.get_by_role("button", name="Ask to join").click()
     expect(tablet.get_by_text("Someone has asked to join")).to_be_visible()
     tablet.get_by_role("button", name="Ask to join").click()

@@ -251,8 +251,8 @@ def test_opening_sign_in_pages_leaves_the_device_key_unchanged(phones: Phones, h
 @pytest.mark.long
 def test_pin_does_not_replace_the_key_of_an_applicant(phones: Phones, hall: RunningHall) -> None:
     computer = phones.new()
-    computer.goto(f"{hall.url}/open#{create_invitation(hall, Person('letter for Ines'))[1]}")
-    computer.get_by_label("Your name").fill("Ines")
+    computer.goto(f"{hall.url}/open#{create_invitation(hall, Person('letter for Isolde'))[1]}")
+    computer.get_by_label("Your name").fill("Isolde")
     computer.get_by_role("button", name="Ask to join").click()
     expect(computer.locator("#words li")).to_have_count(24)
     computer.goto(f"{hall.url}/phone")
@@ -262,4 +262,4 @@ def test_pin_does_not_replace_the_key_of_an_applicant(phones: Phones, hall: Runn
     computer.get_by_role("button", name="It’s me").click()
     expect(computer.locator("#said")).to_contain_text("holds other recovery words")
     computer.goto(hall.url)
-    expect(computer.get_by_role("heading", name="Thank you, Ines.")).to_be_visible()
+    expect(computer.get_by_role("heading", name="Thank you, Isolde.")).to_be_visible()
