@@ -32,7 +32,7 @@ class TaskAnswer(Answer, frozen=True):
     """Whether the member who asks can do the task, as they said."""
 
 
-class ShiftAnswer(Answer, frozen=True):
+class ShiftAnswer(Answer, frozen=True, omit_defaults=True):
     """One person's turn at a task on the rota: the day, the task, who has it, and whether they seek a replacement."""
 
     of: str
@@ -50,7 +50,7 @@ class ShiftAnswer(Answer, frozen=True):
     instead: bool
     """True if the member who asks looked for a replacement for this shift, and someone else has taken it."""
     finished: bool = False
-    """True if the hours of this shift are recorded, so that it needs no replacement."""
+    """True if the hours of this shift are recorded, so that it needs no replacement. Otherwise it is left out."""
 
 
 class FaultAnswer(Answer, frozen=True):
