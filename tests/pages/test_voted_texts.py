@@ -52,7 +52,7 @@ def test_text_in_a_meeting_stays_until_its_reader_asks_for_the_new_one(browser: 
         expect(ben.locator("#turn .ring")).to_be_hidden()
         assert find_barriers(ben) == []
         ben.get_by_role("button", name="Yes, I agree").click()
-        expect(ben.get_by_text("2 of us agreed.")).to_be_visible()
+        expect(ben.locator("#turn").get_by_text("2 of us agreed.")).to_be_visible()
         path = f"/v1/councils/{format_operation_id(hall.world.council.id)}/proposals/{dear}"
         assert hall.node.ask("GET", path)["adopted"]["version"] == proposal
 
