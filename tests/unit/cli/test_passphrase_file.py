@@ -9,7 +9,7 @@ import pytest
 
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
-from tests.walkthroughs.test_readme import list_readme_commands
+from tests.walkthroughs.test_readme import GUIDES, list_commands, list_readme_commands
 
 
 @pytest.fixture(autouse=True)
@@ -99,7 +99,9 @@ def test_a_script_appoints_four_tellers_with_assent_but_not_with_vote(tmp_path):
         found, propose, agree, *_ = list_readme_commands()
         succeed(first, found)
         succeed(first, propose)
-        show, offer, move, appoint = list_readme_commands("Count on four computers")
+        show, offer, move, appoint = list_commands(
+            GUIDES / "counting-computers.md", "Choose them for an existing council"
+        )
         council = re.search(r"bafyrei\w{40,}", succeed(first, show).out)[0]
         for home in homes:
             printed = succeed(home, offer.replace("ID", council)).out
