@@ -33,6 +33,16 @@ def test_an_app_gets_a_hall_with_two_members_in_a_few_lines(tmp_path: Path) -> N
         fetch(hall.api, "/health", {})
 
 
+def test_the_types_that_the_helpers_return_can_be_imported() -> None:
+    from folkmoot import testing
+
+    from node.engine.home.keystore import Secrets
+    from node.runtime.run import Node
+
+    assert (testing.Node, testing.Secrets) == (Node, Secrets)
+    assert not hasattr(testing, "Nodes")
+
+
 def test_port_reservations_do_not_overlap() -> None:
     mine, theirs = _reserve_ports(), _reserve_ports()
     assert not {next(mine) for _ in range(50)} & {next(theirs) for _ in range(50)}
