@@ -127,6 +127,7 @@ def _parse_whole_money(text: str) -> int:
     if isinstance(amount, int):
         return amount
     if amount is None:
+        _check_digits(text, 15)
         raise Refused(
             "ballot-costs",
             f"{text!r} is not a clear amount. Write {suggest_money_format(text, 'a whole number such as 1500')}.",
@@ -148,6 +149,7 @@ def _parse_setting(name: str, text: str, options: Sequence[str]) -> Any:
     if name in _THRESHOLDS:
         match = re.fullmatch(r"(at_least|more_than):(\d{1,7})/(\d{1,7})", text.replace(" ", "_"))
         if match is None:
+            _check_digits(text, 7)
             raise Refused("ballot-setting", f"Write a threshold like {name}=at_least:2/3 or {name}=more_than:1/2.")
         return [match[1], int(match[2]), int(match[3])]
     if name == "status_quo":
@@ -163,6 +165,7 @@ def _parse_setting(name: str, text: str, options: Sequence[str]) -> Any:
             re.fullmatch(r"\s*(.+?)\s*:\s*(\d{1,7})\s*/\s*(\d{1,7})\s*", part, re.ASCII) for part in text.split(",")
         ]
         if not all(shares):
+            _check_digits(text, 7)
             raise Refused("ballot-setting", "Write the shares of classes like shares=workers:1/2,users:1/2.")
         return [[match[1], int(match[2]), int(match[3])] for match in shares if match]
     if name == "costs":
@@ -172,7 +175,14 @@ def _parse_setting(name: str, text: str, options: Sequence[str]) -> Any:
         return [_parse_whole_money(part) for part in parts]
     if name == "budget" and any(map(str.isdecimal, text)):
         return _parse_whole_money(text)
-    return int(text) if text.isascii() and text.isdecimal() and len(text) < 19 else text
+    _check_digits(text, 18)
+    return int(text) if text.isascii() and text.isdecimal() else text
+
+
+def _check_digits(text: str, limit: int) -> None:
+    """Raise `Refused` if a number in `text` has more than `limit` digits."""
+    if any(len(digits) > limit for digits in re.findall(r"\d+", text)):
+        raise Refused("ballot-setting", f"One of the numbers is too long. The limit is {limit} digits.")
 
 
 def format_threshold(value: Sequence[Any]) -> str:

@@ -120,6 +120,11 @@ def test_costs_are_read_as_people_write_money() -> None:
         ("majority-simple", ["A"], [], "cannot have options"),
         ("score", ["A"], [], "needs the setting 'best'"),
         ("sortition", [], [], "cannot be drawn"),
+        ("score", ["A"], [f"best={10**18}"], "The limit is 18 digits"),
+        ("equal-shares-cost", ["A=1"], [f"budget={10**15}"], "The limit is 15 digits"),
+        ("equal-shares-cost", [f"A={10**29}"], ["budget=1"], "The limit is 15 digits"),
+        (None, [], [f"quorum=at_least:1/{10**7}"], "The limit is 7 digits"),
+        ("sortition", ["A"], [f"shares=a:1/{10**29}"], "The limit is 7 digits"),
     ],
 )
 def test_an_impossible_question_is_refused(
