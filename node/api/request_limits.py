@@ -9,12 +9,18 @@ from litestar.status_codes import HTTP_413_REQUEST_ENTITY_TOO_LARGE
 from node.support.size_limits import Excess, find_excess
 
 
-def describe_exceeded_limit(request: Request[Any, Any, Any], error: HTTPException) -> str | None:
-    """Return the message for a request whose body, or a field in it, is too large. None for other errors."""
+def find_exceeded_limit(request: Request[Any, Any, Any], error: HTTPException) -> Excess | None:
+    """Return the limit that a request's body, or a field in it, exceeds. None for other errors."""
     if error.status_code == HTTP_413_REQUEST_ENTITY_TOO_LARGE:
         limit = request.route_handler.resolve_request_max_body_size()
-        return None if limit is None else Excess(limit, "bytes").describe()
+        return None if limit is None else Excess(limit, "bytes")
     for fault in error.extra if isinstance(error.extra, list) else []:
         if isinstance(fault, dict) and (excess := find_excess(fault.get("message", ""), fault.get("key", ""))):
-            return excess.describe()
+            return excess
     return None
+
+
+def describe_exceeded_limit(request: Request[Any, Any, Any], error: HTTPException) -> str | None:
+    """Return the API's message for what `find_exceeded_limit` finds."""
+    excess = find_exceeded_limit(request, error)
+    return None if excess is None else excess.describe()

@@ -9,9 +9,9 @@ from msgspec.structs import replace
 
 from node.client.signer import AttachmentList, MemberSigner
 from node.errors import Refused
-from node.support.size_limits import reword_excess
 from node.views.schemas.ballot_drafts import MOVED_DEADLINE, STANDARD_WORDS, BallotAsked, BallotDraft
 from node.views.schemas.ballots import SettledAnswer
+from protocol.errors import Malformed
 
 if TYPE_CHECKING:
     from protocol.council.operations.ballots import OpenBallot
@@ -22,12 +22,11 @@ UNSETTLED = "The vote was not started. A recent decision changes who can vote, a
 
 
 def build_request(signer: MemberSigner, fields: dict[str, object]) -> BallotAsked:
-    """Return the request for a program's arguments. Raise `Refused` if one of them has the wrong type."""
+    """Return the request for a program's arguments. Raise `Malformed` if one of them has the wrong type."""
     try:
         return msgspec.convert({"membership": signer.me.membership, **fields}, BallotAsked)
     except msgspec.ValidationError as error:
-        message = reword_excess(f"An argument does not fit: {error}.")
-        raise Refused("field", message.replace("`$.", "`")) from error
+        raise Malformed("field", f"An argument does not fit: {error}.".replace("`$.", "`")) from error
 
 
 def open_ballot(signer: MemberSigner, asked: BallotAsked) -> str:

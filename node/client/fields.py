@@ -1,7 +1,7 @@
 """Convert the fields of a program's operation from the forms that the API gives, and validate them."""
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from functools import cache
 from typing import Any, Final
 
@@ -10,9 +10,8 @@ from msgspec import inspect
 
 from node.client.signer import AttachmentList, MemberSigner, build_body
 from node.errors import Refused
-from node.support.size_limits import reword_excess
 from node.views.schemas import MemberAnswer
-from protocol.codec import MAX_DEPTH, encode
+from protocol.codec import encode
 from protocol.council.operations.base import Body
 from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, Effect, Elect
 from protocol.council.operations.seats import ElectDelegates
@@ -29,7 +28,6 @@ def sign_fields(signer: MemberSigner, kind: str, fields: Mapping[str, Any]) -> s
 
     fields: as `check_fields` returns them.
     """
-    _check_nesting(fields)
     if kind not in OPERATION_KINDS:
         return signer.sign(kind, **fields)
     values = dict(fields)
@@ -41,16 +39,6 @@ def sign_fields(signer: MemberSigner, kind: str, fields: Mapping[str, Any]) -> s
         needs += [id for id in named if id in direct]
     needs += _select_operations(signer, [id for id in named if id not in needs])
     return signer.sign_body(kind, body, attached, dict.fromkeys(needs))
-
-
-def _check_nesting(fields: Mapping[str, Any]) -> None:
-    """Raise `Refused` if lists and maps are nested too deeply. Converting them could exhaust the stack."""
-    level: list[Iterable[Any]] = [fields.values()]
-    for _ in range(MAX_DEPTH):
-        containers = [value for values in level for value in values if isinstance(value, list | tuple | dict)]
-        level = [one.values() if isinstance(one, dict) else one for one in containers]
-    if level:
-        raise Refused("size", f"The data is nested deeper than {MAX_DEPTH} levels.")
 
 
 def _select_operations(signer: MemberSigner, ids: list[str]) -> Iterator[str]:
@@ -69,7 +57,7 @@ def _select_operations(signer: MemberSigner, ids: list[str]) -> Iterator[str]:
 def read_body(kind: str, fields: Mapping[str, Any]) -> tuple[Body, AttachmentList, list[str]]:
     """Return an operation's body, its attachments, and each text that stood for 32 bytes, in the form of an id.
 
-    Raise `Refused`, which names the field, if a value does not fit its type.
+    Raise `Malformed`, which names the field, if a value does not fit its type.
 
     fields: by their names in Python. At any depth, bytes can be given as an id, a `did:key`, a PeerId or hex.
     """
@@ -87,8 +75,7 @@ def read_body(kind: str, fields: Mapping[str, Any]) -> tuple[Body, AttachmentLis
         msgspec.convert(data, body_class, strict=True, builtin_types=(bytes,))
         encode(data)
     except (msgspec.ValidationError, Misuse, TypeError) as error:
-        message = f"The fields do not fit {kind}: {str(error).rstrip('.')}."
-        raise Refused("field", reword_excess(message)) from error
+        raise Malformed("field", f"The fields do not fit {kind}: {str(error).rstrip('.')}.") from error
     return body, attached, named
 
 
@@ -124,4 +111,4 @@ def _read_bytes(text: str, path: str) -> bytes:
             return parse_did_key(text)
         return parse_node_key(text) if text.startswith("12D3") else parse_operation_id(text)
     except Malformed as error:
-        raise Refused(error.rule, f"In the field {path}: {error.message} Hex and bytes are accepted too.") from error
+        raise Malformed(error.rule, f"In the field {path}: {error.message} Hex and bytes are accepted too.") from error

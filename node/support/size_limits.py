@@ -1,4 +1,8 @@
-"""Say in plain words which limit some input exceeds. Commands, the API, the pages and the libraries share them."""
+"""Say in plain words which limit some input exceeds.
+
+msgspec and the codec report a limit only as text. Pass that text on unchanged: the API and the library reword it where
+a refusal leaves them, and the pages translate its `Excess`.
+"""
 
 import re
 from typing import Final, Literal, NamedTuple
@@ -18,19 +22,10 @@ _UNITS_BY_TYPE: Final[dict[str, Unit]] = {
     "object": "entries",
     "str": "characters",
 }
-_UNITS_BY_WORD: Final[dict[str | None, tuple[Unit, int]]] = {
-    "MiB": ("bytes", 1 << 20),
-    "KiB": ("bytes", 1 << 10),
-    "bytes": ("bytes", 1),
-    "characters": ("characters", 1),
-    "entries": ("entries", 1),
-    None: ("value", 1),
-}
 _MSGSPEC_ERROR: Final = re.compile(
-    r"Expected `(array|bytes|int|object|str)` (?:of length )?<= (\d+)(?: - at `(?:key` in `)?\$\.?([^`]*)`)?"
+    r"Expected `(array|bytes|int|object|str)` (?:of length )?<= (\d+)(?: - at `(?:key` in `)?\$?\.?([^`]*)`)?"
 )
 _CODEC_ERROR: Final = re.compile(r"the data has \d+ bytes, more than the (\d+) allowed")
-_LIMIT_SENTENCE: Final = re.compile(r"The limit is (\d+)(?: (MiB|KiB|bytes|characters|entries))?\.")
 
 
 class Excess(NamedTuple):
@@ -72,12 +67,3 @@ def reword_excess(message: str) -> str:
     """Return the plain message for an error that reports a limit, and any other message as it is."""
     excess = find_excess(message)
     return message if excess is None else excess.describe()
-
-
-def read_limit(message: str) -> Excess | None:
-    """Return the limit that a message names, before or after `reword_excess`, so that a page can translate it."""
-    match = _LIMIT_SENTENCE.search(reword_excess(message))
-    if match is None:
-        return None
-    unit, factor = _UNITS_BY_WORD[match[2]]
-    return Excess(int(match[1]) * factor, unit)

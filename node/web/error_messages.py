@@ -12,12 +12,11 @@ import msgspec
 from litestar import Response
 
 from node.formats.i18n.languages import Language, gettext_noop
-from node.support.size_limits import Excess, read_limit, round_size
+from node.support.size_limits import Excess, find_excess, round_size
 from node.views.messages import hooks
 from node.views.messages.failure_reasons import ASK_PRESENT_TELLERS, PAGE_OUTDATED
 from protocol.council.voting.ballot_terms import SECRET_SEATS, SECRET_SIZE, SECRET_WEIGHTS
 
-_TOO_LARGE: Final = gettext_noop("That is too much to send. Shorten the text, or choose a smaller file.")
 _SIZES: Final = {
     "bytes": gettext_noop("%(size)s bytes"),
     "KiB": gettext_noop("%(size)s KB"),
@@ -141,7 +140,7 @@ REFUSAL_MESSAGES: Final = {
     "chat-webhook": gettext_noop("This is not the whole address of a webhook. Copy it from your chat again."),
     "choice": _CHOICE_MISMATCH,
     "comment": PAGE_OUTDATED,
-    "contents": _TOO_LARGE,
+    "contents": gettext_noop("That is too much to send. The limit is 64 texts and files, of up to 16 MB each."),
     "deps": PAGE_OUTDATED,
     "erase": gettext_noop("You can only delete what you wrote yourself."),
     "erased": gettext_noop("This file was deleted."),
@@ -203,7 +202,8 @@ REFUSAL_MESSAGES: Final = {
     "moving-votes": gettext_noop("Another computer can take over once all open votes have ended."),
     "host-link": gettext_noop("This link has been replaced. Ask for the new one."),
     "idle": gettext_noop("This would not change anything."),
-    "inline": _TOO_LARGE,
+    "inline": gettext_noop("That is too much to send at once. The limit is 64 KB. Shorten the text."),
+    "nesting": gettext_noop("The data is nested too deeply. The limit is 16 levels."),
     "need-amount": gettext_noop("That is not a clear amount. Write a whole number, using digits only, such as 1500."),
     "need-nothing": gettext_noop("Write how much we need: at least 1."),
     "need-names": gettext_noop(
@@ -253,7 +253,7 @@ REFUSAL_MESSAGES: Final = {
     ),
     "seat-early": gettext_noop("That council has not decided to join yet. Ask for the file again once it has."),
     "signature": _PHONE_NOT_ALLOWED,
-    "size": _TOO_LARGE,
+    "size": gettext_noop("That is too much to send. Shorten the text, or choose a smaller file."),
     "slow": gettext_noop("Only part of what you sent arrived. Try again where the connection is better."),
     "standing": _PHONE_NOT_ALLOWED,
     "standing-above": gettext_noop(
@@ -314,17 +314,19 @@ def get_refusal_messages() -> Mapping[str, str]:
     }
 
 
-def describe_refusal(rule: str, language: Language, cause: str | None = None) -> str:
+def describe_refusal(rule: str, language: Language, cause: str | Excess | None = None) -> str:
     """Return the message for a request that was refused because it broke the rule with the name `rule`.
 
     Rules that cannot be broken through the pages' buttons have no message of their own. They get a generic one that
     quotes the rule's name, for the administrator.
 
-    cause: the protocol's more specific reason, for rules that cover several cases.
+    cause: the protocol's more specific reason, for rules that cover several cases, or the limit that was exceeded.
     """
+    if isinstance(cause, Excess):
+        return _describe_excess(cause, language)
     if rule == "ballot-secret" and cause in _SECRET_CAUSES:
         return language.gettext(_SECRET_CAUSES[cause])
-    if rule in _GENERAL_RULES and (excess := read_limit(cause or "")) is not None:
+    if rule in _GENERAL_RULES and (excess := find_excess(cause or "")) is not None:
         return _describe_excess(excess, language)
     if rule in get_refusal_messages():
         return language.gettext(get_refusal_messages()[rule])
@@ -351,12 +353,14 @@ def _describe_excess(excess: Excess, language: Language) -> str:
     )
 
 
-def build_refusal_response(status: int, rule: str, language: Language, cause: str | None = None) -> Response[bytes]:
+def build_refusal_response(
+    status: int, rule: str, language: Language, cause: str | Excess | None = None
+) -> Response[bytes]:
     """Build the JSON error response `{"rule": ..., "message": ...}` for a refused request from a page's script.
 
     status: the HTTP status.
     rule: the error code, which selects the translated message that the page shows.
-    cause: the reason in English, which may name a limit.
+    cause: as for `describe_refusal`.
     """
     body = msgspec.json.encode({"rule": rule, "message": describe_refusal(rule, language, cause)})
     return Response(body, status_code=status, media_type="application/json")

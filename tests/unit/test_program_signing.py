@@ -19,6 +19,7 @@ from node.formats.parsing.choice import parse_choice, read_choice
 from node.views.schemas.votes import CastAsked, CastDraft
 from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, Effect
 from protocol.counting.rules import COUNTING_RULES
+from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_node_key, format_operation_id
 
 pytestmark = pytest.mark.slow
@@ -64,7 +65,7 @@ def test_the_fields_of_every_kind_are_read_as_the_api_writes_them():
             signed, given = ({name: pair[side] for name, pair in pairs.items()} for side in (0, 1))
             assert read_body(kind, given)[0].data() == body(**signed).data(), kind
         for name in sorted(types.keys() - CONTENT_FIELDS[body].keys()):
-            with pytest.raises(Refused, match=f"do not fit {kind}"):
+            with pytest.raises(Malformed, match=f"do not fit {kind}"):
                 read_body(kind, given | {name: 0.5})
 
 

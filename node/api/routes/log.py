@@ -22,6 +22,7 @@ from node.engine.councils.submission_result import Outcome as Came
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.serialization.council_export import pack_council
 from node.errors import Refused
+from node.support.size_limits import reword_excess
 from node.views.queries import operations
 from node.views.queries.ballots.withdrawals import find_shown_refusal
 from node.views.queries.event_stream import LIVE_EVENTS, EventPosition, stream_changes, stream_events
@@ -131,7 +132,7 @@ def build_outcome(service: CouncilSource, result: Came) -> Outcome:
         case Rejected(refusal=refusal):
             state = "refused"
             rule = refusal.rule
-            message = refusal.message
+            message = reword_excess(refusal.message)
         case OnOtherBranch(refusal=refusal):
             state = "aside"
             rule = refusal.rule

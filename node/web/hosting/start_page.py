@@ -13,7 +13,7 @@ from litestar import Litestar, MediaType, Request, Response, get, post
 from litestar.exceptions import HTTPException
 from litestar.params import FromPath, RawBody
 
-from node.api.request_limits import describe_exceeded_limit
+from node.api.request_limits import find_exceeded_limit
 from node.api.token_auth import Application, Receive, Scope, Send
 from node.engine.home.hosted_room import HostNotice
 from node.errors import Refused
@@ -129,7 +129,7 @@ def _handle_refusal(request: Request[Any, Any, Any], error: Refused) -> Response
 
 def _handle_http_error(request: Request[Any, Any, Any], error: HTTPException) -> Response[Any]:
     return build_refusal_response(
-        error.status_code, "request", _get_language(request), describe_exceeded_limit(request, error)
+        error.status_code, "request", _get_language(request), find_exceeded_limit(request, error)
     )
 
 

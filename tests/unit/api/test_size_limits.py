@@ -9,13 +9,14 @@ import pytest
 from folkmoot import Person, Program, Refused
 from msgspec import inspect
 
+from node.client.deciding import refuse_malformed
 from node.client.fields import sign_fields
 from node.client.signer import build_body
-from node.support.size_limits import Excess, read_limit
+from node.support.size_limits import Excess
 from protocol.codec import encode
 from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
 from protocol.keys import OPERATION_DOMAIN, sign
-from protocol.log.operation import MAX_HEADER
+from protocol.log.operation import MAX_CONTENTS, MAX_HEADER, MAX_INLINE, Content
 from tests.support.councils.small_councils import World
 from tests.support.nodes.homes import PASSPHRASE, RunningNode, run_in_thread
 from tests.support.pages.page_client import open_pages
@@ -93,10 +94,10 @@ def exceed(kind: inspect.Type, random: Random) -> Iterator[tuple[Any, int]]:
 
 def list_cases(seed: int) -> Iterator[tuple[str, dict[str, Any], int | None]]:
     """Yield `(kind, fields, limit)` for every kind: with the largest valid fields and no limit, and beyond a limit."""
-    random = Random(seed)
     for kind, body in OPERATION_KINDS.items():
-        if kind in ("council.found", "council.request"):  # Members do not sign these in an existing council.
+        if kind == "council.found":  # It cannot be signed in an existing council.
             continue
+        random = Random(f"{seed} {kind}")  # A new kind does not change the cases of the others.
         types = {field.name: field.type for field in inspect.type_info(body).fields}
         yield kind, {name: draw(one, random, is_full=True) for name, one in types.items()}, None
         smallest = {name: draw(one, random, is_full=False) for name, one in types.items()}
@@ -122,9 +123,9 @@ def try_to_sign(program: Program, kind: str, fields: dict[str, Any]) -> tuple[st
 
 
 def assert_plain(message: str, *limits: int) -> None:
-    excess = read_limit(message.replace(" KB", " KiB").replace(" MB", " MiB").replace(",", ""))
-    assert excess is not None, message
-    assert excess.limit in limits, message
+    match = re.search(r"The limit is ([\d,]+)( Ki?B)?", message)
+    assert match is not None, message
+    assert int(match[1].replace(",", "")) * (1024 if match[2] else 1) in limits, message
     assert not re.search(r"\$\.|Expected|the data", message)
 
 
@@ -151,7 +152,7 @@ def test_no_size_of_any_kind_is_a_fault_for_commands_or_programs(ana: Program) -
             assert_plain(message, MAX_HEADER, limit or 0)
             too_large.add((kind, limit))
         if limit is not None:
-            with pytest.raises(Refused, match=rf"The limit is ({limit}|64)\b"):
+            with pytest.raises(Refused, match=rf"The limit is ({limit}|64)\b"), refuse_malformed():
                 sign_fields(ana._signer, kind, values)
     assert {("ballot.open", None), ("order.open", None), ("rota.say", 60)} <= too_large
 
@@ -170,7 +171,7 @@ async def test_no_size_of_any_kind_is_a_fault_for_the_pages(tmp_path) -> None:
             assert status < 500, kind
             if len(header) > MAX_HEADER:
                 assert_plain(reply["message"], 216 << 10 if status == 413 else MAX_HEADER)
-            elif limit is not None:
+            elif limit is not None and kind != "council.request":  # Without an invitation, it is refused earlier.
                 assert_plain(reply["message"], limit)
                 assert reply.get("state") != "accepted"
 
@@ -228,6 +229,17 @@ def test_deeply_nested_fields_are_refused(ana: Program, depth: int) -> None:
             ana.sign(kind, ballot=ana.council, revision=0, choice=choice)
 
 
+def test_a_request_to_join_is_told_the_limit_of_its_letter(here: RunningNode, ana: Program) -> None:
+    here.home.person("ben")
+    ben = Person("ben", passphrase=PASSPHRASE, home=here.home.config.home)
+    ticket = ana.invite()
+    room = MAX_INLINE - len(ben.name)
+    for length in (room + 1, 300_000, 2 << 20):
+        with pytest.raises(Refused, match=r"^The name with the letter is too large\. The limit is 64 KiB\."):
+            ben.join(ticket, letter="a" * length)
+    assert ben.join(ticket, letter="a" * room)
+
+
 def test_a_founding_is_refused_like_other_operations(here: RunningNode, ana: Program) -> None:
     person = Person("ana", passphrase=PASSPHRASE, home=here.home.config.home)
     with pytest.raises(Refused, match=r"^The field `name` is too long\. The limit is 80 characters\."):
@@ -239,12 +251,33 @@ async def test_too_much_json_on_a_page_is_the_senders_error(tmp_path) -> None:
     world = World()
     async with open_pages(tmp_path, world) as pages:
         status, reply = await pages.press(world.founder, "/preview", b'{"x":' + b"[" * 30_000 + b"]" * 30_000 + b"}")
-        assert (status, reply["rule"]) == (400, "size")
+        assert (status, reply["message"]) == (400, "The data is nested too deeply. The limit is 16 levels.")
         status, reply = await pages.press(world.founder, "/draft", {"needs": ["a" * 70_000]})
         assert (status, reply["rule"]) == (413, "size")
         assert "The limit is 64 KB." in reply["message"]
         status, reply = await pages.press(world.founder, "/agree/a", {"matter": "a" * 81})
         assert (status, reply["message"]) == (400, "One of the texts is too long. The limit is 80 characters.")
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize(
+    ("sizes", "limit"),
+    [([1] * (MAX_CONTENTS + 1), MAX_CONTENTS), ([MAX_INLINE + 1], MAX_INLINE)],
+    ids=["many", "large"],
+)
+async def test_too_many_or_too_large_attachments_on_a_page(tmp_path, sizes: list[int], limit: int) -> None:
+    world = World()
+    author = world.founder
+    contents = [Content(bytes(16), bytes(size)) for size in sizes]
+    references = [[0, content.reference().hash, len(content.data)] for content in contents]
+    place = [world.council.id, author.device(), 1, [world.council.id], world.clock]
+    header = encode([1, *place, "org.example.note", {}, references])
+    signature = sign(author.device_seed(), OPERATION_DOMAIN, header)
+    envelope = encode([header, signature, [[content.salt, content.data] for content in contents]])
+    async with open_pages(tmp_path, world) as pages:
+        status, reply = await pages.press(author, "//operations", envelope)
+    assert status == 400
+    assert_plain(reply["message"], limit)
 
 
 @pytest.mark.parametrize(

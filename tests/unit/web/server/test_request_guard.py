@@ -120,7 +120,7 @@ def test_pages_mention_commands_only_to_people_who_typed_one() -> None:
         rule for rule in get_refusal_messages() if re.search(r"\bmoot\b", describe_refusal(rule, load_language()))
     } == {"hall-door"}
     assert describe_refusal("ballot.grade", load_language()) == describe_refusal("choice", load_language())
-    assert describe_refusal("nesting", load_language()).endswith(": nesting.")
+    assert describe_refusal("canonical", load_language()).endswith(": canonical.")
 
 
 @pytest.mark.parametrize(
