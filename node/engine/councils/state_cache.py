@@ -33,7 +33,7 @@ log = logging.getLogger("folkmoot.states")
 
 FOLDER: Final = "states"
 """The folder beside the database that contains the cached states. Each file is named by its council's number there."""
-_MIN_OPERATIONS: Final = 200
+_MIN_OPERATIONS: Final = 50
 """The state is saved only if it has at least this many operations that its file lacks. Fewer are read quickly."""
 _HASH_BYTES: Final = 32
 _ROW_BYTES: Final = 8
