@@ -18,9 +18,3 @@ def find_exceeded_limit(request: Request[Any, Any, Any], error: HTTPException) -
         if isinstance(fault, dict) and (excess := find_excess(fault.get("message", ""), fault.get("key", ""))):
             return excess
     return None
-
-
-def describe_exceeded_limit(request: Request[Any, Any, Any], error: HTTPException) -> str | None:
-    """Return the API's message for what `find_exceeded_limit` finds."""
-    excess = find_exceeded_limit(request, error)
-    return None if excess is None else excess.describe()

@@ -253,6 +253,9 @@ def test_refusals_are_typed(here: RunningNode, council: str) -> None:
     assert parse_refusal(send_request(here, "POST", f"/v1/councils/{council}/draft", b'{"needs": 3}')) == (400, "body")
     assert parse_refusal(send_request(here, "POST", f"/v1/councils/{council}/draft", b"{")) == (400, "body")
     assert parse_refusal(send_request(here, "POST", f"/v1/councils/{council}/draft", b"[" * 100_000)) == (400, "body")
+    deep = send_request(here, "POST", f"/v1/councils/{council}/draft", b'{"x":' + b"[" * 100_000)
+    assert parse_refusal(deep) == (400, "body")
+    assert b"The limit is 16 levels." in deep[2]
     assert parse_refusal(send_request(here, "POST", "/v1/node/proofs", b'{"context": "abc"}')) == (400, "context")
     assert parse_refusal(silent := send_request(here, "POST", "/v1/node/proofs")) == (400, "body")
     assert b"it has no body." in silent[2]
