@@ -16,7 +16,7 @@ from node.errors import Refused
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.views.messages.failure_reasons import NOT_IN_FORCE_YET, describe_failure
 from node.views.messages.motions.assent_counts import describe_lacking_classes
-from node.views.messages.motions.motion_status import is_short_of_shares
+from node.views.messages.motions.motion_status import is_short_of_shares, name_those_asked
 from node.views.messages.tellers.tellers import describe_unreachable_tellers
 from node.views.schemas import CouncilAnswer, EffectAnswer, EpochAnswer, MotionAnswer
 from node.views.schemas.log import ProgressAnswer
@@ -229,21 +229,22 @@ def describe_motion_status(answer: MotionAnswer, no_say: str | None = None) -> s
         return f"This no longer has to be decided: {proposed}. The reason: {describe_failure(answer.why)}."
     if answer.state == "lapsed":
         return f"This was not decided: {proposed}. The reason: {describe_failure(answer.why)}."
+    who = name_those_asked(answer)
     if answer.met and answer.waits:
-        return f"Enough members agree: {proposed}. It has to wait: {answer.waits}."
+        return f"Enough {who} agree: {proposed}. It has to wait: {answer.waits}."
     if answer.met and answer.needs_councils:
         return use_page_terms(
-            f"Enough members agree: {proposed}. It takes effect only if the member councils agree too. To follow it: moot endorse"
+            f"Enough {who} agree: {proposed}. It takes effect only if the member councils agree too. To follow it: moot endorse"
         )
     if answer.met:
-        return f"Enough members agree: {proposed}. It is decided as soon as the counting computer has recorded it."
+        return f"Enough {who} agree: {proposed}. It is decided as soon as the counting computer has recorded it."
     if answer.lacks_shares:
         vote = f" Or put it to a vote: moot ballot open TITLE --motion {short_id(answer.motion)}" * (
             answer.kind == "rekey"
         )
-        return f"Enough members agree: {proposed}. This needs more shares: they hold {answer.shares} of {answer.all_shares}.{vote}"
+        return f"Enough {who} agree: {proposed}. This needs more shares: they hold {answer.shares} of {answer.all_shares}.{vote}"
     missing = answer.needed - answer.yes
-    tally = f"{answer.yes} of {answer.of} members {'agrees' if answer.yes == 1 else 'agree'}"
+    tally = f"{answer.yes} of {answer.of} {who} {'agrees' if answer.yes == 1 else 'agree'}"
     shares = f" They also need more than half of all shares, and hold {answer.shares} of {answer.all_shares}."
     classes = clean_text(describe_lacking_classes(answer.lacking_classes, TERMINAL_LANGUAGE))
     lead = "You agreed to this" if no_say is None else f"{no_say} The others are asked about this"

@@ -22,7 +22,7 @@ from node.views.queries.federation.head_counts import build_head_counts
 from node.views.queries.federation.own_part import build_own_part, list_delegate_steps
 from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.federation.result_reports import MAX_RESULTS
-from node.views.queries.motions.ballot_decisions import ENDORSEMENT_EFFECTS
+from node.views.queries.motions.ballot_decisions import ENDORSEMENT_EFFECTS, add_uncounted_answers
 from node.views.queries.motions.decisions import list_decisions
 from node.views.queries.tellers.seals import compute_ballot_seal, compute_council_seal
 from node.views.schemas.news import DecidedAnswer
@@ -165,6 +165,7 @@ def _add_ballot(service: CouncilSource, council: Council, ballot: Ballot, entry:
     question = build_shown_question(PeopleNames(service, council), ballot)
     entry = replace(
         entry,
+        decision=add_uncounted_answers(entry.decision, ballot),
         wording=_list_wording(service, council, ballot),
         options=[] if read_pledge_question(question) else list(question.options),
         heads=build_head_counts(service, council, ballot),

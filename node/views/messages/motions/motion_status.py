@@ -96,6 +96,11 @@ def describe_progress(count: "MotionCount", language: Language) -> str:
     return text if shares is None or 2 * shares[0] > shares[1] else text + " " + language.gettext(SHARES_NOTE)
 
 
+def name_those_asked(answer: MotionAnswer) -> str:
+    """Return the terminal's word for those who decide on a motion."""
+    return "members" if answer.federation is None else "delegates"
+
+
 def format_tally(answer: MotionAnswer, of: str = "of", after: str = "") -> str:
     """Return the support for an open motion for the terminal, such as `2 of 3`, and its shares if it needs more.
 

@@ -20,7 +20,7 @@ from node.views.queries.federation.federation_questions import FederationQuestio
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.views.queries.federation.member_answers import map_answers_to
 from node.views.queries.federation.seat_votes import build_seat_vote
-from node.views.queries.motions.ballot_decisions import build_ballot_decision
+from node.views.queries.motions.ballot_decisions import add_uncounted_answers, build_ballot_decision
 from node.views.schemas.leads import SupportedAnswer
 from node.views.schemas.period_report import DelegateStep, OwnPart
 from protocol.codec import decode, encode
@@ -49,7 +49,7 @@ def build_own_part(service: CouncilSource, home: Council, id: bytes, ballot: Bal
         answer=answer,
         source=source,
         votes=[
-            build_ballot_decision(service, home, names, one)
+            add_uncounted_answers(build_ballot_decision(service, home, names, one), one)
             for one in list_instructing_ballots(home, id)
             if one.final is not None
         ],

@@ -13,11 +13,13 @@ from node.formats.parsing.dates import today
 from node.views.messages.period_report import Period, word_entry, word_report
 from node.views.queries.period_report import build_period_report
 from protocol.ids import format_operation_id
+from tests.support.councils.real_charters import HOUR, PLAIN
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.lead_laptops import open_laptop
 from tests.support.federations.lead_pages import open_cedar
-from tests.support.federations.leads import Cedar
+from tests.support.federations.leads import Cedar, found_commune
 from tests.support.nodes.homes import open_service
+from tests.vectors.council_histories import cast_in_ballot, open_ballot, run_tellers
 
 pytestmark = pytest.mark.slow
 
@@ -51,6 +53,30 @@ def test_the_report_says_if_an_instruction_came_after_the_delegates_vote(tmp_pat
     text = " ".join(line.text for line in word_entry(entry, Language()).lines)
     assert "That vote did not count." in text
     assert ("had voted, by the times that were signed." in text) == is_said
+
+
+def test_a_vote_without_a_quorum_keeps_its_split(tmp_path):
+    cedar = Cedar(12)
+    cedar.hold_ballot("yes", yes=[0, 1], no=[2])
+    cedar.count()
+    with open_service(tmp_path, cedar.top, cedar.world) as service:
+        report = build_period_report(service, service.councils[cedar.council.id])
+    text = " ".join(line.text for entry in report.entries for line in word_entry(entry, Language()).lines)
+    assert "Nothing was decided. 3 of 12 voted. Yes 2, No 1." in text
+
+
+def test_a_communes_own_question_without_a_quorum_keeps_its_split(tmp_path):
+    mill = found_commune("Mill", 12)
+    ballot = open_ballot(mill.world, mill.tellers, PLAIN, deadline=mill.world.clock + 26 * HOUR)
+    for person, choice in zip(mill.people, ("yes", "no", "no"), strict=False):
+        cast_in_ballot(mill.world, ballot, person, choice)
+    run_tellers(mill.world, mill.tellers, 27 * 3600)
+    with open_service(tmp_path, mill.world) as service:
+        report = build_period_report(service, service.councils[mill.id])
+    (entry,) = (one for one in report.entries if one.ballot == format_operation_id(ballot))
+    lines = [line.text for line in word_entry(entry, Language()).lines]
+    assert "Nothing was decided." in lines[0]
+    assert "3 of 12 voted. Yes 1, No 2." in lines
 
 
 def test_the_command_and_the_check_of_the_federations_log_have_the_same_entry(tmp_path):
