@@ -64,3 +64,23 @@ def test_bank_file_is_recorded_once(phones: Phones, hall: RunningHall) -> None:
     expect(ada.get_by_text("4 lines are already in the accounts.")).to_be_visible()
     ada.goto(f"{hall.path}/year")
     expect(ada.get_by_text("bank: SEK 67.00", exact=True)).to_be_visible()
+
+
+def test_long_name_is_refused_and_not_cut(phones: Phones, hall: RunningHall) -> None:
+    ada = phones.of(ADA)
+    ada.goto(f"{hall.path}/year/bank")
+    preview_file(ada, HEAD + "03.05.2026;Kim Larsen;rent;71,37;SEK\n")
+    whose = ada.get_by_label("Kim Larsen rent")
+    whose.select_option("A household that is not listed yet")
+    name = ada.get_by_label("What is it called?")
+    typed = "The flat on the second floor of the old mill"
+    name.fill(typed)
+    expect(name).to_have_value(typed)
+    blocking = ada.locator("#asked :invalid")
+    expect(blocking).to_have_count(1)
+    ada.get_by_role("button", name="Several share it").click()
+    warning = ada.get_by_text("Characters over the limit: 4")
+    expect(warning).to_have_count(1)
+    whose.first.select_option("General")
+    expect(warning).to_be_hidden()
+    expect(blocking).to_have_count(0)

@@ -90,8 +90,19 @@ function showCashQuestions() {
   document.getElementById("cash-days").replaceChildren(...marks.map((mark) => document.getElementById(`cash-${mark}`) ?? buildCashQuestion(mark)));
   document.getElementById("cash").hidden = !marks.length;
 }
+
+// A text that is too long must not block the form once its field is hidden.
+function disableUnusedFields() {
+  for (const row of document.querySelectorAll(".asked [data-of]")) {
+    const [name, size] = row.querySelectorAll("input");
+    size.disabled = row.closest(".asked").hidden;
+    name.disabled = size.disabled || !row.querySelector("select").value.startsWith("new ");
+  }
+}
 document.addEventListener("change", ({ target }) => {
-  if (target.closest("#shown, #asked, #doubts")) showCashQuestions();
+  if (!target.closest("#shown, #asked, #doubts")) return;
+  showCashQuestions();
+  disableUnusedFields();
 });
 
 // Return each payment without an entry, with the element in which its accounts are chosen, and the answer to whether it
@@ -146,6 +157,7 @@ document.addEventListener("click", ({ target }) => {
   another.querySelector("select").id = `whose-${selectCount}`;
   another.querySelector("select").setAttribute("aria-label", question.querySelector("label").textContent);
   for (const input of another.querySelectorAll("input")) input.value = "";
+  for (const warning of another.querySelectorAll(".over")) warning.remove();
   rows[rows.length - 1].after(another);
   for (const size of question.querySelectorAll("[data-size]")) size.hidden = false;
 });
