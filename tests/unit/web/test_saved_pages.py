@@ -16,8 +16,12 @@ from protocol.council.voting.certificate import verify_certificate
 from protocol.ids import format_operation_id
 from protocol.time_units import DAY_MS
 from tests.pages.counted_ballots import hold_vote
+from tests.support.councils.real_charters import Street, build_setup_charter
 from tests.support.councils.small_councils import Person, World
+from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.pages.page_client import open_pages
+from tests.support.pages.rule_forms import read_proposed
+from tests.unit.web.pages.test_federation import open_first_commune
 
 pytestmark = pytest.mark.trio
 
@@ -134,3 +138,29 @@ async def test_every_text_is_saved_even_if_there_are_too_many_pages(
     async with open_pages(tmp_path, world) as hall:
         files = await download_files(hall)
     assert [name for name, data in files.items() if b"Of &lt;b&gt;larch" in data] == ["texts-1.html"]
+
+
+async def test_saved_rules_do_not_say_today(tmp_path: Path) -> None:
+    valley = DelegateFederation("Barn", "Dock", "Hill", named=True)
+    member = valley.below[0].people[1]
+    async with open_first_commune(tmp_path, valley) as hall:
+        files = await download_files(hall, member)
+    pages = [data.decode() for name, data in files.items() if name.endswith(".html")]
+    assert [found for page in pages for found in re.findall(r"\bToday\b.{0,40}", page)] == []
+    assert any("<small>2 of 2</small>" in page for page in pages)
+    assert any("<b>2 of 3 communes</b>" in page for page in pages)
+
+
+async def test_saved_proposal_for_a_rule_does_not_say_today(tmp_path: Path) -> None:
+    us = Street(build_setup_charter(), 6)
+    member = us.people[0]
+    async with open_pages(tmp_path, us.world) as hall:
+        effect = read_proposed(await hall.page(member, "/rules/change?rule=mandates.term&value=30"))
+        motion = us.world.move(member, effect)
+        await hall.hears()
+        assert "Today 2 of 6" in await hall.page(member, f"/m/{format_operation_id(motion)}")
+        files = await download_files(hall, member)
+    pages = [data.decode() for name, data in files.items() if name.endswith(".html")]
+    proposals = [page for page in pages if "if a fifth ask for it" in page]
+    assert any("2 of 6" in page for page in proposals)
+    assert not any("Today" in page for page in proposals)

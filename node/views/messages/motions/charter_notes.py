@@ -90,6 +90,8 @@ def _describe_figures(
     if after is None:
         return ""
     if before is None or before.number == after.number:
+        if language.has_full_dates:
+            return language.gettext("%(needed)s of %(of)s", needed=after.number, of=after.of)
         return language.gettext("Today %(needed)s of %(of)s", needed=after.number, of=after.of)
     return language.gettext("That is %(after)s of us, instead of %(before)s", after=after.number, before=before.number)
 
