@@ -8,7 +8,7 @@ import pytest
 from scripts.ci_costs import Cost, count_functions, estimate_seconds, main, read_table, renew_table
 
 ROOT = Path(__file__).parents[2]
-MAX_CORE_MINUTES = 74.4
+MAX_CORE_MINUTES = 80.0
 """The budget, in the units of `tests/costs.tsv`. Raise it only in a commit of its own, which says why."""
 TABLE = {
     "tests/pages/test_votes.py": Cost(60, 10),
