@@ -13,6 +13,7 @@ from node.views.messages.federation.applicant_codes import find_application_code
 from node.views.messages.json_data import get_reason
 from node.views.messages.tellers.key_checks import check_motion_keys
 from node.views.queries.discussion.text_changes import list_effects
+from node.views.queries.motions.former_holders import is_motion_outdated
 from node.views.queries.motions.obsolete_motions import find_misleading_reason
 from node.views.queries.motions.riders import compute_riders_key, has_riders_to_read, list_riders
 from node.views.queries.motions.twins import group_twins
@@ -56,6 +57,7 @@ def limit_to_seen(visit: Visit, id: bytes, plan: AgreeingAnswer, seen: str | Non
     if (
         keys.is_contradicted
         or is_misleading
+        or (motion is not None and is_motion_outdated(council, motion))
         or (seen is None and has_riders_to_read(list_riders(council, _get_version(council, id)), visit.me))
     ):
         if plan.given or plan.crossed:

@@ -5,9 +5,7 @@ from typing import Final, NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import gettext_noop
-from node.formats.parsing.ballot_question import describe_answer_format
 from node.views.messages.ballots.ballot_status import LASTING_DECLINES
-from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.discussion.attachments import signed_at
 from node.views.messages.failure_reasons import BALLOT_WITHDRAWN
 from node.views.pending.feature import (
@@ -25,6 +23,7 @@ from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballot_warnings import describe_reversal
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.ballots.proxies import is_barred, map_missing_proxy_votes
+from node.views.queries.ballots.refused_yes import describe_possible_answers
 from node.views.queries.ballots.strongly_affected import map_unseen_annotations
 from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer, build_proxy_answer, find_vote_fate
 from node.views.queries.ballots.vote_obstacles import find_vote_obstacle
@@ -220,7 +219,7 @@ def _build_open_item(snapshot: CouncilSnapshot, ballot: Ballot, title: str | Non
     )
     answer_format: str | None = None
     if not ballot.secret:
-        answer_format = describe_answer_format(build_shown_question(snapshot.names, ballot), len(ballot.roll))
+        answer_format = describe_possible_answers(snapshot.service, snapshot.council, ballot)
     return PendingItem(
         format_operation_id(ballot.id),
         dated_requests,

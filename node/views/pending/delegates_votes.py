@@ -6,16 +6,14 @@ They are not asked if they get the same question after the delegates' yes, or if
 from collections.abc import Iterator
 
 from node.engine.councils.visitor_view import CouncilSource
-from node.formats.parsing.ballot_question import describe_answer_format
 from node.support.white_space import collapse_spaces
-from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.federation.parent_council import describe_vote_so_far
 from node.views.messages.federation.seat_status import translate_choice
-from node.views.messages.people import PeopleNames
 from node.views.pending.feature import AnswerNote, CouncilSnapshot
 from node.views.pending.passed_questions import list_passed_notes
 from node.views.queries.ballots.ballot_states import list_running
 from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.ballots.refused_yes import describe_possible_answers
 from node.views.queries.federation.answer_windows import find_answer_window, find_voting_seat
 from node.views.queries.federation.councils_above import find_item_above, list_tiers_above
 from node.views.queries.federation.helper_ballots import is_helper_ballot
@@ -98,7 +96,7 @@ def _build_note(snapshot: CouncilSnapshot, origin: Council, ballot: Ballot, answ
     how = None
     window = find_answer_window(service, home, ballot)
     if window is not None and snapshot.me in window.members and not snapshot.has_vote_ended(window.end):
-        how = describe_answer_format(build_shown_question(PeopleNames(service, origin), ballot), len(ballot.roll))
+        how = describe_possible_answers(service, origin, ballot)
     id = format_operation_id(ballot.id)
     return AnswerNote(
         id,

@@ -11,10 +11,7 @@ from node.engine.councils.representation import find_acting_person
 from node.engine.federation.endorsement_ballots import compute_request_time
 from node.engine.federation.lead_conditions import does_lead_count
 from node.formats.i18n.languages import gettext_noop
-from node.formats.parsing.ballot_question import describe_answer_format
-from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.discussion.attachments import signed_at
-from node.views.messages.people import PeopleNames
 from node.views.pending.delegates_votes import list_votes_above
 from node.views.pending.feature import (
     NO_MEMBERS,
@@ -30,6 +27,7 @@ from node.views.pending.passed_questions import list_passed_items
 from node.views.pending.tier_questions import ASKS_US, list_tier_items
 from node.views.queries.ballots.ballot_states import find_standing, is_open, list_running
 from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.ballots.refused_yes import describe_possible_answers
 from node.views.queries.federation import answer_ballots
 from node.views.queries.federation.answer_prospect import describe_rival
 from node.views.queries.federation.answer_windows import AnswerWindow, find_answer_window, find_voting_seat
@@ -132,7 +130,7 @@ def _ask_for_endorsement(snapshot: CouncilSnapshot, asked: AskedAnswer) -> Itera
         return
     says = _ANSWER_DISPUTED if is_decided else _choose_endorsement_sentence(asked)
     request = ActionRequest("endorse", NO_MEMBERS, words=text.asker, says=says)
-    item = _build_instruction_item(snapshot, window, request, is_decided)._replace(title=text.title)
+    item = _build_instruction_item(snapshot, window, request, is_decided)._replace(title=text.title, how=text.choices)
     yield item if is_decided else _ask_for_votes(snapshot, above, item)
 
 
@@ -301,7 +299,7 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
                 request._replace(members=frozenset(request.members) - delegates) for request in item.requests
             ),
             title=find_ballot_title(service, parent, ballot),
-            how=describe_answer_format(build_shown_question(PeopleNames(service, parent), ballot), len(ballot.roll)),
+            how=describe_possible_answers(service, parent, ballot),
             warning=describe_rival(service, council, ballot),
         )
 
@@ -407,7 +405,7 @@ FEATURE: Final = Feature(
             ),
             ("answer",),
             "question/{id}",
-            "moot endorse {id} yes | no | abstain",
+            "moot endorse {id} {how}",
         ),
         "unseen": ItemKind(
             6,

@@ -25,7 +25,7 @@ def list_passed_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             question.title,
             question.deadline,
             is_optional=True,
-            how=" | ".join(question.choices),
+            how=" | ".join(question.key_check.list_allowed(question.choices)),
         )
 
 
@@ -64,5 +64,5 @@ def list_passed_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
             can_change=False,
             link=language.gettext("Decide our answer") if can_answer else "",
             is_vote_above=True,
-            how=" | ".join(question.choices) if can_answer else None,
+            how=" | ".join(question.key_check.list_allowed(question.choices)) if can_answer else None,
         )

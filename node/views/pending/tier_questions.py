@@ -5,13 +5,11 @@ from typing import Final
 
 from node.engine.councils.representation import find_acting_person
 from node.formats.i18n.languages import gettext_noop
-from node.formats.parsing.ballot_question import describe_answer_format
-from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.discussion.attachments import signed_at
-from node.views.messages.people import PeopleNames
 from node.views.pending.ballots import list_allowed_openers
 from node.views.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, PendingItem
 from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.ballots.refused_yes import describe_possible_answers
 from node.views.queries.federation.answer_windows import find_tier_window
 from node.views.queries.federation.instructions import own_instruction
 from node.views.queries.federation.seats import find_seat
@@ -46,7 +44,7 @@ def list_tier_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             find_ballot_title(service, origin, above),
             window.end,
             is_optional=True,
-            how=describe_answer_format(build_shown_question(PeopleNames(service, origin), above), len(above.roll)),
+            how=describe_possible_answers(service, origin, above),
         )
 
 

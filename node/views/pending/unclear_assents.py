@@ -5,13 +5,10 @@ from typing import Final
 
 from node.engine.councils.foreign_subjects import find_asking_council
 from node.engine.councils.visitor_view import CouncilSource
-from node.formats.parsing.ballot_question import describe_answer_format
 from node.support.white_space import collapse_spaces
-from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.discussion.attachments import proposal_title
 from node.views.messages.discussion.current_text import find_current_text
 from node.views.messages.motions.motions import describe_motion
-from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import capitalize
 from node.views.pending.feature import ActionRequest, AnswerNote, CouncilSnapshot, Feature, ItemKind, PendingItem
 from node.views.pending.notice_expiry import NoticeExpiry
@@ -20,6 +17,7 @@ from node.views.pending.unfollowed_advice import list_advice_notes
 from node.views.pending.vote_notes import list_vote_notes
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballots import find_ballot_title
+from node.views.queries.ballots.refused_yes import describe_possible_answers
 from node.views.queries.federation.binding_decisions import get_endorsement_title
 from node.views.queries.federation.helper_ballots import names_helper_ballot
 from node.views.queries.federation.passed_questions import find_passed_question
@@ -110,7 +108,7 @@ def _describe_question(snapshot: CouncilSnapshot, motion: bytes) -> tuple[str, P
     if isinstance(effect, Instruct) and (passed := find_passed_question(service, council, effect.ballot)):
         id = format_operation_id(passed.id)
         until = None if snapshot.has_passed(passed.end) else passed.end
-        how = " | ".join(passed.choices)
+        how = " | ".join(passed.key_check.list_allowed(passed.choices))
         return "instruct-again", PendingItem(id, title=passed.title, until=until, page=f"question/{id}", how=how)
     parent = (
         find_asking_council(service.councils, effect.parent, effect.ballot) if isinstance(effect, Instruct) else None
@@ -119,9 +117,9 @@ def _describe_question(snapshot: CouncilSnapshot, motion: bytes) -> tuple[str, P
         id = format_operation_id(ballot.id)
         end = find_standing(service, parent, ballot).end
         item = PendingItem(id, until=None if snapshot.has_passed(end) else end, page=f"question/{id}")
+        how = describe_possible_answers(service, parent, ballot)
         if ballot.endorsing:
-            return "endorse-again", item._replace(title=get_endorsement_title(service, parent, ballot))
-        how = describe_answer_format(build_shown_question(PeopleNames(service, parent), ballot), len(ballot.roll))
+            return "endorse-again", item._replace(title=get_endorsement_title(service, parent, ballot), how=how)
         return "instruct-again", item._replace(title=find_ballot_title(service, parent, ballot), how=how)
     if isinstance(effect, Adopt) and (proposal := council.talk.proposals.get(effect.proposal)) is not None:
         page = f"p/{format_operation_id(proposal.id)}?text={format_operation_id(effect.version)}"
@@ -140,7 +138,7 @@ FEATURE: Final = Feature(
     list_notes=_list_notes,
     item_kinds={
         "agree-again": ItemKind(2, "%(words)s", ("answer",), "m/{id}", "moot show {id}"),
-        "endorse-again": ItemKind(2, "%(words)s", ("answer",), "question/{id}", "moot endorse {id} yes | no | abstain"),
+        "endorse-again": ItemKind(2, "%(words)s", ("answer",), "question/{id}", "moot endorse {id} {how}"),
         "instruct-again": ItemKind(2, "%(words)s", ("answer",), "question/{id}", "moot mandate instruct {id} {how}"),
     },
 )

@@ -148,4 +148,9 @@ class CastDraft(Answer, frozen=True):
     implied: bytes | None = None
     """With an open yes to an answer that can lead: that answer as an effect in CBOR, which the voter supports too."""
     key_refusal: str | None = None
-    """Why no yes should be signed: a proposed teller's computer has reported another key. Otherwise null."""
+    """Why no yes should be signed, or null.
+
+    A proposed teller's computer has reported another key, or the vote would undo a later recall or replacement.
+    """
+    refusal_rule: str | None = None
+    """The rule that goes with `key_refusal`: `teller-key-false` or `motion-lapsed`. Otherwise null."""

@@ -13,13 +13,13 @@ from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS
 from node.views.messages.discussion.attachments import list_ballot_files
 from node.views.messages.motions.motion_details import describe_open_motion
-from node.views.messages.tellers.key_checks import check_ballot_keys
 from node.views.pending.ballots import build_vote_requests
 from node.views.pending.inbox import list_inbox_items
 from node.views.pending.leaving import list_unsettled_items
 from node.views.queries.ballots import ballots
 from node.views.queries.ballots.ballot_states import is_open
 from node.views.queries.ballots.proxies import is_barred
+from node.views.queries.ballots.refused_yes import check_yes
 from node.views.queries.discussion.proposal_status import ProposalStatuses
 from node.views.schemas import FileAnswer
 from node.views.schemas.ballots import BallotAnswer
@@ -152,7 +152,7 @@ async def _build_paper_ballot(visit: Visit, ballot: Ballot, member: Membership) 
     form = form._replace(is_barred=is_barred(ballot, member), can_agree=can_vote_yes(visit, ballot, texts))
     return _PaperBallot(
         ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=member),
-        form.with_key_check(check_ballot_keys(visit.service, visit.council, ballot)),
+        form.with_key_check(check_yes(visit.service, visit.council, ballot)),
         _find_vote_request(visit, ballot, member) not in ("vote", "vote-again"),
         list_ballot_notes(visit, ballot),
         ANSWER_LABELS,

@@ -43,20 +43,26 @@ class KeyCheck(NamedTuple):
     warnings: the most serious comes first.
     is_contradicted: whether a computer has reported another key. Only that rules out a yes, so that computers which
         are off or run an older release can still be appointed.
+    rule: that of the refusal. `check_yes` has another, for a yes that a later decision contradicts.
     """
 
     warnings: Sequence[str] = ()
     is_contradicted: bool = False
+    rule: str = "teller-key-false"
 
     @property
     def refusal(self) -> str | None:
         """The sentence that says why no yes is offered, or None if one is."""
         return self.warnings[0] if self.is_contradicted else None
 
+    def list_allowed(self, answers: Iterable[str]) -> list[str]:
+        """Return the answers that `refuse_yes` lets pass."""
+        return [answer for answer in answers if not (self.is_contradicted and answer in _YES)]
+
     def refuse_yes(self, choice: object = "yes") -> None:
         """Raise `Refused` if a key is contradicted and `choice` is a yes."""
         if self.refusal is not None and choice in _YES:
-            raise Refused("teller-key-false", self.refusal)
+            raise Refused(self.rule, self.refusal)
 
 
 def judge_key(service: CouncilSource, council: Council | None, key: bytes, node: bytes) -> KeyVerdict:

@@ -8,10 +8,17 @@ from dataclasses import replace
 from typing import Final
 
 from node.support.name_matching import normalized_name
-from node.views.messages.failure_reasons import CONSENT_INVALID, DELEGATE_SKIPPED, OFFICE_MISSPELLED, TERM_POSTDATED
+from node.views.messages.failure_reasons import (
+    CONSENT_INVALID,
+    DELEGATE_SKIPPED,
+    OFFICE_MISSPELLED,
+    SUPERSEDED,
+    TERM_POSTDATED,
+)
 from node.views.messages.json_data import effect_data, is_same_effect
 from node.views.messages.motions.skipped_delegates import predict_skipped
 from node.views.messages.phrases import TASKS
+from node.views.queries.motions.former_holders import is_motion_outdated
 from protocol.council import lapse_reasons
 from protocol.council.council import Council
 from protocol.council.epoch.effects import predict_lapse
@@ -87,6 +94,7 @@ def find_superseded_reason(council: Council, motion: Motion, now: int = 0) -> st
         find_obsolete_reason(council, motion.effect, now)
         or _find_unreachable_reason(council, motion)
         or find_misleading_reason(council, motion.effect, now)
+        or (SUPERSEDED if is_motion_outdated(council, motion) else None)
     )
 
 

@@ -20,7 +20,7 @@ import { listQueuedVotes, sequenceName } from "./vote_queue.js";
  * @property {boolean} [isBehind] see `placeNext`
  * @property {string} [offered] what the hall's draft built on
  * @property {string} [lastSigned] the id of this phone's last revision when the data was made, in hexadecimal
- * @property {string | null} [keyRefusal] why no yes may be signed: a proposed teller's computer reports another key
+ * @property {string | null} [keyRefusal] why no yes may be signed, such as that a proposed teller's computer reports another key
  *
  * @typedef {{ publicKey: Bytes, until?: number }} Voter
  */
