@@ -14,7 +14,7 @@ from node.engine.storage.metadata import PendingJoin
 from node.errors import Refused
 from node.support.peer_addresses import parse_address
 from node.views.messages.audience_language import audience_language
-from node.views.queries.members.join_requests import build_join_answer, check_name
+from node.views.queries.members.join_requests import build_join_answer, check_name, get_requester
 from node.views.schemas import Accepted, FollowAsked, JoinAnswer, JoinAsked, JoinNode
 from node.views.schemas.joining import NameAnswer, ReturnAsked
 from protocol.ids import format_operation_id, parse_did_key, parse_node_key, parse_operation_id
@@ -43,7 +43,7 @@ async def join(local: NodeDependency, data: JSONBody[JoinAsked], prefer: PreferH
         raise Refused(outcome.rule or "refused", outcome.message or "The request was not accepted.")
     # If a member enrols a node that already has the council's log, there is nothing to wait for.
     state = "delivered" if operation.kind == "council.request" else "admitted"
-    return JoinAnswer(request=outcome.id, council=data.council, state=state, message="")
+    return JoinAnswer(request=outcome.id, council=data.council, state=state, message="", by=get_requester(operation))
 
 
 @post("/v1/following", status_code=200)

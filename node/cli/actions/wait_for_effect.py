@@ -67,7 +67,7 @@ def wait_until(
     council: str | None,
     poll: Callable[[], _T | None],
     seconds: float | None,
-    timeout_reason: str,
+    timeout_reason: str | Callable[[], str],
     *,
     tell: Callable[[], None] | None = None,
     counted: bool = False,
@@ -77,21 +77,29 @@ def wait_until(
     Raise `Refused` if `seconds` pass first.
 
     council: the id of the council whose events trigger another call, or None for all councils.
-    timeout_reason: a clause for the error message, such as `the motion is still open`.
+    timeout_reason: a clause for the error message, such as `the motion is still open`, or a function that returns one.
     tell: prints what the command is waiting for. By default, `timeout_reason` is printed at a terminal.
     counted: whether the wait depends on the tellers, so that the error names those that are offline.
     """
+
+    def describe_reason() -> str:
+        return timeout_reason if isinstance(timeout_reason, str) else timeout_reason()
+
+    def describe_wait() -> str:
+        reason = describe_reason()
+        return f"{reason[:1].upper()}{reason[1:]}."
+
     if (result := poll()) is not None:
         return result
     if tell is None:
-        announce_wait(lambda: f"{timeout_reason[:1].upper()}{timeout_reason[1:]}.")
+        announce_wait(describe_wait)
     else:
         tell()
     try:
         return client.wait(council, poll, seconds)
     except TimeoutError as fault:
         raise make_timeout_refusal(
-            timeout_reason, describe_offline_tellers(client, f"/v1/councils/{council}") if counted else ""
+            describe_reason(), describe_offline_tellers(client, f"/v1/councils/{council}") if counted else ""
         ) from fault
 
 

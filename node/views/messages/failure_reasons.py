@@ -33,6 +33,8 @@ SUPERSEDED: Final = gettext_noop("we have since decided otherwise")
 """The reason for which a decision stops waiting for the councils below, if a later one takes its place."""
 OFFICE_MISSPELLED: Final = "that office exists in another spelling"
 """The reason for which members are not asked to agree to a motion that would make a second office of the same name."""
+ASKED_TWICE: Final = gettext_noop("they have asked twice, and only their other request is still open")
+"""The reason for which members are not asked to agree to a second admission of one applicant."""
 TERM_POSTDATED: Final = gettext_noop("the term is dated in the future, but would begin at once")
 """The reason for which members are not yet asked to agree to a mandate with a later `since`."""
 CONSENT_INVALID: Final = gettext_noop("someone is proposed without a valid offer to stand")
@@ -41,6 +43,7 @@ DELEGATE_SKIPPED: Final = gettext_noop("the first person proposed cannot serve f
 """The reason for which members are not asked to agree to a mandate that would go to a substitute."""
 
 REASONS: Final = {
+    ASKED_TWICE: ASKED_TWICE,
     TERM_POSTDATED: TERM_POSTDATED,
     CONSENT_INVALID: CONSENT_INVALID,
     DELEGATE_SKIPPED: DELEGATE_SKIPPED,

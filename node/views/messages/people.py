@@ -539,11 +539,11 @@ class PeopleNames:
             or "..." in normalize_appearance(own_name)
         ):
             return name
-        namesakes = [
-            id
-            for id in self._council.pending().requests
+        namesakes = {
+            body.person
+            for id, (_, _, body) in self._council.pending().requests.items()
             if normalize_appearance(self.own_name(id) or "") == normalize_appearance(own_name)
-        ]
+        }
         return name if len(namesakes) > 1 else self.language.gettext("%(name)s (a different person)", name=own_name)
 
 

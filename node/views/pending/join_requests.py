@@ -10,6 +10,7 @@ from node.views.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapsho
 from node.views.queries import councils
 from node.views.queries.ballots.already_voted import PriorVotes
 from node.views.queries.federation.federation_start import can_start
+from node.views.queries.members.repeated_requests import list_own_requests
 from node.views.schemas import PersonAnswer
 from protocol.council.operations.kinds import Admit
 from protocol.ids import format_operation_id, parse_operation_id
@@ -29,7 +30,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         counts = {id: council.count(motions[id]) for id in map(parse_operation_id, join.motions)}
         best = max(counts.values(), key=lambda count: len(count.yes), default=None)
         answered = prior_votes.voters_since(request, Admit(request)) | set(
-            list_objections(snapshot.service, council, [request])
+            list_objections(snapshot.service, council, list_own_requests(council, request))
         )
         if best is not None and not best.idle:
             # Add those who agreed at the same time to another motion for the same person.

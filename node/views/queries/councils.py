@@ -16,6 +16,7 @@ from node.views.messages.federation.referrals import find_waiting
 from node.views.messages.people import PeopleNames
 from node.views.messages.readers import describe_other_readers
 from node.views.queries.federation.vote_time import suggest_vote_days
+from node.views.queries.members.repeated_requests import find_shown_request, group_open_requests
 from node.views.queries.motions.twins import group_twins
 from node.views.queries.readers import find_readers
 from node.views.queries.tellers.paused_teller import describe_resuming
@@ -335,21 +336,18 @@ def list_invitations(service: CouncilSource, council: Council) -> list[Invitatio
 
 
 def list_join_requests(service: CouncilSource, council: Council) -> list[RequestAnswer]:
-    """List the requests to join that can be accepted, the earliest first by the applicants' clocks."""
+    """List the requests to join that can be accepted, one for each applicant, the earliest first by their clocks."""
     names = PeopleNames(service, council)
     pending = council.pending()
-    members = council.head.persons()
     motions: dict[bytes, list[str]] = {}
     for motion in sorted(group_twins(council).pending, key=lambda motion: motion.id):
         if isinstance(motion.effect, Admit):
             motions.setdefault(motion.effect.request, []).append(format_operation_id(motion.id))
     answers = []
-    for id, (invitation, time, body) in sorted(pending.requests.items(), key=lambda item: (item[1][1], item[0])):
-        ticket = pending.invitations[invitation]
-        is_expired = ticket.expires is not None and time > ticket.expires
-        is_unusable = ticket.withdrawn or ticket.used >= ticket.uses or is_expired
-        if is_unusable or body.person in members or body.device in pending.devices_ever:
+    for id in group_open_requests(council):
+        if find_shown_request(council, id) != id:
             continue
+        invitation, time, body = pending.requests[id]
         letter = None if body.letter is None else service.find_attachment(council.id, id, body.letter)
         waiting = find_waiting(council, Admit(id))
         answers.append(

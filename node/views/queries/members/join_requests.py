@@ -8,7 +8,7 @@ from node.views.schemas import JoinAnswer
 from node.views.schemas.joining import NameAnswer
 from protocol.council.council import Council
 from protocol.ids import format_did_key, format_operation_id
-from protocol.log.operation import decode_envelope
+from protocol.log.operation import Operation, decode_envelope
 
 
 def build_join_answer(service: CouncilSource, pending: PendingJoin) -> JoinAnswer:
@@ -25,14 +25,12 @@ def build_join_answer(service: CouncilSource, pending: PendingJoin) -> JoinAnswe
         council=format_operation_id(pending.council),
         state="seat" if awaits_seat else pending.state,
         message="" if awaits_seat else pending.message,
-        by=_get_requester(pending),
+        by=get_requester(decode_envelope(pending.raw).operation) if pending.raw else None,
     )
 
 
-def _get_requester(pending: PendingJoin) -> str | None:
-    if not pending.raw:
-        return None
-    request = decode_envelope(pending.raw).operation
+def get_requester(request: Operation) -> str:
+    """Return the key of the person who asks to join, or of the device that enrols a node."""
     person = request.body.get("person")
     return format_did_key(person if isinstance(person, bytes) else request.author)
 

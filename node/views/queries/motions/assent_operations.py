@@ -20,6 +20,7 @@ from node.views.queries.discussion.proposal_status import (
     is_reserved,
 )
 from node.views.queries.federation.parent_membership import find_prior_join_motion
+from node.views.queries.members.repeated_requests import find_shown_request, list_admissions, list_own_requests
 from node.views.queries.motions.later_answers import follow_last_answers
 from node.views.queries.motions.riders import compute_riders_key, has_riders_to_read, list_riders
 from node.views.queries.motions.twins import group_twins, list_alike_motions, list_covered_motions
@@ -49,8 +50,10 @@ def build_assent_plan(service: CouncilSource, council: Council, target: bytes, m
                 f"This did not go ahead: {describe_failure(settled[1]['why'])}. If you still want it, propose it again."
             )
             raise Refused("motion-lapsed", message)
-        plan = _build_covering_plan(council, target, me, service.clock())
         effect = _get_effect(council.motions[target])
+        if isinstance(effect, Admit) and settled is None and len(list_own_requests(council, effect.request)) > 1:
+            return _build_admission_plan(council, effect.request, me)
+        plan = _build_covering_plan(council, target, me, service.clock())
         if isinstance(effect, Adopt) and settled is None:
             plan = replace(plan, riders=compute_riders_key(list_riders(council, effect.version)))
             return _limit_to_withdrawal(council, effect.proposal, plan, me)
@@ -59,11 +62,23 @@ def build_assent_plan(service: CouncilSource, council: Council, target: bytes, m
         proposal = council.talk.proposals[council.talk.proposal_of[target]]
         return build_version_plan(service, council, proposal, target, me)
     if target in council.pending().requests:
-        motions = [motion for motion in council.motions.values() if _get_effect(motion) == Admit(target)]
-        return _build_plan(council, motions, Admit(target), [target], me)
+        return _build_admission_plan(council, target, me)
     if target in council.head.members:
         raise Refused("admitted", "This person is already a member.")
     raise Refused("unknown-operation", "You can only agree to a proposal, a request to join or a motion.")
+
+
+def _build_admission_plan(council: Council, read: bytes, me: bytes) -> AgreeingAnswer:
+    """Return the plan for a yes to the request `read`. It goes to the applicant's other one if that has come further.
+
+    A withdrawal covers all of her requests.
+    """
+    shown = find_shown_request(council, read)
+    request = shown if list_admissions(council, shown) else read
+    motions = [motion for motion in council.motions.values() if _get_effect(motion) == Admit(request)]
+    plan = _build_plan(council, motions, Admit(request), [request], me)
+    every = [council.motions[one.id] for id in list_own_requests(council, read) for one in list_admissions(council, id)]
+    return replace(plan, given=_build_plan(council, every, None, [], me).given)
 
 
 def _build_covering_plan(council: Council, read: bytes, me: bytes, now: int) -> AgreeingAnswer:

@@ -9,6 +9,7 @@ from typing import Final
 
 from node.support.name_matching import normalized_name
 from node.views.messages.failure_reasons import (
+    ASKED_TWICE,
     CONSENT_INVALID,
     DELEGATE_SKIPPED,
     OFFICE_MISSPELLED,
@@ -18,6 +19,7 @@ from node.views.messages.failure_reasons import (
 from node.views.messages.json_data import effect_data, is_same_effect
 from node.views.messages.motions.skipped_delegates import predict_skipped
 from node.views.messages.phrases import TASKS
+from node.views.queries.members.repeated_requests import find_shown_request
 from node.views.queries.motions.former_holders import is_motion_outdated
 from protocol.council import lapse_reasons
 from protocol.council.council import Council
@@ -90,6 +92,8 @@ def find_superseded_reason(council: Council, motion: Motion, now: int = 0) -> st
             return lapse_reasons.SAME_DECIDED
     if isinstance(motion.effect, Office) and _is_misspelled(motion.effect.office, _get_coming_state(council).offices):
         return OFFICE_MISSPELLED
+    if isinstance(motion.effect, Admit) and find_shown_request(council, motion.effect.request) != motion.effect.request:
+        return ASKED_TWICE
     return (
         find_obsolete_reason(council, motion.effect, now)
         or _find_unreachable_reason(council, motion)

@@ -1,0 +1,38 @@
+"""Members decide once on a person who has asked to join with two invitations."""
+
+from node.views.queries.members.repeated_requests import find_shown_request
+from node.views.queries.motions.obsolete_motions import find_superseded_reason
+from protocol.ids import format_operation_id
+from tests.support.councils.small_councils import Person
+from tests.support.pages.signing_scenes import ADA, BEN, CLEO, Commune, press_agree, type_command
+
+LEA = Person("Lea")
+
+
+def test_two_requests_of_one_person_are_decided_as_one(tmp_path):
+    world = Commune("Dan", "Eve")
+
+    first = world.request(world.invite(ADA), LEA, named=True)
+    second = world.request(world.invite(CLEO), LEA, named=True)
+    assert find_shown_request(world.council, first) == second
+    ahead = world.move(ADA, {"kind": "admit", "request": first}, (first,))
+    assert find_shown_request(world.council, second) == first
+    crossed = world.move(CLEO, {"kind": "admit", "request": second}, (second,))
+    assert find_shown_request(world.council, first) == second
+    assert find_superseded_reason(world.council, world.council.pending().motions[ahead]) is not None
+
+    assert press_agree(tmp_path / "page", world, f"/m/{format_operation_id(ahead)}", who=ADA)[1] == [crossed]
+    assert type_command(tmp_path / "command", world, "admit", "lea")[1] == [crossed]
+    world.epoch()
+    assert world.council.head.persons()[LEA.key] == second
+
+
+def test_the_other_request_stands_in_if_an_invitation_is_withdrawn(tmp_path):
+    world = Commune()
+    first = world.request(world.invite(ADA), LEA, named=True)
+    invitation = world.invite(CLEO)
+    second = world.request(invitation, LEA, named=True)
+    motion = world.move(ADA, {"kind": "admit", "request": first}, (first,))
+    world.move(CLEO, {"kind": "admit", "request": second}, (second,))
+    world.say(CLEO, "council.uninvite", {"invitation": invitation.id}, (invitation.id,))
+    assert press_agree(tmp_path, world, f"/m/{format_operation_id(first)}", who=BEN)[1] == [motion]
