@@ -45,14 +45,17 @@ def list_winners(question: BallotQuestion, result: Data) -> list[str]:
     return [winners[number] for number in result["elected"] if number < len(winners)]
 
 
-def list_tied_options(question: QuestionLike, result: Data) -> list[str]:
-    """Return the tied options among which the winner was drawn by lot. Empty if no lot decided the winner.
+def list_ties(question: QuestionLike, result: Data) -> list[list[str]]:
+    """List each group of tied options among which lots decided who won. Empty if the record has no such lot.
 
-    If several lots did, the options are those of the last one.
+    One tie takes several lots if it is about several places. Each then has fewer options, and only the first is listed.
     """
     lots = (result.get("ties") or {}).get("lots") or []
-    last = next((lot for lot in reversed(lots) if _decides_winner(lot, result)), None)
-    return [] if last is None else [question.options[number] for number in last["among"]]
+    groups: list[Sequence[int]] = []
+    for lot in () if _is_digest(lots) else lots:
+        if _decides_winner(lot, result) and not any(set(lot["among"]) <= set(group) for group in groups):
+            groups.append(lot["among"])
+    return [[question.options[number] for number in group] for group in groups]
 
 
 def _decides_winner(lot: Data, result: Data) -> bool:

@@ -11,7 +11,7 @@ from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.ballot_outcomes import describe_lot, describe_result
 from node.views.messages.ballots.elections import describe_candidates
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS
-from node.views.messages.federation.answer_totals import describe_later_answer
+from node.views.messages.federation.answer_totals import describe_later_answer, describe_option_totals
 from node.views.messages.federation.head_counts import OWN_FIGURES, describe_councils, describe_heads, list_row_lines
 from node.views.messages.motions.effect_lines import list_decided_lines
 from node.views.messages.overview import describe_decision
@@ -116,6 +116,8 @@ def word_entry(entry: ReportEntry, language: Language) -> SheetEntry:
 
 def describe_final_outcome(decision: DecidedAnswer, language: Language) -> str:
     """Say what came of a question, and why it no longer applies, if so."""
+    if decision.kind == "carried":
+        return language.gettext("It decided this itself.")
     sentences = [describe_decision(decision, Reader(_LONG_AGO, None, language)).words]
     if decision.kind == "returned" and not decision.is_from_above:
         sentences.append(language.gettext("This did not come into force."))
@@ -187,10 +189,14 @@ def _list_own_part(part: OwnPart, language: Language, *, is_one_of_two: bool) ->
             counts = _list_counts(vote.brief, language)
             text = language.gettext("Our vote on “%(title)s”: %(result)s", title=vote.title or "", result=words)
             sentences.append(" ".join([text, *counts]))
-    if part.answers:
+    answered = sum(one.count for one in part.answers)
+    if part.measure is not None:
+        text = language.gettext("%(number)s of our %(people)s members answered.", number=answered, people=part.people)
+        sentences.append(f"{text} {describe_option_totals(part.measure, part.options, language)}.")
+    elif part.answers:
         text = language.gettext(
             "%(number)s of our %(people)s members answered: %(answers)s.",
-            number=sum(one.count for one in part.answers),
+            number=answered,
             people=part.people,
             answers="; ".join(f"{one.count} × {one.words}" for one in part.answers),  # A times sign.
         )

@@ -22,7 +22,8 @@ from node.views.queries.federation.head_counts import build_head_counts
 from node.views.queries.federation.own_part import build_own_part, list_delegate_steps
 from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.federation.result_reports import MAX_RESULTS
-from node.views.queries.motions.ballot_decisions import ENDORSEMENT_EFFECTS, add_uncounted_answers
+from node.views.queries.federation.seat_changes import list_seat_changes
+from node.views.queries.motions.ballot_decisions import ENDORSEMENT_EFFECTS
 from node.views.queries.motions.decisions import list_decisions
 from node.views.queries.tellers.seals import compute_ballot_seal, compute_council_seal
 from node.views.schemas.news import DecidedAnswer
@@ -47,6 +48,8 @@ def build_period_report(service: CouncilSource, home: Council, start: int = 0, e
     since = max(start - 1, 0)
     # The `until` of `list_decisions` would not apply to the councils above.
     rows = [*list_decisions(service, home, since, above=True), *builder.list_agreed_above(since)]
+    listed = {row.id for row in rows}
+    rows += [row for row in list_seat_changes(service, home, since) if row.id not in listed]
     rows = sorted((row for row in rows if end is None or row.time < end), key=lambda row: (row.time, row.id))
     entries = service.faults.build_each("features", "an entry of a report", rows, builder.build)
     return PeriodReport(
@@ -165,7 +168,6 @@ def _add_ballot(service: CouncilSource, council: Council, ballot: Ballot, entry:
     question = build_shown_question(PeopleNames(service, council), ballot)
     entry = replace(
         entry,
-        decision=add_uncounted_answers(entry.decision, ballot),
         wording=_list_wording(service, council, ballot),
         options=[] if read_pledge_question(question) else list(question.options),
         heads=build_head_counts(service, council, ballot),

@@ -57,3 +57,5 @@ class AnswerTotals(Answer, frozen=True):
     """True if a leading answer counts in this vote. The delegate is then not judged by these totals."""
     can_bind: bool = False
     """True while a middle tier votes on its answer, so that enough equal answers take the place of its delegate's."""
+    has_options: bool = False
+    """True if the vote is among options, and false if it has answers such as `yes`."""

@@ -31,6 +31,8 @@ class HeadLine(Answer, frozen=True):
     """The number of councils that split their vote between answers, if `answer` is not null."""
     of_federations: bool = False
     """True if all councils that were asked have member councils themselves."""
+    opposed: int = 0
+    """The number of councils that gave the opposite answer with their whole vote, if `answer` is not null."""
 
 
 class HeadRow(Answer, frozen=True):

@@ -4,6 +4,7 @@ from typing import Literal
 
 import msgspec
 
+from node.views.schemas.answer_totals import Measure, OptionTotal
 from node.views.schemas.base import Answer
 from node.views.schemas.head_counts import HeadCounts
 from node.views.schemas.leads import SupportedAnswer
@@ -46,10 +47,14 @@ class OwnPart(Answer, frozen=True):
     """The number of members who had a vote at the end."""
     is_earlier: bool = False
     """True if the ballot was the delegates' vote before the communes were asked."""
+    measure: Measure | None = None
+    """What the totals in `options` are, as in `AnswerTotals`; null without any."""
+    options: list[OptionTotal] = msgspec.field(default_factory=list)
+    """In a vote among options, what `answers` add up to for each. The highest total comes first."""
 
 
 class ReportEntry(Answer, frozen=True):
-    """One decision in a report, or a question that ended without one."""
+    """A decision in a report, a question that ended without one, or a member council's departure (kind `carried`)."""
 
     decision: DecidedAnswer
     """The outcome and its time."""

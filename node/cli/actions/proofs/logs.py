@@ -203,7 +203,7 @@ def _is_standing(decision: DecidedAnswer) -> bool:
     result = decision.brief
     if result is not None and (not result.is_decision or result.waits or result.returned or result.ended):
         return False
-    return decision.ended is None and not decision.waits and decision.kind not in ("referred", "returned")
+    return decision.ended is None and not decision.waits and decision.kind not in ("referred", "returned", "carried")
 
 
 def _to_json(entry: ReportEntry) -> dict[str, Any]:

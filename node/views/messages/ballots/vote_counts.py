@@ -87,7 +87,7 @@ def describe_count_chart(
     result: the count as plain data; None if there is none.
     brief: its summary. If that shows that the winners were not wanted, the caption does not praise them.
     """
-    from node.formats.documents.result_explanation import get_median_marks, list_tied_options
+    from node.formats.documents.result_explanation import get_median_marks, list_ties
     from protocol.counting.elections import ApprovalElection, BudgetElection, QuestionElection, ScoreElection
     from protocol.counting.rules import COUNTING_RULES
 
@@ -117,8 +117,10 @@ def describe_count_chart(
         return language.gettext("Nothing was chosen.")
     if brief is not None and brief.unwanted and brief.unwanted.is_prominent:
         return language.gettext("The votes for each option")
-    if tied := list_tied_options(question, result):
-        return language.gettext("%(options)s did equally well.", options=language.format_list(tied))
+    if ties := list_ties(question, result):
+        return " ".join(
+            language.gettext("%(options)s did equally well.", options=language.format_list(tied)) for tied in ties
+        )
     listed = language.format_list(names)
     if rule.takes is ApprovalElection:
         return language.ngettext(

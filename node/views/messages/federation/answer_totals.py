@@ -1,12 +1,13 @@
 """Say what the members of a council advised their delegate, and how the delegate voted."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Final
 
 from node.formats.i18n.languages import Language, gettext_noop
 from node.formats.parsing.elections import is_election, read_ticks
+from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.vote_counts import format_choice
-from node.views.schemas.answer_totals import AnswerTotals
+from node.views.schemas.answer_totals import AnswerTotals, Measure, OptionTotal
 from protocol.tellers.question_fields import BallotQuestion
 
 MEASURE_LABELS: Final = {
@@ -28,6 +29,12 @@ def describe_later_answer(delegate: str | None, language: Language, *, was_decid
     was_decided: whether it was also decided later, and did not only arrive later.
     """
     return language.gettext(_DECIDED_LATER if was_decided else _ARRIVED_LATER, name=delegate)
+
+
+def describe_option_totals(measure: Measure, options: Sequence[OptionTotal], language: Language) -> str:
+    """Return a line such as `How many chose each: Birk 8, Adler 2`, without a full stop."""
+    figures = language.join_parts(f"{collapse_spaces(one.name)} {language.number(one.total)}" for one in options)
+    return language.gettext("%(name)s: %(words)s", name=language.gettext(MEASURE_LABELS[measure]), words=figures)
 
 
 def describe_totals(

@@ -31,6 +31,13 @@ _COUNCIL_TEXTS: Final = {
     (None, True): gettext_noop("%(number)s of %(asked)s federations voted."),
 }
 """(the answer, whether only federations were asked) -> how many gave it."""
+_OPPOSED_TEXTS: Final = {"yes": gettext_noop("%(number)s said no."), "no": gettext_noop("%(number)s said yes.")}
+"""The answer -> how many gave the opposite one."""
+_BY_DELEGATES_TEXTS: Final = {
+    "yes": gettext_noop("“Yes” answers that delegates gave alone: %(number)s."),
+    "no": gettext_noop("“No” answers that delegates gave alone: %(number)s."),
+    None: gettext_noop("Answers that delegates gave alone: %(number)s."),
+}
 _SOURCE_TEXTS: Final = {
     ("decision", False): gettext_noop("%(answer)s, its decision."),
     ("lead", False): gettext_noop("%(answer)s, its leading answer."),
@@ -58,15 +65,24 @@ def adapt_to_weights(language: Language, result: ResultLine | None) -> Language:
 
 
 def describe_councils(total: HeadLine, language: Language) -> str:
-    """Return a sentence such as `3 of 4 communes said yes.`"""
+    """Return a sentence such as `3 of 4 communes said yes.` The other side follows, unless it is the smaller one."""
     message = _COUNCIL_TEXTS[total.answer, total.of_federations]
-    return language.gettext(message, number=language.number(total.councils), asked=language.number(total.asked))
+    words = language.gettext(message, number=language.number(total.councils), asked=language.number(total.asked))
+    if total.answer is None or total.opposed < max(total.councils, 1):
+        return words
+    return " ".join([words, language.gettext(_OPPOSED_TEXTS[total.answer], number=language.number(total.opposed))])
 
 
-def describe_verdict(total: HeadLine, language: Language, *, adopted: bool) -> str:
-    """Return the headline of a yes-or-no vote, such as `Approved: 3 of 4 communes said yes.`"""
+def describe_verdict(total: HeadLine, language: Language, *, adopted: bool, is_tie: bool) -> str:
+    """Return the headline of a yes-or-no vote, such as `Approved: 3 of 4 communes said yes.`
+
+    is_tie: whether yes and no have the same weight.
+    """
     message = gettext_noop("Approved: %(count)s") if adopted else gettext_noop("Not approved: %(count)s")
-    return language.gettext(message, count=describe_councils(total, language))
+    words = language.gettext(message, count=describe_councils(total, language))
+    if is_tie and total.opposed and not adopted:
+        return " ".join([words, language.gettext("A tie is not enough.")])
+    return words
 
 
 def describe_heads(total: HeadLine, language: Language) -> str:
@@ -89,7 +105,7 @@ def _list_head_sentences(total: HeadLine, language: Language) -> Iterator[str]:
         yield language.gettext(_NO_FIGURE_TEXTS[total.answer])
     if total.by_delegates:
         number = language.number(total.by_delegates)
-        yield language.gettext("Answers that delegates gave alone: %(number)s.", number=number)
+        yield language.gettext(_BY_DELEGATES_TEXTS[total.answer], number=number)
     if total.split:
         yield language.gettext("Votes that were split: %(number)s.", number=language.number(total.split))
 

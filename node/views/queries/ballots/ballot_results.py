@@ -1,5 +1,6 @@
 """Build a ballot's result for the API: the outcome, the winners, the turnout, and whether the decision is in force."""
 
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import lru_cache
@@ -16,7 +17,7 @@ from node.formats.documents.result_explanation import (
     explain_rounds,
     format_result,
     get_median_marks,
-    list_tied_options,
+    list_ties,
     list_winners,
 )
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
@@ -32,6 +33,7 @@ from node.views.messages.ballots.ballot_events import describe_withdrawal
 from node.views.messages.ballots.ballot_outcomes import describe_chosen, describe_unwanted
 from node.views.messages.ballots.elections import describe_departed_winners, describe_dropped_winners
 from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.ballots.vote_counts import ANSWER_LABELS
 from node.views.messages.effects import describe_effect, find_unendorsed_subject
 from node.views.messages.failure_reasons import BALLOT_OUT_OF_TERM, NOT_IN_FORCE_YET
 from node.views.messages.federation.head_counts import WEIGHTS_NOTE
@@ -380,13 +382,13 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
     question = build_shown_question(names, ballot)
     dropped = _list_dropped_options(council, ballot, fields)
     data = _remove_winners(fields.get("result") or {}, dropped)
-    rounds = data.get("rounds") or [{}]
     epoch_effect = find_epoch_effect(council, ballot)
     elected = list_winners(question, data) if data and not _is_voided_by_weights(ballot, fields) else []
     if elected and (candidates := list_candidates(ballot.body)):
         # The option for no one can win one of several seats, which then stays free.
         elected = [question.options[one] for one in data["elected"] if candidates[one] is not None] or elected
     is_final = ballot.id in council.head.decided
+    ties = list_ties(question, data)
     totals = sum_pledges(question, data)
     heads = get_required_result_by_heads(fields)
     needed = count_needed_voters(ballot, fields["people"])
@@ -395,10 +397,11 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
     return ResultLine(
         outcome=read_outcome(fields),
         adopted=_is_adopted(ballot, fields),
-        answers={str(answer): str(number) for answer, number in rounds[0].get("answers", ())},
+        answers=_count_answers(ballot, fields),
         elected=elected,
         persons=_elects_people(names, ballot, elected),
-        tied=list_tied_options(question, data),
+        tied=list(dict.fromkeys(option for tied in ties for option in tied)),
+        separate_ties=ties if len(ties) > 1 else UNSET,
         against=[name for name, _, _, result in fields.get("classes", []) if not result["elected"]],
         voted=fields["voted"],
         people=fields["people"],
@@ -436,6 +439,19 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         heads=build_head_line(names.service, council, ballot) or UNSET,
         by_weight=is_weighted_by_council(ballot),
     )
+
+
+def _count_answers(ballot: Ballot, fields: dict[str, Any]) -> dict[str, str]:
+    """Return `ResultLine.answers`. Without a quorum the record has no count, so the votes are read."""
+    if result := fields.get("result"):
+        rounds = result.get("rounds") or [{}]
+        return {str(answer): str(number) for answer, number in rounds[0].get("answers", ())}
+    if read_outcome(fields) != "no quorum" or ballot.withdrawn() or ballot.secret or ballot.body.question.options:
+        return {}
+    if any(voter.seat is not None for voter in ballot.roll.values()):
+        return {}
+    given = Counter(str(read_choice(ballot, cast)) for cast in (find_counted_votes(ballot) or {}).values())
+    return {answer: str(given[answer]) for answer in ANSWER_LABELS if answer in given}
 
 
 def _find_repeat_reason(council: Council, ballot: Ballot) -> Literal["cut off", "voters missing"] | None:

@@ -100,6 +100,7 @@ def _build_totals(council: Council, question: BallotQuestion, answered: int, adv
         words=None if advice.choice is None else format_choice(question, advice.choice),
         tied=advice.is_tied,
         of_delegates=bool(council.head.seats),
+        has_options=not get_rule(question).answers,
     )
 
 

@@ -42,17 +42,17 @@ def find_departure(service: CouncilSource, child: Council, parent_id: bytes) -> 
     """Return when a council decided to leave a parent or lost its seat there, whichever came first (ms), or None."""
     times = list[int]()
     if parent_id not in child.head.parents and parent_id in _index_partings(child):
-        times.append(_date_epoch(child, _index_partings(child)[parent_id]))
+        times.append(date_epoch(child, _index_partings(child)[parent_id]))
     if has_lost_seat(service, child, parent_id):
         parent = service.councils[parent_id]
-        times.append(_date_epoch(parent, _index_last_seats(parent)[child.id] + 1))
+        times.append(date_epoch(parent, _index_last_seats(parent)[child.id] + 1))
     return min(times, default=None)
 
 
 def find_last_departure(child: Council) -> int | None:
     """Return when a council left its last parent (ms). None if it has one, or never had."""
     partings = () if child.head.parents else _index_partings(child).values()
-    return _date_epoch(child, max(partings)) if partings else None
+    return date_epoch(child, max(partings)) if partings else None
 
 
 def list_followed_tiers(service: CouncilSource, home: Council) -> list[FollowedTier]:
@@ -77,7 +77,7 @@ def is_before_departure(time: int, departure: int | None) -> bool:
     return departure is None or time <= departure
 
 
-def _date_epoch(council: Council, number: int) -> int:
+def date_epoch(council: Council, number: int) -> int:
     """Return an epoch's time, but none before its decisions: a teller's slow clock must not take outcomes away."""
     reasons = [council.time_of(entry.get("reason", b"")) for entry in council.branch.links[number].effects]
     return max([get_epoch_time(council, number), *reasons])

@@ -36,6 +36,7 @@ from protocol.tellers.ballot_question import BallotQuestion, check_choice
 
 _Side = Literal["yes", "no"]
 _SIDES: Final[dict[_Side, tuple[str, ...]]] = {"yes": ("yes", "agree"), "no": ("no", "disagree", "block")}
+_OPPOSITES: Final[dict[_Side, _Side]] = {"yes": "no", "no": "yes"}
 
 
 def build_head_counts(service: CouncilSource, council: Council, ballot: Ballot) -> HeadCounts | None:
@@ -64,6 +65,8 @@ def build_tier_counts(service: CouncilSource, middle: Council, above: bytes, *, 
     if not totals:
         return None
     total, best = max(totals, key=lambda one: one[0].councils)
+    # A no to the offer of one answer is not the opposite answer, which has its own ballot.
+    total = replace(total, opposed=max((one.councils for one, _ in totals if one.answer != total.answer), default=0))
     return HeadCounts(total, builder.list_rows(best, offers))
 
 
@@ -97,6 +100,7 @@ def _add_up(service: CouncilSource, council: Council, ballot: Ballot, answer: _S
         people=sum(count_seat_people(ballot, seat) for seat in ballot.roll),
         unknown=sum(unknown),
         split=0 if answer is None else sum(isinstance(choice, SplitChoice) for choice in choices),
+        opposed=0 if answer is None else sum(choice in _SIDES[_OPPOSITES[answer]] for choice in choices),
         of_federations=all(has_seats(service, council, seat) for seat in ballot.roll),
     )
 
@@ -136,6 +140,13 @@ def _choose_answer(ballot: Ballot) -> _Side | None:
 def _has_figure(count: HeadCount) -> bool:
     """Return False for the report of a middle tier that has no figure from below."""
     return bool(count.behind or not count.unknown)
+
+
+def find_answer_source(
+    service: CouncilSource, council: Council, ballot: Ballot, cast: CastVote
+) -> Literal["decision", "lead", "delegate"]:
+    """Return whose answer a member council's counted vote was, as in `HeadRow.source`."""
+    return _find_source(find_standpoint(ballot, cast), read_head_count(service, council, ballot, cast.voter))
 
 
 def _find_source(point: Standpoint | None, count: HeadCount | None) -> Literal["decision", "lead", "delegate"]:

@@ -1,6 +1,5 @@
 """What a commune and its delegates did about a question that has its outcome."""
 
-from bisect import bisect_right
 from collections import Counter
 from collections.abc import Iterator
 from typing import Any, Literal
@@ -9,18 +8,21 @@ from msgspec.structs import replace
 
 from node.engine.councils.history_index import list_instructing_ballots
 from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.head_counts import list_counted_casts
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import read_choice
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.votes import find_vote_reason
+from node.views.queries.federation.answer_totals import build_answer_totals
 from node.views.queries.federation.delegate_votes import asks_member_councils, list_delegate_votes
 from node.views.queries.federation.federation_questions import FederationQuestion
+from node.views.queries.federation.head_counts import find_answer_source
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
-from node.views.queries.federation.member_answers import map_answers_to
+from node.views.queries.federation.member_answers import find_epoch_at, map_answers_to
 from node.views.queries.federation.seat_votes import build_seat_vote
-from node.views.queries.motions.ballot_decisions import add_uncounted_answers, build_ballot_decision
+from node.views.queries.motions.ballot_decisions import build_ballot_decision
 from node.views.schemas.leads import SupportedAnswer
 from node.views.schemas.period_report import DelegateStep, OwnPart
 from protocol.codec import decode, encode
@@ -42,21 +44,24 @@ def build_own_part(service: CouncilSource, home: Council, id: bytes, ballot: Bal
     parents = () if ballot is None else (ballot.council,)
     given = Counter(map(encode, map_answers_to(service, home, id, end, *parents).values()))
     choices = [(decode(data, len(data)), count) for data, count in given.most_common()]
-    links = home.branch.links
-    epoch = links[bisect_right(links, end, lo=1, key=lambda link: home.time_of(link.operation)) - 1]
     answer, source = (None, None) if ballot is None else _find_counted_answer(service, home, ballot)
+    totals = None
+    if given and ballot is not None and ballot.body.question.options:
+        totals = build_answer_totals(service, home, ballot)
     return OwnPart(
         answer=answer,
         source=source,
         votes=[
-            add_uncounted_answers(build_ballot_decision(service, home, names, one), one)
+            build_ballot_decision(service, home, names, one)
             for one in list_instructing_ballots(home, id)
             if one.final is not None
         ],
         answers=[
             SupportedAnswer(choice, _format_answer(service, names, ballot, choice), count) for choice, count in choices
         ],
-        people=sum(member.has_vote for member in epoch.members.values()),
+        people=sum(member.has_vote for member in find_epoch_at(home, end).members.values()),
+        measure=None if totals is None else totals.measure,
+        options=[] if totals is None else totals.options,
     )
 
 
@@ -67,13 +72,11 @@ def _find_counted_answer(
     seat = next((seat for seat, member in ballot.roll.items() if member.seat and member.person == home.id), None)
     if seat is None or ballot.final is None or ballot.secret or ballot.drawn:
         return None, None
-    (vote,) = list_delegate_votes(service.councils[ballot.council], ballot, seat)
-    if vote.counted is None:
+    cast = next((one for one in list_counted_casts(ballot) if one.voter == seat), None)
+    if cast is None:
         return None, "none"
-    answer = _format_answer(service, PeopleNames(service, home), ballot, read_choice(ballot, vote.counted))
-    if vote.instruction is None or vote.instruction.alone:
-        return answer, "delegate"
-    return answer, "lead" if vote.instruction.is_lead else "decision"
+    answer = _format_answer(service, PeopleNames(service, home), ballot, read_choice(ballot, cast))
+    return answer, find_answer_source(service, service.councils[ballot.council], ballot, cast)
 
 
 def _format_answer(service: CouncilSource, names: PeopleNames, ballot: Ballot | None, choice: Any) -> str:

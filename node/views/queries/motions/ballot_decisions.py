@@ -1,20 +1,18 @@
 """Describe a counted ballot as an entry in the list of decisions."""
 
-from collections import Counter
 from typing import Final
 
 import msgspec
 
 from node.engine.councils.history_index import get_version
 from node.engine.councils.visitor_view import CouncilSource
-from node.views.messages.ballots.vote_counts import ANSWER_LABELS
 from node.views.messages.effects import describe_effect
 from node.views.messages.failure_reasons import describe_failure
 from node.views.messages.federation.referrals import find_referral
 from node.views.messages.motions.effect_wording import word_entry
 from node.views.messages.people import PeopleNames
 from node.views.queries import hooks
-from node.views.queries.ballots.ballot_results import build_result_line, find_counted_votes, read_choice
+from node.views.queries.ballots.ballot_results import build_result_line
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.cache import cached_by_results
 from node.views.queries.federation.deciding_delegates import name_voting_federation
@@ -37,21 +35,6 @@ ENDORSEMENT_EFFECTS: Final = frozenset({"in-force", "returned"})
 def list_counted_ballots(council: Council) -> list[tuple[int, bytes]]:
     """Return `(time of the result in ms, ballot id)` for each counted ballot, the oldest first."""
     return sorted((ballot.final.time, ballot.id) for ballot in council.box.ballots.values() if ballot.final is not None)
-
-
-def add_uncounted_answers(decision: DecidedAnswer, ballot: Ballot) -> DecidedAnswer:
-    """Add how many people gave each answer if a ballot missed its quorum, since its certificate then has no count.
-
-    Nothing is added for secret votes, for options, or if member councils were asked.
-    """
-    result = decision.brief
-    if result is None or result.outcome != "no quorum" or result.answers or result.withdrawn:
-        return decision
-    if ballot.secret or ballot.body.question.options or any(one.seat is not None for one in ballot.roll.values()):
-        return decision
-    given = Counter(str(read_choice(ballot, cast)) for cast in (find_counted_votes(ballot) or {}).values())
-    answers = {answer: str(given[answer]) for answer in ANSWER_LABELS if answer in given}
-    return msgspec.structs.replace(decision, brief=msgspec.structs.replace(result, answers=answers))
 
 
 def build_ballot_decision(

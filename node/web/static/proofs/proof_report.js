@@ -84,7 +84,8 @@ export class Report {
 
   *describeTicks({ options }, result) {
     for (const { option, yes, no } of listTicks(result)) yield this.say("candidate", { name: quote(options[option]), yes, no });
-    const lot = result.ties?.lots.findLast(({ purpose }) => purpose === "elect");
+    // A tie for several places takes several lots, and only the first has all of its options.
+    const lot = result.ties?.lots.find(({ purpose }) => purpose === "elect");
     if (lot) yield this.say("tied", { names: this.formatList(lot.among.map((option) => quote(options[option]))) });
   }
 

@@ -14,10 +14,11 @@ from node.views.messages.period_report import Period, word_entry, word_report
 from node.views.queries.period_report import build_period_report
 from protocol.ids import format_operation_id
 from tests.support.councils.real_charters import HOUR, PLAIN
+from tests.support.federations.counted_federations import count_votes, hand_over, open_vote
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.lead_laptops import open_laptop
 from tests.support.federations.lead_pages import open_cedar
-from tests.support.federations.leads import Cedar, found_commune
+from tests.support.federations.leads import Cedar, federate, found_commune
 from tests.support.nodes.homes import open_service
 from tests.vectors.council_histories import cast_in_ballot, open_ballot, run_tellers
 
@@ -53,6 +54,52 @@ def test_the_report_says_if_an_instruction_came_after_the_delegates_vote(tmp_pat
     text = " ".join(line.text for line in word_entry(entry, Language()).lines)
     assert "That vote did not count." in text
     assert ("had voted, by the times that were signed." in text) == is_said
+
+
+def read_report(service, id):
+    report = build_period_report(service, service.councils[id])
+    assert not report.unreadable
+    return "\n".join(line for entry in report.entries for line in list_entry_lines(word_entry(entry, Language())))
+
+
+def test_each_report_has_the_communes_that_came_and_went_during_its_membership(tmp_path):
+    communes = [found_commune(name, 3) for name in ("Mill", "Barn", "Quay")]
+    valley = federate(*communes, name="Valley", endorsement=None)
+    communes[1].decide({"kind": "part", "parent": valley.id})
+    valley.bring(1)
+    valley.decide({"kind": "remove", "membership": valley.seats[2]})
+    changes = ("Let Barn join Valley", "Let Quay join Valley", "Barn left Valley", "Remove Quay from Valley")
+    with open_service(tmp_path, valley.world, *(one.world for one in communes)) as service:
+        reports = [read_report(service, one.id) for one in (valley, *communes)]
+        assert not build_period_report(service, service.councils[valley.id], valley.world.clock + HOUR).entries
+    counts = [[text.count(change) for change in changes] for text in reports]
+    assert counts == [[1, 1, 1, 1], [1, 1, 1, 1], [1, 1, 0, 0], [0, 1, 1, 1]]
+
+
+def test_a_tie_names_both_sides_and_whose_answers_the_delegates_gave(tmp_path):
+    valley = federate(*(found_commune(name, 3) for name in ("Mill", "Barn", "Quay")), name="Valley")
+    hand_over(valley)
+    ballot = open_vote(valley, PLAIN)
+    for commune, choice in zip(valley.below, ("yes", "no"), strict=False):
+        body = {"ballot": ballot, "revision": 0, "choice": choice}
+        valley.world.say(commune.people[-1], "ballot.cast", body, (ballot,), device=5)
+    count_votes(valley, [ballot])
+    with open_service(tmp_path, valley.world) as service:
+        text = " ".join(read_report(service, valley.id).split())
+    assert "Not approved: 1 of 3 communes said no. 1 said yes. A tie is not enough." in text
+    assert "“No” answers that delegates gave alone: 1." in text
+
+
+def test_ticks_are_added_up_for_each_option(tmp_path):
+    cedar = Cedar(12, question={"rule": "approval/1", "options": ["Adler", "Birk", "Cole"]})
+    for places, ticks in (([0, 1], [1]), ([2, 3], [0, 1]), ([4], [1, 2])):
+        cedar.answer(places, ticks)
+    cedar.count(delegate=[0])
+    totals = "How many chose each: Birk 5, Adler 2, Cole 1"
+    with open_laptop(tmp_path, cedar, 4) as laptop:
+        report = laptop.read("minutes", "--since", "2020-01-01", "-c", laptop.council)
+        assert f"5 of our 12 members answered. {totals}." in " ".join(report.split())
+        assert totals in laptop.read("mandate", "check", "--all", "-c", laptop.council)
 
 
 def test_a_vote_without_a_quorum_keeps_its_split(tmp_path):
