@@ -195,3 +195,5 @@ class AskedItem(_Heading, frozen=True):
     """Null unless it is a yes-or-no vote that tellers pass down. Its `origin` can be further up than `council`."""
     advice_only: str | None = None
     """Why this council's answer to an open yes-or-no vote beyond its parent cannot bind; otherwise null."""
+    extension: str | None = None
+    """Why the running vote was extended, and until when; null if it was not, or its log is not here."""

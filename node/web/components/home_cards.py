@@ -13,6 +13,7 @@ from node.views.messages.federation.leads import describe_lead
 from node.views.messages.reader_context import StatusText
 from node.views.pending.overtaken_rules import STILL_AGREE
 from node.views.queries.ballots import ballots
+from node.views.queries.federation.extensions_above import describe_extension_above
 from node.views.queries.motions.overtaken_rules import find_overtaken_change
 from node.views.schemas.pending import TurnAnswer
 from node.web import hooks
@@ -33,6 +34,7 @@ _MAX_FORMS: Final = 10
 """The most cards with buttons on the home page. The others link to the page on which their item is answered."""
 _MAX_ANSWERED: Final = 20
 _VOTES: Final = ("vote", "vote-again", "touched")
+_ANSWERS_ABOVE: Final = ("instruct", "instruct-by-vote", "endorse")
 _READ_KINDS: Final = (
     *_VOTES,
     "proposal",
@@ -189,6 +191,9 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
     if form is not None and (headline := form.what.get("headline")):
         text = headline
         lead = "" if item.lead is None else describe_lead(item.lead.answer, item.lead.sides, reader.language)
+    if item.kind in _ANSWERS_ABOVE:
+        extension = describe_extension_above(item_visit.service, item_visit.council, parse_operation_id(item.id))
+        text = text if extension is None else f"{text} · {extension}"
     ballot = item_visit.council.box.ballots.get(parse_operation_id(item.id)) if item.kind in _VOTES else None
     if ballot is not None and ballot.body.committee is not None:
         text = f"{ballot.body.committee}: {text}"

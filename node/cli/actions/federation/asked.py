@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from node.cli.actions.answer_hints import is_action_offered, is_answer_offered, suggest_answer
 from node.cli.actions.discussion.comment_output import show_comment
 from node.cli.actions.federation.answer_standing import fetch_standing, format_standing
-from node.cli.actions.federation.answer_totals import fetch_totals, format_totals
+from node.cli.actions.federation.answer_totals import fetch_totals, format_option_totals, format_totals
 from node.cli.actions.federation.answer_warnings import describe_deciding_votes
 from node.cli.actions.federation.delegate_output import show_instruction_reason
 from node.cli.actions.federation.endorsement_output import list_relay_notes
@@ -82,6 +82,7 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         print_lines("")
     elif answer.answer_time is not None and is_read_at_terminal():
         print_lines(f"  You can answer {format_end(answer.answer_time)}")
+    print_lines([f"  {one_line(answer.extension, 600)}"] if answer.extension else [])
     print_lines([indent(part) for part in (*answer.changes, answer.text) if part], hang=0)
     print_lines([f"    - {one_line(option, 200)}" for option in answer.options])
     print_notes(list_relay_notes(answer))
@@ -110,8 +111,9 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
     print_lines([HEAD_NOTICE] if answer.binds and not (answer.passed and answer.passed.by_vote) else [])
     if answer.advice_only and is_read_at_terminal():
         print_lines(["", one_line(answer.advice_only, 400)])
-    if client and not endorsement and answer.passed is None and standing is None:
-        print_lines(format_totals(fetch_totals(client, council, answer.id)))
+    if client and not endorsement and answer.passed is None:
+        totals = fetch_totals(client, council, answer.id)
+        print_lines(format_totals(totals) if standing is None else format_option_totals(totals))
     _show_obstacle(answer, council)
     print_lines(describe_deciding_votes(answer, council))
     if client and answer.instruction and answer.passed is None:

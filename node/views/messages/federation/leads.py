@@ -73,10 +73,13 @@ def _describe_lack(standing: AnswerStanding, due: SupportedAnswer | None, enough
         return language.gettext("None of us has answered yet.")
     best = max((one.count for one in standing.answers if one.choice != "abstain"), default=0)
     if best < enough:
-        return language.gettext(
+        words = language.gettext(
             "No answer is leading yet: at least %(number)s of us must give the same one.",
             number=language.number(enough),
         )
+        if any(one.choice == "abstain" for one in standing.answers):
+            return " ".join([words, language.gettext("Abstentions do not count towards that.")])
+        return words
     return language.gettext(
         "No answer is leading: none has more than %(number)s of the %(total)s who take a side.",
         number=language.number(best),

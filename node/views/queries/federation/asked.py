@@ -45,6 +45,7 @@ from node.views.queries.federation.councils_above import (
     list_tiers_above,
 )
 from node.views.queries.federation.endorsements import get_endorsement
+from node.views.queries.federation.extensions_above import describe_extension_above
 from node.views.queries.federation.federation_questions import list_open_texts
 from node.views.queries.federation.foreign_debates import SubjectReader
 from node.views.queries.federation.helper_ballots import is_helper_ballot
@@ -128,6 +129,7 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
         answer_time=None if window is None else window.time,
         open=answer.open and answer.result is None,
         advice_only=describe_lack_of_force(service, home, parse_operation_id(answer.id)),
+        extension=describe_extension_above(service, home, parse_operation_id(answer.id)),
         passed=None,
     )
 
@@ -167,6 +169,7 @@ async def _fetch_passed(ask: AskTeller | None, question: PassedQuestion) -> Aske
         binds=describe_passed_force(question),
         answer_time=AnswerTime(question.deadline, all_answered=False) if question.is_open else None,
         advice_only=describe_lack_of_force(service, home, question.id),
+        extension=describe_extension_above(service, home, question.id),
         deciding_votes=[format_operation_id(one.id) for one in own_votes if takes_votes(service, home, one)],
     )
 

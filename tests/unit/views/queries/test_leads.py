@@ -5,6 +5,7 @@ import pytest
 from tests.support.councils.real_charters import HOUR
 from tests.support.federations.lead_pages import open_cedar
 from tests.support.federations.leads import Cedar
+from tests.vectors.council_histories import run_tellers
 
 pytestmark = pytest.mark.trio
 
@@ -18,7 +19,9 @@ async def test_the_standing_follows_the_answers_and_shows_only_a_recorded_lead(t
         assert standing.summary == "None of us has answered yet."
         cedar.answer([0, 1], "yes")
         cedar.answer([2, 3, 4], "abstain")
-        assert "at least 3 of us must give the same one" in (await pages.build_standing()).summary
+        assert (await pages.build_standing()).summary.endswith(
+            "at least 3 of us must give the same one. Abstentions do not count towards that."
+        )
         cedar.world.move(cedar.people[5], cedar.build_answer("yes"))
         standing = await pages.build_standing()
         assert (standing.lead, standing.is_waiting) == (None, True)
@@ -50,3 +53,14 @@ async def test_a_lead_does_not_count_in_an_older_federation(tmp_path):
     async with open_cedar(tmp_path, cedar) as pages:
         standing = await pages.build_standing()
     assert (standing.counts, standing.summary, standing.lead.count) == (False, "", 3)
+
+
+async def test_members_are_told_why_a_vote_above_was_extended(tmp_path):
+    cedar = Cedar(6)
+    async with open_cedar(tmp_path, cedar) as pages:
+        assert "so voting continues" not in await pages.read(0)
+        cedar.top.clock = cedar.world.clock = cedar.start + 175 * HOUR
+        run_tellers(cedar.top, cedar.valley.tellers, 120)
+        assert cedar.ballot.current.number == 1
+        for path in (None, ""):
+            assert "Valley: The counting computer was off, busy or cut off at" in await pages.read(0, path)

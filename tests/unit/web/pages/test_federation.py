@@ -150,10 +150,14 @@ async def test_record_keeps_the_vote_that_a_recall_cancelled(tmp_path: Path, suc
     if successor:
         valley.world.say(member, "ballot.cast", {"ballot": ferry, "revision": 0, "choice": "no"}, (ferry,), device=5)
     expected = (
-        f"A ferry? Our instruction prevails. No {successor}Yes That was Barn 1. Barn 1’s vote was cancelled by a recall"
+        f"A ferry? Our instruction prevails. No {successor or '– '}"
+        "Barn 1 voted: Yes. Barn 1’s vote was cancelled by a recall"
     )
     async with open_first_commune(tmp_path, valley) as hall:
         assert expected in read_part(await hall.page(member, get_path(valley, "/delegate")), "record")
+        status, closed = await hall.asks(valley.below[0].people[0], f"//c/{format_operation_id(valley.id)}")
+        assert status == 403
+        assert "You were recalled, so you no longer represent Barn in" in closed
         valley.count(ferry)
         await copy_logs(hall, valley)
         assert expected in read_part(await hall.page(member, get_path(valley, "/delegate")), "record")

@@ -1,0 +1,40 @@
+"""Tell a commune's members why a vote above them was extended."""
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.ballots.ballot_status import describe_extension
+from node.views.messages.people import PeopleNames
+from node.views.messages.reader_context import Reader
+from node.views.queries.ballots.ballot_states import takes_votes
+from node.views.queries.ballots.ballots import build_ballot_line
+from node.views.queries.federation.answer_windows import find_answer_window
+from node.views.queries.federation.councils_above import find_item_above
+from node.views.queries.federation.passed_questions import find_passed_question
+from protocol.council.council import Council
+from protocol.council.voting.ballot import Ballot
+
+
+def describe_extension_above(service: CouncilSource, home: Council, id: bytes) -> str | None:
+    """Say why the ballot `id` above `home`, or one that passes it down, was extended. None unless it is still running.
+
+    The sentence names the members' own deadline while they can answer.
+    """
+    for ballot, end in _list_ballots(service, home, id):
+        council = service.councils[ballot.council]
+        if ballot.current.number and takes_votes(service, council, ballot):
+            names = PeopleNames(service, council)
+            line = build_ballot_line(service, council, names, ballot)
+            if words := describe_extension(line, Reader(service.clock(), None, names.language), end):
+                return names.language.gettext("%(name)s: %(words)s", name=names.council(council.id), words=words)
+    return None
+
+
+def _list_ballots(service: CouncilSource, home: Council, id: bytes) -> list[tuple[Ballot, int | None]]:
+    """List the ballots that members may read, the nearest first, each with their deadline in it if they have one."""
+    found: list[tuple[Ballot, int | None]] = []
+    if (passed := find_passed_question(service, home, id)) is not None:
+        found += [(one.ballot, passed.deadline) for one in passed.running]
+    item = find_item_above(service, home, id)
+    if item is not None and (ballot := item.council.box.running.get(id)) is not None:
+        window = find_answer_window(service, home, ballot)
+        found.append((ballot, None if window is None else window.end))
+    return found
