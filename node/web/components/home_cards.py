@@ -193,7 +193,7 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
         lead = "" if item.lead is None else describe_lead(item.lead.answer, item.lead.sides, reader.language)
     if item.kind in _ANSWERS_ABOVE:
         extension = describe_extension_above(item_visit.service, item_visit.council, parse_operation_id(item.id))
-        text = text if extension is None else f"{text} · {extension}"
+        text = text if extension is None else f"{extension} {text}"
     ballot = item_visit.council.box.ballots.get(parse_operation_id(item.id)) if item.kind in _VOTES else None
     if ballot is not None and ballot.body.committee is not None:
         text = f"{ballot.body.committee}: {text}"
