@@ -336,6 +336,13 @@ def test_delegates_are_elected_within_the_charters_limits_and_a_petition_recalls
     assert (approval["question"]["options"], approval["question"]["rule"]) == (["ana"], "approval/1")
     assert " 20:00 " in format_deadline(then["deadline"]), "as every vote of which a day alone was said"
 
+    motion = valley.sign("ana", "motion", "charter", "-c", "mill", "--notice", "4d", "--json").json
+    for who in ("ben", "cleo"):
+        valley.sign(who, "assent", motion["motion"], "-c", "mill", *(WAIT if who == "cleo" else ()))
+    for span in ("4d", "2d"):
+        shortest = valley.sign("ana", "mandate", "elect", "me", "--in", span)
+        assert ("at least 4 days here, so this vote will last that long" in shortest.err) is (span == "2d")
+
 
 def test_a_duration_in_m_is_explained_as_minutes(capsys: pytest.CaptureFixture[str]) -> None:
     assert [parse_mandate_duration(span) for span in ("6m", "6 minutes", "180d")] == [360, 360, 180 * 86_400]

@@ -22,7 +22,7 @@ from node.cli.terminal.formatting import (
 from node.cli.terminal.typed_times import parse_typed_time
 from node.client import Client
 from node.errors import Refused
-from node.formats.parsing.durations import EVENING
+from node.formats.parsing.durations import EVENING, parse_duration
 from node.views.schemas import CharterAnswer
 from node.views.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer
 from protocol.ids import parse_operation_id
@@ -140,19 +140,25 @@ def _sign_ballot(
 
     parent_question: None unless the text comes from a parent council.
     """
+    from node.cli.actions.ballots.ballot_opening import describe_lengthening
     from node.client.ballots import draft_ballot, read_draft, sign_ballot
     from node.views.schemas.ballot_drafts import BallotAsked, BallotDraft
 
     is_relay = parent_question is not None
+    lasts = None if options["within"] is None else parse_duration(options["within"])
+    if lasts is not None and lasts < endorsement.notice and not is_relay:
+        lasts = endorsement.notice
+        lengthening = [describe_lengthening(lasts)]
+    else:
+        lengthening = []
 
     def plan() -> BallotDraft:
-        within = options["within"]
         deadline = options["deadline"]
-        has_end = within is not None or deadline is not None
         asked = BallotAsked(
             signer.me.membership,
             text=options["reason"],
-            deadline=parse_typed_time(within, deadline, now_ms(), hour=(EVENING, 0)) if has_end else None,
+            lasts=lasts,
+            deadline=None if deadline is None else parse_typed_time(None, deadline, now_ms(), hour=(EVENING, 0)),
             endorses=endorsement.ballot if is_relay else endorsement.subject,
             parent=endorsement.council if is_relay else None,
         )
@@ -164,7 +170,7 @@ def _sign_ballot(
     draft = plan()
     if draft.running is not None:
         return draft.running
-    print_notes(draft.warnings)
+    print_notes([*lengthening, *draft.warnings])
     if signer.asks:
         end = format_deadline(read_draft(draft)[0].deadline)
         signer.show_summary({"Action": "ask the communes", "Question": draft.texts[0], "Deadline": end})
