@@ -136,6 +136,7 @@ class Reader:
         """Return the file that proves a ballot's result, for `folkmoot_protocol.read_certificate`.
 
         with_casts: include the votes, so that anyone can count again. In an open vote, they show who voted how.
+            If communes voted, the file has no votes either way.
         """
         path = f"/v1/councils/{self.council}/ballots/{read_id(ballot)}/certificate{'?casts=true' if with_casts else ''}"
         return waiting.retry(lambda: self.client.download(path), self._patience)

@@ -9,7 +9,7 @@ seal_option = click.option(
     "seal_texts",
     multiple=True,
     metavar="SEAL",
-    help="The council's seal, which shows that the file is from this council. It is on the council's invitations, minutes and public page. Do not take it from the person who gave you the file. Separate several seals with commas.",
+    help="The council's seal, which shows that the file is from this council. A commune's is on its invitations, minutes and public page. A federation's is on the question's page. Do not take it from the person who gave you the file. Separate several seals with commas.",
 )
 
 

@@ -32,7 +32,8 @@ ALL_VOTES_SHOWN: Final = (
 )
 _ASK_FOR_LOG: Final = "  A recent log of the council shows that. Ask a member for one: moot export FILE"
 SEAL_MATCHES: Final = "It has the seal that you typed."
-_ASK_FOR_VOTES: Final = "  A member can save them with it: moot certificate get TITLE --with-casts -o FILE. In an open vote, that shows who voted how. If councils voted, and not people, ask for a trace."
+_ASK_FOR_VOTES: Final = "  A member can save them with it: moot certificate get TITLE --with-casts -o FILE. In an open vote, that shows who voted how."
+_ASK_FOR_RECOUNT: Final = "  A certificate cannot include the votes of communes. The federation's log has them. Ask a delegate for it: moot export FILE"
 _LOOKALIKES: Final = str.maketrans("oil", "011")
 _WEIGHTY_EFFECTS: Final = ("admit", "charter", "rekey", "remove", "shares", "tellers")
 """Changes for which a majority of those who voted may not be enough."""
@@ -94,9 +95,19 @@ def format_sole_teller_limit(*, is_only: bool, has_votes: bool) -> str:
     return f"That {who} honest. Alone, one could have {harm} or signed a second result. A check on a member's computer compares the file with the council's log. With four counting computers, one alone cannot do this."
 
 
-def add_next_steps(unproved: Iterable[str]) -> list[str]:
-    """Return the lines of what is not proved, with the step that would prove it below those that do not name one."""
-    steps = {NO_VOTES: [_ASK_FOR_VOTES], EFFECT_LIMIT: [_ASK_FOR_LOG]}
+def is_of_communes(certificate: Certificate) -> bool:
+    """Return whether the voters of a certificate are communes: it has a federation's charter, and lists no people."""
+    charter = certificate.charter
+    is_federation = charter.get("template") == "federation" or charter.get("endorsement") is not None
+    return is_federation and certificate.roll is None
+
+
+def add_next_steps(unproved: Iterable[str], *, of_communes: bool = False) -> list[str]:
+    """Return the lines of what is not proved, with the step that would prove it below those that do not name one.
+
+    of_communes: as `is_of_communes` returns it.
+    """
+    steps = {NO_VOTES: [_ASK_FOR_RECOUNT if of_communes else _ASK_FOR_VOTES], EFFECT_LIMIT: [_ASK_FOR_LOG]}
     return [line for claim in unproved for line in (claim, *steps.get(claim, ()))]
 
 

@@ -98,6 +98,8 @@ def report_log(checked: LogCheck, seals: Set[str], wanted: str | Period | None) 
         results = _describe_latest(decisions, checked.last_time)
     warnings = [f"{pluralize(found.unreadable, 'decision')} could not be described."] if found.unreadable else []
     name = council.charter.name
+    is_of_communes = bool(council.head.seats) and all(one.seat is not None for one in council.head.members.values())
+    members = "Communes" if is_of_communes else "Members"
     shown_seals = [seal for seal in own_seals if seal == own_seals[0] or seal in seals]
     rows = [_to_json(entry) for entry in shown]
     return replace(
@@ -107,7 +109,7 @@ def report_log(checked: LogCheck, seals: Set[str], wanted: str | Period | None) 
         seals=own_seals,
         whose=[
             *describe_owner(name, format_operation_id(council.id), shown_seals, seals),
-            f"  Members at the end of the file: {len(council.head.members)}",
+            f"  {members} at the end of the file: {len(council.head.members)}",
         ],
         decided=[*decided, *warnings] or ["Nothing yet, apart from admitting members."],
         proved=[

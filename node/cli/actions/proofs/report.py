@@ -72,6 +72,7 @@ class ProofReport:
     footer: details that few readers need.
     faults, refusal: why the command fails after it has printed the rest, in detail and in short.
     brief: None if the file is refused, or if the whole report is short.
+    of_communes: whether it is the certificate of a vote among communes.
     """
 
     kind: FileKind
@@ -87,6 +88,7 @@ class ProofReport:
     faults: Sequence[str] = ()
     refusal: Refused | None = None
     brief: Brief | None = None
+    of_communes: bool = False
 
 
 def refuse_unknown_rules(rules: str) -> Refused:
@@ -146,9 +148,12 @@ def describe_unproved(claim: str) -> str:
     return f"Not proved: {claim[:1].lower()}{claim[1:]}"
 
 
-def list_findings(proved: Sequence[str], unproved: Sequence[str]) -> list[str]:
+def list_findings(proved: Sequence[str], unproved: Sequence[str], *, of_communes: bool = False) -> list[str]:
     """Return the lines of what is proved and what is not, each under its heading."""
-    return [*_list_section("Proved:", proved), *_list_section("Not proved:", add_next_steps(unproved))]
+    return [
+        *_list_section("Proved:", proved),
+        *_list_section("Not proved:", add_next_steps(unproved, of_communes=of_communes)),
+    ]
 
 
 def _list_section(heading: str, lines: Sequence[str], indent: str = "  ") -> list[str]:
@@ -225,7 +230,7 @@ def _list_lines(report: ProofReport, indent: str) -> list[str]:
         _list_section("Whose it is:", report.whose, indent),
         _list_section("What was decided:", report.decided, indent),
         list_findings(report.proved, ()),
-        list_findings((), [*note, *report.unproved]),
+        list_findings((), [*note, *report.unproved], of_communes=report.of_communes),
     ]
     lines = [line for section in sections if section for line in ("", *section)][1:]
     return [*lines, *([""] if report.footer and report.whose else []), *report.footer]

@@ -35,7 +35,12 @@ from node.formats.documents.certificate_file import (
     read_certificate_file,
 )
 from node.formats.documents.minutes import format_long_date, format_long_time
-from node.formats.documents.proof_limits import EFFECT_UNPROVED, complete_findings, list_unseated_winners
+from node.formats.documents.proof_limits import (
+    EFFECT_UNPROVED,
+    complete_findings,
+    is_of_communes,
+    list_unseated_winners,
+)
 from node.formats.documents.result_explanation import format_approval
 from node.support.library_check import check_libsodium
 from protocol.council.assembly.assembly_file import AssemblyVote, is_assembly_file, read_assembly_file, verify_assembly
@@ -115,6 +120,7 @@ def _check_certificate(
         proved=findings.proved,
         unproved=findings.unproved,
         checked=certificate,
+        of_communes=is_of_communes(certificate),
         footer=[f"Record {summary['record']}", *_describe_tellers(summary, is_known=tellers is not None)],
         brief=Brief(certificate.charter["name"], _summarize_vote(certificate, quoted), VOTE_CAVEATS),
     )
@@ -232,9 +238,10 @@ def _list_seals(certificates: Sequence[Certificate]) -> list[str]:
 def _describe_council(certificates: Sequence[Certificate], summary: dict[str, Any], seals: Set[str]) -> list[str]:
     """Say whose valid certificates these are. summary: that of the first."""
     first = certificates[0]
+    voters = "Communes that" if is_of_communes(first) else "Members who"
     return [
         *describe_owner(first.charter["name"], summary["council"], _list_seals(certificates), seals),
-        f"  Members who could vote: {summary['people']}",
+        f"  {voters} could vote: {summary['people']}",
         *(() if first.assembly is None else describe_invitation(first)),
     ]
 

@@ -26,6 +26,14 @@ const quote = (label) => `“${unquote(label)}”`;
 // Return the doubts of a recount that are not 0, each as the name of its sentence and its number.
 const listUnproven = ({ unproven = {} }) => Object.entries(UNPROVEN).filter(([doubt]) => unproven[doubt]).map(([doubt, name]) => [name, unproven[doubt]]);
 
+// Return whether communes were the voters. A trace shows their seats. A certificate has a federation's charter, and
+// lists no people (node/formats/documents/proof_limits.py).
+function isOfCommunes({ votes, steps }) {
+  if (steps) return steps[0].history.some(({ effects }) => effects.some(({ kind }) => ["seat", "carried"].includes(kind)));
+  const { charter, roll } = votes[0].file;
+  return (charter.template === "federation" || Boolean(charter.endorsement)) && !roll;
+}
+
 // texts: the page's sentences by name, and its `language`.
 export class Report {
   constructor(texts) {
@@ -166,7 +174,7 @@ export class Report {
     if (isOwn) return [];
     return [
       ["title", this.say("claimed", { name: quote(name) })],
-      ["plain", this.say("size", { number: record.people })],
+      ["plain", this.say(isOfCommunes({ votes, steps }) ? "communes" : "size", { number: record.people })],
       ["key", operationText(record.council)],
     ];
   }

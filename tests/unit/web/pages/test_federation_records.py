@@ -1,9 +1,11 @@
 """What a commune's members get of a federation's results, and which cards they are asked on."""
 
 import re
+import shutil
 
 import pytest
 
+from node.cli.actions.proofs.votes import check_votes
 from node.formats.documents.certificate_file import read_certificate_file
 from protocol.council.voting.seal import compute_seal
 from protocol.ids import format_operation_id
@@ -12,6 +14,7 @@ from tests.support.federations.endorsing_federations import found_federation, fo
 from tests.support.federations.federations import build_mandate
 from tests.support.federations.towers import DAY, build_tower, set_clocks
 from tests.support.pages.page_client import plain_page_text
+from tests.support.pages.proof_checker import check_files
 from tests.support.pages.tier_pages import deliver, get_path, list_forms, open_hall
 from tests.vectors.council_histories import cast_in_ballot, open_ballot
 
@@ -78,6 +81,12 @@ async def test_a_result_promises_a_recount_only_if_its_file_has_the_votes(tmp_pa
             page = await pages.page(she, f"{get_path(tier)}/b/{format_operation_id(ballot)}")
             proof = await download(pages, she, get_path(tier) + get_proof_path(ballot))
             promises.append((RECOUNT in page, proof.has_evidence()))
+            report = check_votes(proof.encode(), set())
+            assert report.of_communes is (tier is tiers[1])
+            assert ("Communes that could vote" in "".join(report.whose)) is report.of_communes
+            if shutil.which("node"):
+                (shown,) = check_files(tmp_path, [proof.encode()])
+                assert ("Communes that could vote" in shown) is report.of_communes
     assert promises == [(True, True), (False, False)]
 
 
