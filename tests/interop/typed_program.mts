@@ -48,7 +48,7 @@ await bot.sign("comment.write", { on: id });
 // @ts-expect-error
 await bot.sign("comment.write", { on: id, text: 1 });
 
-const ballot = await bot.openBallot("Which wood?", { lasts: "3d", options: ["Oak", "Ash"], settings: { best: 5 } });
+const ballot = await bot.openBallot("Which wood?", { lasts: "3d", options: ["Oak", "Ash"], rule: "score", settings: { best: 5 } });
 await bot.waitFor([await bot.vote(ballot, { Oak: 5 }), await bot.instruct(ballot, [["Oak", "Ash"]])], { timeout: null });
 await bot.assent(await bot.mandate(["offer"], { term: "30d", once: id }), { reason: "She knows boats." });
 new Blob([await bot.certificate(ballot)]);

@@ -106,6 +106,8 @@ def test_delegate_founds_a_region_and_votes_there(browser: Browser, tmp_path: Pa
         deadline = otto.get_by_label("Until when?")
         deadline.select_option(index=deadline.locator("option").count() - 1)
         press_button(otto, "Ask everyone")
+        expect(otto.get_by_text("Check the costs above.")).to_be_visible()
+        press_button(otto, "Ask everyone")
         otto.wait_for_url("**/b/*")
         put_phone_away(otto)
 

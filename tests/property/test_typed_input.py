@@ -13,7 +13,7 @@ from node.features.plan.amounts import parse_amount as parse_plan_amount
 from node.formats.file_formats.spreadsheets.amounts import AmountReader
 from node.formats.i18n.languages import list_languages, load_language
 from node.formats.parsing.choice import format_choice, parse_choice
-from node.formats.parsing.costs import parse_whole_cost, split_cost
+from node.formats.parsing.costs import CostProblem, parse_whole_cost, split_cost
 from node.formats.parsing.natural_dates import parse_time
 from node.formats.parsing.whole_amounts import parse_needs
 from protocol.errors import Malformed
@@ -102,6 +102,16 @@ def test_a_doubtful_separator_is_read_in_one_way_or_refused(typed: str, unit: st
 def test_a_word_that_resembles_a_currency_stays_in_the_name_of_a_cost() -> None:
     assert split_cost("Red pen 5") == ("Red pen", "5")
     assert split_cost("Bench PEN 5") == ("Bench", "PEN 5")
+
+
+def test_one_of_several_numbers_is_never_taken_for_the_cost() -> None:
+    rng = random.Random(0)
+    for _ in range(200):
+        separator = rng.choice([" ", " = ", ": ", " - ", "\t"])
+        between = rng.choice([" x ", "×", " * ", " + ", " - ", "-", " to ", " or ", " € at ", ", tax: ", " (", " à "])
+        line = f"Bench{separator}{rng.randrange(1, 999)}{between}{rng.randrange(1, 999)}{rng.choice(['', ' €'])}"
+        parts = split_cost(line)
+        assert isinstance(parts, CostProblem) or isinstance(parse_whole_cost(parts[1]), CostProblem), line
 
 
 @pytest.mark.parametrize("code", list_languages())

@@ -12,12 +12,7 @@ from protocol.codec import encode
 from protocol.tellers.ballot_question import BallotQuestion
 from protocol.tellers.secret_votes import get_choice_format
 
-_SETTING_NAMES: Final = {
-    "status_quo": "the option that changes nothing",
-    "threshold": "the majority needed",
-    "costs": "the costs",
-    "budget": "the budget",
-}
+_SETTING_NAMES: Final = {"status_quo": "the option that changes nothing", "threshold": "the majority needed"}
 """The settings that can change which option wins, and that no format has a place for."""
 _BLANK: Final = "n/a"
 """Fills the row of a vote that marks no option, since programs skip empty rows."""
@@ -27,6 +22,8 @@ def list_unsaved_terms(question: BallotQuestion) -> list[str]:
     """List in words what a count of `question` needs, and a file of its votes does not have."""
     if get_choice_format(question)[0] == "question":
         return ["how many could vote", "the majority needed"]
+    if get_choice_format(question)[0] == "budget":
+        return ["the costs", "the budget"]
     return [words for name, words in _SETTING_NAMES.items() if name in question.settings]
 
 

@@ -6,9 +6,10 @@ from itertools import count, repeat
 from typing import Any, Final
 
 from node.errors import Refused
-from node.formats.parsing.costs import has_several_currencies
+from node.formats.parsing.costs import find_total_row, has_several_currencies, split_at_equals
 from node.formats.parsing.counting_rules import find_rule
 from node.formats.parsing.elections import is_election
+from node.formats.parsing.ignored_settings import check_settings_are_used
 from node.formats.parsing.option_lookup import find_option, format_position
 from node.formats.parsing.pledges import read_pledge_question
 from node.formats.parsing.typed_amounts import parse_money, suggest_money_format
@@ -93,32 +94,35 @@ def parse_question(
             raise Refused("ballot-setting", f"{setting!r} is not a setting. Write it like quorum=at_least:1/2.")
         parsed_settings[name.strip()] = _parse_setting(name.strip(), value.strip(), names)
     question = BallotQuestion(counting_rule.name, names, seats, parsed_settings)
+    check_settings_are_used(question)
     fault = check_question(question, people)
     if fault is not None:
         missing = re.search(r"needs the setting '(\w+)'", fault.message) if for_command else None
         hint = "" if missing is None else f" Add: --setting {missing[1]}={_EXAMPLE_SETTINGS.get(missing[1], '5')}"
         raise Refused(fault.rule, f"{fault.message[:1].upper()}{fault.message[1:]}{hint}")
+    if counting_rule.takes is BudgetElection and (total := find_total_row(names, parsed_settings["costs"])):
+        raise Refused("ballot-costs", f"{total!r} is a total, not a project. Leave it out, or give it another name.")
     return question
 
 
 def list_typed_amounts(options: Sequence[str], settings: Sequence[str]) -> list[str]:
     """List a budget and its costs as they were typed. The arguments are those of `parse_question`."""
     values = {name.strip(): value for name, _, value in (setting.partition("=") for setting in settings)}
-    costs = values["costs"].split(",") if "costs" in values else [option.rpartition("=")[2] for option in options]
+    costs = values["costs"].split(",") if "costs" in values else [split_at_equals(option)[1] for option in options]
     return [amount.strip() for amount in (values.get("budget", ""), *costs)]
 
 
 def _parse_costs(options: Sequence[str], *, for_command: bool) -> tuple[list[str], list[int]]:
     """Split options such as `Bench=300` into their names and costs."""
-    matches = [re.fullmatch(r"(.*\S)\s*=\s*(\S.*)", option) for option in options]
-    if not matches or not all(match and any(map(str.isdecimal, match[2])) for match in matches):
+    parts = [split_at_equals(option) for option in options]
+    if not parts or not all(name and amount for name, amount in parts):
         raise Refused(
             "ballot-costs",
             "Add the cost of each option, such as --option Bench=300 --option Lamp=120, and the budget, such as --setting budget=1000."
             if for_command
             else "Add the cost to each option, such as 'Bench=300', and give the setting 'budget'.",
         )
-    return [match[1] for match in matches if match], [_parse_whole_money(match[2]) for match in matches if match]
+    return [name for name, _ in parts], [_parse_whole_money(amount) for _, amount in parts]
 
 
 def _parse_whole_money(text: str) -> int:
@@ -194,7 +198,8 @@ def format_threshold(value: Sequence[Any]) -> str:
 def describe_terms(question: BallotQuestion) -> list[str]:
     """Describe how a ballot's votes are counted, in phrases such as `3 are chosen` or `grades go from 0 to 5`.
 
-    They cover the counting rule, the number of winners, and settings such as the required majority.
+    They cover the counting rule, the number of winners, and settings such as the required majority. Pass the
+    question through `drop_ignored_settings` first.
     """
     if (pledge := read_pledge_question(question)) is not None:
         totals = " and ".join(f"{need.whole:,}{need.name and f' ({need.name})'}" for need in pledge.needs)

@@ -1,18 +1,74 @@
 """Answers with their costs, as people type them on one line: `A bench = 300`, `Ein Rad 1.250,00 €`."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import Final, Literal, NamedTuple
 
 from node.formats.parsing.typed_amounts import parse_money, remove_currency, split_amount, suggest_money_format
-from node.support.currency_names import has_currency_sign, identify_currency, list_meant_currencies
+from node.support.currency_names import has_currency_sign, identify_currency, is_currency_name, list_meant_currencies
+from node.support.name_matching import normalized_name
 from node.support.white_space import collapse_spaces
 
 _MAX_COST: Final = 10**12
-_SEPARATORS: Final = re.compile(r"[=\t]|(?<!\d):|:(?!\d)|\s[-\u2013\u2014]\s")
-"""Separators between a name and its cost. The colon in a time such as 18:30 is not one."""
+_SEPARATORS: Final = re.compile(r"\t|(?<!\d):|:(?!\d)|\s[-\u2013\u2014]\s")
+"""Separators other than `=` between a name and its cost. The colon in a time such as 18:30 is not one."""
 _MAX_AMOUNT_WORDS: Final = 5
 """The most words that an amount has, including its currency: `CHF 1 250 000 .-`."""
+_ARITHMETIC: Final = re.compile(r"(?:[*×@+/]|\b(?:x|à|each|times|je|mal))$", re.IGNORECASE)
+"""The end of a name after which a number is only a part of the cost, as in `Three benches x 150`."""
+_TOTAL_WORDS: Final = frozenset(
+    map(
+        normalized_name,
+        [
+            "total",
+            "totals",
+            "subtotal",
+            "sum",
+            "altogether",
+            "summe",
+            "zwischensumme",
+            "gesamt",
+            "gesamtsumme",
+            "gesamtbetrag",
+            "gesamtkosten",
+            "insgesamt",
+            "zusammen",
+            "somme",
+            "totaux",
+            "suma",
+            "totale",
+            "totaal",
+            "razem",
+            "toplam",
+            "المجموع",
+            "مجموع",
+            "الإجمالي",
+        ],
+    )
+)
+_WORDS_BESIDE_TOTAL: Final = frozenset(
+    map(
+        normalized_name,
+        [
+            "grand",
+            "sub",
+            "in",
+            "cost",
+            "costs",
+            "amount",
+            "price",
+            "kosten",
+            "en",
+            "général",
+            "general",
+            "coût",
+            "sous",
+            "coste",
+            "genel",
+            "ara",
+        ],
+    )
+)
 
 
 class CostProblem(NamedTuple):
@@ -21,6 +77,7 @@ class CostProblem(NamedTuple):
     rule: the reason, one of:
         `none`: there is no amount.
         `begin`: the amount could begin at several places.
+        `several`: the line has several numbers or a calculation, and no `=` says which is the cost.
         `ways`: it can be read as two different amounts.
         `cents`: it is not a whole number.
         `amount`: it is not an amount that can be spent.
@@ -28,7 +85,7 @@ class CostProblem(NamedTuple):
     suggestion: what to write instead; empty if that is unknown.
     """
 
-    rule: Literal["none", "begin", "ways", "cents", "amount"]
+    rule: Literal["none", "begin", "several", "ways", "cents", "amount"]
     typed: str
     suggestion: str = ""
 
@@ -45,11 +102,38 @@ def _begins_with_plain_word(text: str) -> bool:
     return word.isalpha() and not is_code and identify_currency(word, None) is None
 
 
+def _has_number(text: str) -> bool:
+    return any(character.isnumeric() and not character.isalpha() for character in text)
+
+
+def split_at_equals(line: str) -> tuple[str, str]:
+    """Split a line at the `=` before its cost: `("Bench", "300")`. The cost is empty if no number follows a `=`.
+
+    All numbers after a `=` belong to the cost, so that `Bench = 300 + delivery = 50` cannot be read as 50.
+    """
+    parts = line.split("=")
+    start = next((index for index in range(1, len(parts)) if _has_number(parts[index])), len(parts))
+    return "=".join(parts[:start]).strip(), "=".join(parts[start:]).strip()
+
+
 def split_cost(line: str) -> tuple[str, str] | CostProblem:
     """Split a ballot option such as `A bench = 300` into its name and its unparsed amount: `("A bench", "300")`.
 
-    Returns `CostProblem` if there is no amount, or if it is unclear where the amount begins.
+    The cost is all that follows `=`. Without that sign, it has to end the line and be its only number. Returns
+    `CostProblem` otherwise.
     """
+    name, amount = split_at_equals(line)
+    if amount and not name:
+        return CostProblem("none", line)
+    if amount:
+        return collapse_spaces(name), amount
+    parts = _split_last_amount(line)
+    if not isinstance(parts, CostProblem) and (_has_number(parts[0]) or _ARITHMETIC.search(parts[0])):
+        return CostProblem("several", line)
+    return parts
+
+
+def _split_last_amount(line: str) -> tuple[str, str] | CostProblem:
     for separator in reversed(list(_SEPARATORS.finditer(line))):
         name = line[: separator.start()].strip()
         amount = line[separator.end() :].strip()
@@ -73,6 +157,23 @@ def parse_whole_cost(text: str) -> int | CostProblem:
     if amount is None or not 0 < amount < _MAX_COST:
         return CostProblem("amount", text)
     return amount if isinstance(amount, int) else CostProblem("cents", text, str(round(amount * 100)))
+
+
+def find_total_row(names: Sequence[str], costs: Sequence[int]) -> str | None:
+    """Return the name of the first option that is the total of a pasted list, and no project. None if there is none.
+
+    Its name says nothing but `Total`, or has such a word while its cost is the sum of the rows above or of all others.
+    `Total renovation` can be a project, and so can a row that merely equals a sum.
+    """
+    whole = sum(costs)
+    above = 0
+    for name, cost in zip(names, costs, strict=True):
+        words = {word for word in re.findall(r"[^\W\d_]+", normalized_name(name)) if not is_currency_name(word)}
+        is_bare = words <= _TOTAL_WORDS | _WORDS_BESIDE_TOTAL
+        if words & _TOTAL_WORDS and (is_bare or cost in (above, whole - cost)):
+            return name
+        above += cost
+    return None
 
 
 def _list_typed_currencies(amounts: Iterable[str]) -> list[str]:

@@ -7,6 +7,7 @@ from msgspec.structs import replace
 
 from node.engine.councils.relayed_words import is_relay
 from node.engine.councils.visitor_view import CouncilSource
+from node.formats.parsing.ballot_question import get_rule
 from node.formats.parsing.pledges import read_pledge_question
 from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.shown_question import build_shown_question
@@ -30,6 +31,7 @@ from node.views.schemas.news import DecidedAnswer
 from node.views.schemas.period_report import PeriodReport, ReportEntry
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
+from protocol.counting.elections import BudgetElection
 from protocol.ids import format_operation_id, parse_operation_id
 
 
@@ -176,8 +178,7 @@ def _add_ballot(service: CouncilSource, council: Council, ballot: Ballot, entry:
         asked=council.time_of(ballot.id),
         seal=compute_ballot_seal(council, ballot),
     )
-    # A pledge round has a list of budgets, and shares out no money.
-    if not isinstance(question.settings.get("budget"), int) or "costs" not in question.settings:
+    if get_rule(question).takes is not BudgetElection:
         return entry
     budget = question.settings["budget"]
     costs = dict(zip(question.options, question.settings["costs"], strict=True))

@@ -9,6 +9,7 @@ from litestar.params import JSONBody
 from node.formats.i18n.languages import Language, gettext_noop
 from node.formats.parsing.costs import (
     CostProblem,
+    find_total_row,
     find_typed_currency,
     has_several_currencies,
     parse_whole_cost,
@@ -21,6 +22,9 @@ from node.web.visits import VisitDependency
 _FAULT_MESSAGES: Final = {
     "none": gettext_noop("Write the cost after each answer, such as “%(typed)s = 300”."),
     "begin": gettext_noop("Where does the amount start in “%(typed)s”? Write = before it."),
+    "several": gettext_noop(
+        "What does “%(typed)s” cost in all? Write = and then one amount, such as “3 benches = 450”."
+    ),
     "ways": gettext_noop("“%(typed)s” could mean two different amounts. Write it without dots or commas: %(instead)s."),
     "cents": gettext_noop(
         "“%(typed)s” includes cents, and this vote takes whole amounts. Round them all, or write them all in cents, like %(instead)s."
@@ -67,6 +71,10 @@ def parse_budget(typed: BudgetInput, language: Language) -> ParsedBudget | str:
         names.append(parts[0])
         costs.append(cost)
         amounts.append(parts[1])
+    if total := find_total_row(names, costs):
+        return language.gettext(
+            "“%(typed)s” is a total, and people could vote for it. Remove that line, or rename it.", typed=total
+        )
     if not typed.budget.strip():
         return language.gettext("Say how much there is to spend.")
     budget = parse_whole_cost(typed.budget)

@@ -64,6 +64,8 @@ def overspend_budget(co_op: CoOp) -> None:
     lea.get_by_label("What can people answer?").fill("Ramp = 900\nVan = 850")
     lea.get_by_label("Share out money").check()
     lea.get_by_label("How much is there to spend?").fill("1000")
+    press_button(lea, "Ask everyone")
+    expect(lea.get_by_text("Check the costs above.")).to_be_visible()
     address = _ask_everyone(lea)
     co_op.open(LEA, address).get_by_role("checkbox", name="Ramp").check()
     press_button(lea, "Vote")

@@ -161,14 +161,21 @@ def is_refused_by_command(file):
 
 
 def test_the_page_refuses_an_edit_of_any_field_of_the_readable_part(tmp_path):
-    certificates = certify_votes([build_vote("majority-simple/1"), build_vote("equal-shares-cost/1")])
+    question, *rest = build_vote("approval/1")
+    ignored_budget = (question | {"settings": {"budget": 10, "best": 5}}, *rest)
+    certificates = certify_votes([ignored_budget, build_vote("majority-simple/1"), build_vote("equal-shares-cost/1")])
     for path in sorted(VECTORS.glob("certificates*.json")):
         cases = json.loads(path.read_text()).get("certificates", ())
         certificates += [read_certificate(bytes.fromhex(case["file"])) for case in cases]
     honest = [json.loads(json.dumps(to_json(one))) for one in certificates]
     files = [*(one.encode() for one in certificates), *(json.dumps(one).encode() for one in honest)]
-    reports = check_files(tmp_path, files)
+    terms = honest[0]["reads"]["terms"]
+    assert terms == ["most approvals (approval/1)", "one is chosen"]
+    earlier_reads = honest[0]["reads"] | {"terms": [*terms, "grades go from 0 to 5", "there are 10 to spend"]}
+    earlier_file = json.dumps(honest[0] | {"reads": earlier_reads}).encode()
+    *reports, earlier_report = check_files(tmp_path, [*files, earlier_file])
     assert reports[len(honest) :] == reports[: len(honest)]
+    assert (earlier_report, is_refused_by_command(earlier_file)) == (reports[0], False)
 
     edits = {}
     for file, report in zip(honest, reports, strict=False):

@@ -4,6 +4,7 @@ from typing import Final, NamedTuple
 from urllib.parse import urlencode
 
 from node.formats.parsing.elections import NO_ONE, count_ticks
+from node.formats.parsing.ignored_settings import drop_ignored_settings
 from node.views.messages.discussion.attachments import (
     attachment_text,
     list_attached_files,
@@ -156,8 +157,9 @@ def prefill_again(visit: Visit, id: str) -> FormDefaults:
         return FormDefaults(title, "" if text == title else text)
     ballot = ballots.get_ballot(visit.council, parse_operation_id(id))
     answer = ballots.build_ballot_answer(visit.service, visit.council, ballot, voter=ballots.NO_VOTER)
-    costs = answer.question.settings.get("costs")
-    budget = answer.question.settings.get("budget", "")
+    settings = drop_ignored_settings(ballot.body.question).settings
+    costs = settings.get("costs")
+    budget = settings.get("budget", "")
     options = answer.question.options
     lines = options if costs is None else [f"{name} = {cost}" for name, cost in zip(options, costs, strict=True)]
     if answer.secret:

@@ -117,6 +117,16 @@ def test_costs_are_read_as_people_write_money() -> None:
         ("equal-shares-cost", ["A=1.500"], ["budget=8000"], r"'1\.500' is not a clear amount\. Write 1500 or"),
         ("equal-shares-cost", ["A=15"], ["budget=80,50"], "'80,50' has cents"),
         ("equal-shares-cost", ["A"], ["budget=1", "costs=1,2"], "a whole number for each option"),
+        ("equal-shares-cost", ["A=3 x 150"], ["budget=800"], "'3 x 150' is not a clear amount"),
+        ("equal-shares-cost", ["A=300 + B=50"], ["budget=800"], "B=50' is not a clear amount"),
+        ("equal-shares-cost", ["A=1", "B=2", "Total=3"], ["budget=800"], "'Total' is a total, not a project"),
+        (None, ["A=1", "B=2"], ["budget=2"], "approval/1 would ignore the setting 'budget'. To share out money"),
+        (None, [], ["budget=2"], "would ignore the setting 'budget'"),
+        ("schulze-winning", ["A", "B"], ["costs=1,2"], "would ignore the setting 'costs'"),
+        ("score", ["A", "B"], ["best=5", "budget=2", "costs=1,2"], "would ignore the setting 'budget'"),
+        ("equal-shares-points", ["A=1"], ["budget=2", "best=5"], "would ignore the setting 'best'"),
+        ("irv", ["A", "B"], ["classes=a,b"], "would ignore the setting 'classes'"),
+        ("approval", ["A", "B"], ["shares=a:1/1"], "would ignore the setting 'shares'"),
         ("majority-simple", ["A"], [], "cannot have options"),
         ("score", ["A"], [], "needs the setting 'best'"),
         ("sortition", [], [], "cannot be drawn"),
@@ -132,6 +142,12 @@ def test_an_impossible_question_is_refused(
 ) -> None:
     with pytest.raises(Refused, match=reason):
         parse_question(rule, options, 1, settings, 10)
+
+
+def test_seats_are_refused_where_the_rule_would_ignore_them() -> None:
+    for rule, options, settings in [(None, [], []), ("equal-shares-cost", ["A=1", "B=2"], ["budget=2"])]:
+        with pytest.raises(Refused, match="would ignore the number of seats"):
+            parse_question(rule, options, 2, settings, 10)
 
 
 @pytest.mark.parametrize(

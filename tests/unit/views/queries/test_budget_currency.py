@@ -6,6 +6,7 @@ from node.errors import Refused
 from node.formats.parsing.costs import names_currency
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft
 from node.views.schemas.ballot_drafts import BallotAsked
+from protocol.codec import encode
 from protocol.ids import format_operation_id
 from tests.support.councils.account_entries import write_entry
 from tests.support.councils.farm_councils import ADA, make_council
@@ -43,3 +44,6 @@ async def test_a_budget_vote_gets_one_currency(tmp_path, has_accounts):
         assert plan_title("Winter, in euros", "Bench=300", "Lamp=20") == "Winter, in euros"
         with pytest.raises(Refused, match="different currencies"):
             plan_title("Spring", "Bench=£300", "Lamp=20 €")
+        terms = encode({"question": {"rule": "approval/1", "options": ["Bench", "Lamp"], "settings": {"budget": 500}}})
+        with pytest.raises(Refused, match="would ignore the setting 'budget'"):
+            build_ballot_draft(hall.hall.local, council, BallotAsked(membership, "Spring", lasts=864_000, terms=terms))

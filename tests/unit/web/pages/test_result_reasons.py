@@ -48,6 +48,7 @@ CASES: Sequence[tuple[str, str, Sequence[str], Any, Mapping[str, Any], Sequence[
         "Saturday and Sunday were tied, so it was decided by lot.",
         "Saturday and Sunday did equally well.",
     )),
+    ("Which, with a budget that the rule ignores?", "approval/1", WEEK, [(ADA, [0]), (BEN, [0])], BUDGET, ("Saturday",)),
     ("A cat?", "majority-simple/1", (), [(ADA, "yes"), (BEN, "no")], {}, ("With as many for as against, nothing changes.",)),
     ("A boat?", "majority-qualified/1", (), [(ADA, "yes"), (BEN, "yes"), (CLEO, "no")], {"threshold": ["at_least", 3, 4]}, (
         "Not approved: 2 for, 1 against.",
@@ -83,6 +84,9 @@ async def test_each_result_page_explains_its_outcome(tmp_path: Path) -> None:
         assert f"{BENCH} = 180\n{LAMPS} = 420" in again
         assert 'value="equal-shares-cost-add1-utilitarian/1" checked' in again
         assert 'value="1200"' in again
+        ignoring = format_operation_id(votes[5])
+        assert "1,200" not in await read(f"/b/{ignoring}")
+        assert 'value="1200"' not in await hall.page(BEN, f"/new?what=vote&again={ignoring}")
 
 
 async def test_a_vote_on_a_text_without_a_quorum_can_be_repeated(tmp_path: Path) -> None:
