@@ -33,6 +33,11 @@ class HeadLine(Answer, frozen=True):
     """True if all councils that were asked have member councils themselves."""
     opposed: int = 0
     """The number of councils that gave the opposite answer with their whole vote, if `answer` is not null."""
+    offered: str | None = None
+    """In a middle tier's ballot on one answer to a vote above, that answer in words; otherwise null.
+
+    The figures are then about those who gave this answer, whether it won or not.
+    """
 
 
 class HeadRow(Answer, frozen=True):

@@ -38,6 +38,11 @@ _BY_DELEGATES_TEXTS: Final = {
     "no": gettext_noop("“No” answers that delegates gave alone: %(number)s."),
     None: gettext_noop("Answers that delegates gave alone: %(number)s."),
 }
+_OFFER_TEXTS: Final = {
+    False: gettext_noop("%(number)s of %(asked)s communes gave this answer."),
+    True: gettext_noop("%(number)s of %(asked)s federations gave this answer."),
+}
+"""The same for an offered answer that is neither a yes nor a no."""
 _SOURCE_TEXTS: Final = {
     ("decision", False): gettext_noop("%(answer)s, its decision."),
     ("lead", False): gettext_noop("%(answer)s, its leading answer."),
@@ -67,6 +72,8 @@ def adapt_to_weights(language: Language, result: ResultLine | None) -> Language:
 def describe_councils(total: HeadLine, language: Language) -> str:
     """Return a sentence such as `3 of 4 communes said yes.` The other side follows, unless it is the smaller one."""
     message = _COUNCIL_TEXTS[total.answer, total.of_federations]
+    if total.offered is not None and total.answer is None:
+        message = _OFFER_TEXTS[total.of_federations]
     words = language.gettext(message, number=language.number(total.councils), asked=language.number(total.asked))
     if total.answer is None or total.opposed < max(total.councils, 1):
         return words
@@ -79,7 +86,11 @@ def describe_verdict(total: HeadLine, language: Language, *, adopted: bool, is_t
     is_tie: whether yes and no have the same weight.
     """
     message = gettext_noop("Approved: %(count)s") if adopted else gettext_noop("Not approved: %(count)s")
-    words = language.gettext(message, count=describe_councils(total, language))
+    if total.offered is not None and adopted:
+        message = gettext_noop("The answer is “%(answer)s”: %(count)s")
+    elif total.offered is not None:
+        message = gettext_noop("The answer is not “%(answer)s”: %(count)s")
+    words = language.gettext(message, answer=total.offered, count=describe_councils(total, language))
     if is_tie and total.opposed and not adopted:
         return " ".join([words, language.gettext("A tie is not enough.")])
     return words

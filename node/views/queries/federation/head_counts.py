@@ -25,6 +25,7 @@ from node.views.messages.audience_language import audience_language
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import format_choice
 from node.views.messages.people import PeopleNames
+from node.views.queries.federation.helper_ballots import describe_vote_above
 from node.views.schemas.head_counts import HeadCounts, HeadLine, HeadRow
 from protocol.council.council import Council
 from protocol.council.federation.seat_votes import SplitChoice, Standpoint
@@ -45,7 +46,7 @@ def build_head_counts(service: CouncilSource, council: Council, ballot: Ballot) 
     if total is None:
         return None
     question = build_shown_question(PeopleNames(service, council), ballot)
-    return HeadCounts(total, _RowBuilder(service, council, ballot.id, question).list_rows(ballot))
+    return HeadCounts(total, _RowBuilder(service, council, ballot.id, question, total.offered).list_rows(ballot))
 
 
 def build_tier_counts(service: CouncilSource, middle: Council, above: bytes, *, is_consent: bool) -> HeadCounts | None:
@@ -74,7 +75,13 @@ def build_head_line(service: CouncilSource, council: Council, ballot: Ballot) ->
     """Add up who is behind a result. None until votes are counted, and unless only member councils were asked."""
     if not _is_counted_among_councils(ballot):
         return None
-    return _add_up(service, council, ballot, _choose_answer(ballot))
+    above = describe_vote_above(service, council, ballot)
+    effect = read_instruction(ballot)
+    if above is None or effect is None:
+        return _add_up(service, council, ballot, _choose_answer(ballot))
+    # A yes in a helper ballot stands for the answer that it offers, which may be a no.
+    side = next((side for side, choices in _SIDES.items() if above.answer and effect.split[0][2] in choices), None)
+    return replace(_add_up(service, council, ballot, "yes"), answer=side, opposed=0, offered=above.answer or "…")
 
 
 def _add_up(service: CouncilSource, council: Council, ballot: Ballot, answer: _Side | None) -> HeadLine:
@@ -170,9 +177,13 @@ class _RowBuilder:
     """Builds the rows for one ballot, and for the ballots by which middle tiers found their answers to it.
 
     top, question: that ballot's id and question.
+    offered: as in `HeadLine`.
     """
 
-    def __init__(self, service: CouncilSource, council: Council, top: bytes, question: BallotQuestion) -> None:
+    def __init__(
+        self, service: CouncilSource, council: Council, top: bytes, question: BallotQuestion, offered: str | None = None
+    ) -> None:
+        self._offered = offered
         self._service = service
         self._top = top
         self._language = audience_language(service)
@@ -212,13 +223,20 @@ class _RowBuilder:
         count = read_head_count(service, council, ballot, seat)
         row = replace(
             row,
-            answer=_format_cast(self._question, cast, self._language),
+            answer=self._format_answer(cast),
             source=_find_source(point, count),
             councils=[] if point is None else self._list_rows_below(ballot, point),
         )
         if count is None or row.source == "delegate":
             return row
         return replace(row, behind=count.behind if _has_figure(count) else None, unknown=count.unknown)
+
+    def _format_answer(self, cast: CastVote) -> str:
+        if self._offered is not None and cast.choice in _SIDES["yes"]:
+            return self._offered
+        if self._offered is not None and cast.choice in _SIDES["no"]:
+            return self._language.gettext("Not for “%(answer)s”", answer=self._offered)
+        return _format_cast(self._question, cast, self._language)
 
     def _list_rows_below(self, ballot: Ballot, point: Standpoint) -> list[HeadRow]:
         """List the rows of the vote by which a middle tier answered. Empty unless the reader may see them."""

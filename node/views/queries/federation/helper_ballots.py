@@ -12,11 +12,11 @@ from node.views.messages.federation.answer_title import read_tier_instruction
 from node.views.messages.federation.passed_words import find_passed_title
 from node.views.messages.federation.waiting_effects import describe_ballot_title
 from node.views.messages.people import PeopleNames
-from node.views.queries.ballots.ballot_results import is_adopted
 from node.views.schemas.ballots import VoteAbove
 from protocol.council.council import Council
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.decision_record import is_decision_adopted, read_decision
 from protocol.ids import format_operation_id
 from protocol.tellers.ballot_question import check_choice
 
@@ -36,7 +36,8 @@ def names_helper_ballot(service: CouncilSource, council_id: bytes, ballot_id: by
 
 def is_losing_answer(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
     """Return whether a counted ballot is a helper ballot that did not pass. Only the answer that won is a decision."""
-    return is_helper_ballot(service, council, ballot) and not is_adopted(ballot)
+    has_passed = ballot.final is not None and is_decision_adopted(read_decision(ballot.final.record))
+    return not has_passed and is_helper_ballot(service, council, ballot)
 
 
 def find_question_id(service: CouncilSource, council: Council, ballot: Ballot) -> bytes:
