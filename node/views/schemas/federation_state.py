@@ -5,6 +5,7 @@ from typing import Literal
 from node.views.schemas.ballots import SeatVote
 from node.views.schemas.base import Answer
 from node.views.schemas.endorsements import EndorsementAnswer
+from node.views.schemas.outcomes import Setback
 
 
 class SeatActivity(Answer, frozen=True):
@@ -50,6 +51,8 @@ class QuestionProgress(Answer, frozen=True):
     """The member councils' answers; null until they are asked."""
     all_answered: bool = False
     """True if everyone has answered, so that the ballot ends ten minutes after the last answer."""
+    setback: Setback | None = None
+    """Why the last attempt to decide it failed; null if none has."""
 
     @property
     def end(self) -> int | None:

@@ -6,6 +6,7 @@ import msgspec
 
 from node.views.schemas.ballots import BallotLine, SeatVote
 from node.views.schemas.base import Answer
+from node.views.schemas.outcomes import Setback
 
 
 class DelegateAnswer(Answer, frozen=True):
@@ -151,6 +152,8 @@ class DelegateAssentAnswer(Answer, frozen=True):
     """
     open: bool
     """True if it has no outcome yet."""
+    setback: Setback | None = None
+    """Why the last attempt to decide it failed; null if none has."""
 
 
 class WordAnswer(Answer, frozen=True):

@@ -10,6 +10,7 @@ from node.views.schemas.base import Answer
 from node.views.schemas.comments import CommentAnswer
 from node.views.schemas.endorsements import EndorsementAnswer
 from node.views.schemas.motions import MotionAnswer
+from node.views.schemas.outcomes import Setback
 from node.views.schemas.people import PersonAnswer
 
 
@@ -197,6 +198,8 @@ class StandingAnswer(Answer, frozen=True):
     """The committee that alone is asked about the open proposal; null if there is none."""
     federation: str | None = None
     """The name of the council, if it is a federation whose delegates decide on the proposal; otherwise null."""
+    setback: Setback | None = None
+    """Why the last attempt to adopt the text failed; null if none has. A rejection outlasts later failures."""
 
     @property
     def end(self) -> int | None:

@@ -13,7 +13,11 @@ from litestar.response import Redirect
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.asked import fetch_asked_lines
 from node.views.queries.federation.federation_margin import assess_federation
-from node.views.queries.federation.federation_questions import list_federation_questions
+from node.views.queries.federation.federation_questions import (
+    drop_amended,
+    list_delegate_record,
+    list_federation_questions,
+)
 from node.views.queries.federation.federation_warnings import describe_shortage, list_risks
 from node.views.queries.federation.passed_progress import describe_weak_way
 from node.views.queries.federation.passed_questions import list_passed_questions
@@ -119,7 +123,7 @@ async def _show_upper_tier(visit: Visit, middle: Council, row: TierRow, skip: in
     top = None if row.tier is None else service.councils[id]
     below = list_federation_questions(service, middle, visit.council)
     relays = [one for one in below if one.relays is not None and one.relays.parent == id]
-    above = [] if top is None else list_federation_questions(service, top, middle)
+    above = [] if top is None else list_delegate_record(service, top, middle)
     return render_page(
         visit,
         "upper_tier.html",
@@ -155,7 +159,7 @@ def _describe_questions(visit: Visit, parent: Council | None, skip: int, debated
         return {"questions": [], "older": None}
     questions = list_federation_questions(visit.service, parent, None if parent is visit.council else visit.council)
     listed = {parse_operation_id(one.id) for one in debated}
-    questions = merge_helper_ballots(visit, parent, questions, listed)
+    questions = merge_helper_ballots(visit, parent, drop_amended(questions), listed)
     end = max(skip + _PAGE_LENGTH, min(sum(one.is_open for one in questions), _MAX_DEBATED))
     rows = visit.service.faults.build_each(
         "features", "a federation's question", questions[skip:end], lambda one: build_question_row(visit, parent, one)

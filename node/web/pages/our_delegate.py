@@ -12,7 +12,7 @@ from node.errors import Refused
 from node.support.reading_pass import MAX_PASS_BYTES, parse_pass
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft
 from node.views.queries.councils import count_voters
-from node.views.queries.federation.federation_questions import list_federation_questions
+from node.views.queries.federation.federation_questions import list_delegate_record
 from node.views.queries.federation.lost_delegate_keys import is_delegate_key_lost
 from node.views.queries.federation.mandate_renewal import (
     Term,
@@ -85,7 +85,7 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
     delegate = find_sitting_delegate(mandate)
     consents = list_delegates(visit.council, id)
     renewal = plan_renewal(visit.service, visit.council, id, visit.person)
-    questions = [] if council is None else list_federation_questions(visit.service, council, visit.council)
+    questions = [] if council is None else list_delegate_record(visit.service, council, visit.council)
     questions = add_unstarted_votes(visit, id, merge_tier_answers(visit, questions))
     end = max(skip, 0) + _PAGE_LENGTH
     shown = questions[end - _PAGE_LENGTH : end]

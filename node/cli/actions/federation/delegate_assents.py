@@ -1,26 +1,15 @@
 """Show what a council's delegates agreed to without a vote."""
 
 from collections.abc import Sequence
-from typing import Final
 
 from node.cli.terminal.formatting import clean_text, now_ms, one_line, print_lines, separate_groups, start_group
+from node.cli.terminal.reader_language import terminal_language
 from node.cli.terminal.selection import pick_council
 from node.client import Client
+from node.views.messages.outcomes import label_stage
 from node.views.schemas import CouncilLine
 from node.views.schemas.mandates import DelegateAssentAnswer
 from protocol.time_units import DAY_MS
-
-_OUTCOMES: Final = {
-    "delegates": "It is still with the delegates.",
-    "voting": "The delegates are voting on it.",
-    "communes": "It is now up to the communes.",
-    "agreed": "Enough communes agree, but it is not yet in force.",
-    "in force": "It is in force.",
-    "replaced": "It was in force until another text replaced it.",
-    "decided": "It was decided.",
-    "refused": "It was not accepted.",
-    "lapsed": "It ended without a decision.",
-}
 
 
 def list_delegate_assents(client: Client, council: str | None, everything: bool) -> list[DelegateAssentAnswer]:
@@ -46,4 +35,5 @@ def show_delegate_assents(assents: Sequence[DelegateAssentAnswer]) -> None:
         )
         for one in group:
             print_lines(f"{prefix}{one_line(one.title)}")
-            print_lines(f"    {clean_text(one.delegate)} agreed. {_OUTCOMES.get(one.stage, '')}")
+            stage = label_stage(one.stage, one.setback, terminal_language())
+            print_lines(f"    {clean_text(one.delegate)} agreed. {stage}.")

@@ -4,6 +4,7 @@ from node.formats.i18n.languages import Language
 from node.views.messages.ballots.ballot_ends import describe_until
 from node.views.messages.federation.delegate_wording import adapt_reader, lead_with_federation
 from node.views.messages.motions.assent_counts import add_classes_note, describe_own_assent, describe_support
+from node.views.messages.outcomes import describe_setback
 from node.views.messages.reader_context import FINAL_NOTE, ONE_MORE_YES, Reader, StatusText
 from node.views.schemas import ProposalAnswer, ProposalLine, StandingAnswer
 from node.views.schemas.proposals import Reservation
@@ -50,7 +51,10 @@ def _describe_proposal(answer: ProposalAnswer | ProposalLine, reader: Reader) ->
     status = _describe_open_proposal(answer, standing, reader)
     if status.name not in ("open", "agreed"):
         return status
-    return status._replace(words=add_classes_note(status.words, standing.lacking_classes, language))
+    words = add_classes_note(status.words, standing.lacking_classes, language)
+    if standing.setback is not None:
+        words = f"{describe_setback(standing.setback, language)} {words}"
+    return status._replace(words=words)
 
 
 def describe_reservation(
@@ -166,16 +170,15 @@ def _describe_open_proposal(
     if reader.me in status.agreed:
         text = language.gettext("You agreed with an earlier version of this text.")
         return StatusText("changed", text, ("see-new", "agree"))
-    if status.voted is not None:
-        return StatusText(
-            "refused", language.gettext("We voted on this text, and too few of us were in favour."), ("propose-else",)
-        )
+    setback = status.setback
+    if setback is not None and setback.is_rejection:
+        return StatusText("refused", describe_setback(setback, language), ("propose-else",))
     if status.idle and not status.forming:
         return StatusText("open", language.gettext(ONE_MORE_YES), ("agree", "disagree", "ask"))
     if reader.me in status.agree:
         return describe_own_assent(agree, needed, language, status.forming)
-    if status.lapsed:
-        return StatusText("forgotten", language.gettext("Too few people agreed in time."), ("agree-anew",))
+    if setback is not None and not agree:
+        return StatusText("forgotten", describe_setback(setback, language), ("agree-anew",))
     if not agree and not status.comments:
         text = language.gettext("%(name)s proposed this. No one has agreed yet.", name=answer.author.name)
         return StatusText("new", text, ("say", "agree"))

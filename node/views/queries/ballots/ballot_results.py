@@ -362,12 +362,10 @@ def is_adopted(ballot: Ballot) -> bool:
     return certified is not None and _is_adopted(ballot, _get_record_fields(certified))
 
 
-def has_valid_result(council: Council, ballot: Ballot) -> bool:
-    """Return whether a ballot has decided, for or against, and that has not lapsed and is not about to."""
+def find_result_lapse(council: Council, ballot: Ballot) -> str | None:
+    """Return `ResultLine.lapsed`, without the cost of a whole line. None until there is a result."""
     certified = find_certificate(ballot)
-    if certified is None or read_outcome(_get_record_fields(certified)) != "decided":
-        return False
-    return not _find_lapse_reason(council, ballot, certified, find_epoch_effect(council, ballot))
+    return certified and _find_lapse_reason(council, ballot, certified, find_epoch_effect(council, ballot))
 
 
 def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> ResultLine | None:

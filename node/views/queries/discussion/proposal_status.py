@@ -11,7 +11,6 @@ from node.support.calendar_time import LAST_CALENDAR_TIME
 from node.views.messages.discussion.attachments import signed_at
 from node.views.messages.discussion.current_text import list_latest_versions
 from node.views.messages.people import PeopleNames
-from node.views.queries.ballots.ballot_results import has_lapsed, is_voted_down
 from node.views.queries.ballots.ballot_states import find_standing, is_cancelled, list_running
 from node.views.queries.ballots.ballot_texts import compare_adopted_text, list_ballot_versions
 from node.views.queries.ballots.handovers import find_deciding_committee
@@ -19,7 +18,9 @@ from node.views.queries.discussion.alternatives import ProposalVersions, Wording
 from node.views.queries.discussion.amendments import Amendments, AmendmentTracer, Carried
 from node.views.queries.discussion.drafts import is_draft
 from node.views.queries.federation.deciding_delegates import name_deciding_federation
+from node.views.queries.outcomes.setbacks import find_text_setback
 from node.views.schemas import StandingAnswer
+from node.views.schemas.outcomes import Setback
 from node.views.schemas.proposals import Reservation
 from protocol.council.assembly.assemblies import Assembly
 from protocol.council.council import Council
@@ -228,8 +229,8 @@ class ProposalStatuses:
             return []
         remaining: list[Carried] = []
         for amendment in carried:
-            rejections = (self.find_rejecting_vote(Wording(proposal.versions[id])) for id in amendment.ids)
-            if amendment.wording or not any(rejections):
+            setback = find_text_setback(self._service, self._council, amendment.ids, ())
+            if amendment.wording or setback is None or not setback.is_rejection:
                 remaining.append(amendment)
         return remaining
 
@@ -295,20 +296,20 @@ class ProposalStatuses:
         adopted = head.adopted.get(proposal.id)
         assents = None if adopted is None else self.find_adopting_assents(proposal, adopted.version)
         vote = None if ballot is None else find_standing(self._service, council, ballot)
-        open_motions = council.pending().motions
-        text_motions = [fact.id for fact in motions if get_adoption(fact).version in text.ids]
+        setback = self.find_setback(proposal, text)
         return StandingAnswer(
             agree=self.format_members(() if best is None else best.yes),
             agreed=self.format_members({member for one in earlier for member in one.yes} - text.yes),
             needed=self.get_needed(text),
             lacking_classes=list((best or self._empty_count).lacking_classes),
             idle=best is not None and best.idle,
-            voted=self.find_rejecting_vote(text),
+            voted=setback.ballot if setback and setback.is_rejection else None,
+            setback=setback,
             people=len(head.members),
             smallest=council.charter.size.min,
             forming=head.forming,
             met=best is not None and best.met,
-            lapsed=bool(text_motions) and not any(id in open_motions for id in text_motions),
+            lapsed=setback is not None and setback.kind == "expired",
             texts=[self.names.person(version.author) for version in list_latest_versions(council, proposal)],
             comments=len(list_comment_ids(council, [*proposal.versions, *(fact.id for fact in motions)])),
             ballot=None if ballot is None else format_operation_id(ballot.id),
@@ -362,16 +363,15 @@ class ProposalStatuses:
         motion = Motion(b"", head.number, Adopt(head.council, head.council), {})
         return add_door_to_count(head, motion, count_assents(head, motion))
 
-    def find_rejecting_vote(self, wording: Wording) -> str | None:
-        """Return the id of a ballot that voted down a wording, or None if there is none."""
-        box = self._council.box
-        ballots = (box.ballots[id] for version in wording.ids for id in box.adopting.get(version, ()))
-        ids = [ballot.id for ballot in ballots if is_voted_down(ballot) and not has_lapsed(self._council, ballot)]
-        return format_operation_id(ids[-1]) if ids else None
+    def find_setback(self, proposal: Proposal, wording: Wording) -> Setback | None:
+        """Return how the last attempt to adopt a wording failed, or None if none has."""
+        motions = [one for one in self.adoptions.get(proposal.id, ()) if get_adoption(one).version in wording.ids]
+        return find_text_setback(self._service, self._council, wording.ids, motions)
 
     def is_rejected(self, proposal: Proposal, wording: Wording) -> bool:
         """Return whether a vote rejected a wording, with no later agreement to it and no running vote on it."""
-        vote = self.find_rejecting_vote(wording)
+        setback = find_text_setback(self._service, self._council, wording.ids, ())
+        vote = setback.ballot if setback and setback.is_rejection else None
         rows = self._council.dag.rows
         result = None if vote is None else self._council.box.ballots[parse_operation_id(vote)].final
         if result is None or self.find_ballot(proposal, wording) is not None:

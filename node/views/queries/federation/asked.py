@@ -70,6 +70,7 @@ from node.views.queries.federation.tier_ballots import find_tier_question
 from node.views.queries.federation.upward_proposals import can_propose_up
 from node.views.queries.federation.upward_suggestions import read_wording
 from node.views.queries.operations import find_title
+from node.views.queries.outcomes.question_outcomes import QuestionOutcomes
 from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments, SuggestionBase, TierStanding
 from node.views.schemas.endorsements import AnswerTime
 from node.views.schemas.news import DecidedAnswer
@@ -356,7 +357,9 @@ def _list_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
 
 
 def _list_open_proposals(service: CouncilSource, council: Council) -> set[bytes]:
-    return {council.talk.proposal_of[id] for id, needed in list_open_texts(service, council) if needed is not None}
+    outcomes = QuestionOutcomes(service, council)
+    texts = list_open_texts(service, council, outcomes.statuses)
+    return {council.talk.proposal_of[id] for id, _ in texts if outcomes.find(id).is_open}
 
 
 def _build_line(service: CouncilSource, council: Council, id: bytes, is_open: bool) -> AskedLine:

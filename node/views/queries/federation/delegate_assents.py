@@ -3,12 +3,10 @@
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.federation_questions import (
-    DelegateAssent,
-    FederationQuestion,
     find_delegate_assent,
     find_question_title,
     get_lasting_id,
-    list_federation_questions,
+    list_delegate_record,
 )
 from node.views.schemas.mandates import DelegateAssentAnswer
 from protocol.council.council import Council
@@ -21,13 +19,8 @@ def list_delegate_assents(service: CouncilSource, home: Council) -> list[Delegat
     answers: list[DelegateAssentAnswer] = []
     for id in sorted(home.head.parents & service.councils.keys()):
         parent = service.councils[id]
-        agreed = [
-            (question, assent)
-            for question in list_federation_questions(service, parent, home)
-            if (assent := find_delegate_assent(service, parent, home, question)) is not None
-        ]
-        for question, assent in agreed:
-            if _is_replaced(question, assent, agreed):
+        for question in list_delegate_record(service, parent, home):
+            if (assent := find_delegate_assent(service, parent, home, question)) is None:
                 continue
             answer = DelegateAssentAnswer(
                 council=format_operation_id(home.id),
@@ -41,15 +34,7 @@ def list_delegate_assents(service: CouncilSource, home: Council) -> list[Delegat
                 changed=question.time,
                 stage=question.stage,
                 open=question.is_open,
+                setback=question.setback,
             )
             answers.append(answer)
     return answers
-
-
-def _is_replaced(
-    question: FederationQuestion, assent: DelegateAssent, agreed: list[tuple[FederationQuestion, DelegateAssent]]
-) -> bool:
-    """Return whether a version lapsed before any vote or decision, and a delegate went on to agree to another one."""
-    if question.proposal is None or question.stage != "lapsed" or question.ballots or question.entry is not None:
-        return False
-    return any(other.proposal == question.proposal and later.time > assent.time for other, later in agreed)

@@ -3,35 +3,20 @@
 Only the federation's log is read, so a computer that hosts several communes knows no more than any other.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence, Set
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from node.engine.councils.passed_questions import shares_debate
 from node.engine.councils.visitor_view import CouncilSource
-from node.engine.federation.endorsement_ballots import find_endorsement_ballot
 from node.views.messages.discussion.attachments import format_version_title
-from node.views.messages.federation.referrals import (
-    Referral,
-    ballot_needs_endorsement,
-    find_referral,
-    is_referred,
-    list_referrals,
-    needs_endorsement,
-)
+from node.views.messages.federation.referrals import ballot_needs_endorsement, find_referral, needs_endorsement
 from node.views.messages.federation.waiting_effects import build_sheet, find_asked_effect, format_effect_title
 from node.views.messages.motions.effect_wording import word_effect
 from node.views.messages.motions.motions import describe_motion
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import capitalize
-from node.views.queries.ballots.ballot_results import (
-    find_epoch_effect,
-    has_lapsed,
-    has_valid_result,
-    is_adopted,
-    is_voted_down,
-)
-from node.views.queries.ballots.ballot_states import Standing, find_standing, is_open, is_undecided
+from node.views.queries.ballots.ballot_states import Standing, find_standing, is_open
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.discussion.drafts import is_draft
 from node.views.queries.discussion.proposal_status import ProposalStatuses
@@ -39,60 +24,44 @@ from node.views.queries.federation.binding_decisions import get_endorsement_titl
 from node.views.queries.federation.councils_above import list_tiers_above
 from node.views.queries.federation.delegate_votes import asks_member_councils
 from node.views.queries.federation.departures import find_departure
-from node.views.queries.federation.endorsement_outcomes import find_outcome, was_opened
+from node.views.queries.federation.endorsement_outcomes import was_opened
 from node.views.queries.federation.mandates import list_seat_delegates
-from node.views.queries.federation.recorded_outcomes import TERMS, Stage
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.upward_proposals import list_proposed_up
-from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from node.views.queries.motions.twins import group_twins
+from node.views.queries.outcomes.question_outcomes import QuestionOutcome, QuestionOutcomes
 from protocol.council.council import Council
-from protocol.council.epoch_entry import EpochEntry
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Adopt, Effect, Move
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 
 
-@dataclass(slots=True)
-class FederationQuestion:
+@dataclass(kw_only=True)
+class FederationQuestion(QuestionOutcome):
     """One version of a text, another decision, or a vote, with all that has happened to it.
 
     id: that of the version, or else of the first motion or ballot.
     time: that of its latest motion or ballot, in ms.
     proposer: a membership; None if the question comes from further up.
-    subject: the version or digest about which the communes are asked, once the delegates have decided.
     assents: a membership -> its assent. Withdrawn ones are left out.
     needed: how many assents it takes, while it is with the delegates.
     ballots: all ballots about it, of delegates and of communes, the oldest first.
-    vote, asking: the delegates' ballot and the communes' ballot that count.
     standing: that of `asking`, or else of `vote`, while the question waits for that ballot.
-    entry: the entry with which an epoch recorded the delegates' decision.
     """
 
     id: bytes
     time: int
     proposer: bytes | None
-    stage: Stage = "lapsed"
     proposal: bytes | None = None
     effect: Effect | None = None
-    subject: bytes | None = None
     motions: list[bytes] = field(default_factory=list)
     assents: dict[bytes, bytes] = field(default_factory=dict)
     needed: int = 0
     ballots: list[Ballot] = field(default_factory=list)
-    vote: Ballot | None = None
-    asking: Ballot | None = None
     standing: Standing | None = None
-    entry: EpochEntry | None = None
-    referral: Referral | None = None
     relays: Instruct | None = None
     needs_communes: bool = False
-
-    @property
-    def is_open(self) -> bool:
-        """Whether it has no outcome yet."""
-        return self.stage in ("delegates", "voting", "communes", "agreed")
 
     @property
     def takes_answers(self) -> bool:
@@ -119,6 +88,11 @@ def list_federation_questions(
         return []  # The stages would tell of later decisions. `OutcomesAbove` has what its members keep.
     questions = [one for one in _Histories(service, parent).build() if home is None or _may_read(parent, home, one)]
     return sorted(questions, key=lambda one: (not one.is_open, -one.time, one.id))
+
+
+def list_delegate_record(service: CouncilSource, parent: Council, home: Council) -> list[FederationQuestion]:
+    """List the questions by which the members of `home` judge their delegates in `parent`."""
+    return drop_amended(list_federation_questions(service, parent, home), set(parent.branch.seats_of(home.id)))
 
 
 def find_federation_question(
@@ -158,13 +132,30 @@ def find_version_above(service: CouncilSource, home: Council, id: bytes) -> tupl
     return None
 
 
-def list_open_texts(service: CouncilSource, council: Council) -> Iterator[tuple[bytes, int | None]]:
-    """Yield each undecided version with the number of assents that it takes, or with None if a vote rejected it."""
-    statuses = ProposalStatuses(service, council, PeopleNames(service, council))
+def list_open_texts(
+    service: CouncilSource, council: Council, statuses: ProposalStatuses
+) -> Iterator[tuple[bytes, int]]:
+    """Yield each undecided version with the number of assents that it takes, except drafts on their way up."""
     passing = {id for id in list_proposed_up(service, council) if is_draft(council, id)}
     for proposal in (one for one in council.talk.proposals.values() if one.id not in passing):
         for wording in statuses.list_open(proposal):
-            yield wording.version.id, None if statuses.is_rejected(proposal, wording) else statuses.get_needed(wording)
+            yield wording.version.id, statuses.get_needed(wording)
+
+
+def drop_amended(questions: Sequence[FederationQuestion], seats: Set[bytes] = frozenset()) -> list[FederationQuestion]:
+    """Leave out the versions whose successor is listed too, so that a text has one row.
+
+    seats: those of a commune whose record this is. A version stays if they voted on it, or only agreed to that one.
+    """
+    listed = {one.id: one for one in questions}
+
+    def is_dropped(question: FederationQuestion) -> bool:
+        if not question.is_amended or (successor := listed.get(question.successor or b"")) is None:
+            return False
+        has_voted = any(seat in ballot.roll for ballot in question.ballots for seat in seats)
+        return not has_voted and question.assents.keys() & seats <= successor.assents.keys()
+
+    return [one for one in questions if not is_dropped(one)]
 
 
 def get_lasting_id(question: FederationQuestion) -> bytes:
@@ -217,6 +208,7 @@ class _Histories:
     def __init__(self, service: CouncilSource, council: Council) -> None:
         self._service = service
         self._council = council
+        self._outcomes = QuestionOutcomes(service, council)
         self._questions: dict[bytes, FederationQuestion] = {}
         self._by_reason: dict[bytes, FederationQuestion] = {}
         """The id of a motion or certificate -> its question."""
@@ -228,20 +220,15 @@ class _Histories:
         for ballot in council.box.ballots.values():
             if not ballot.endorsing:
                 self._add_vote(ballot)
-        self._add_open_texts()
-        for referral in list_referrals(council):
-            question = self._by_reason[referral.reason]
-            question.referral = referral
-            question.subject = referral.subject
+        for version, needed in list_open_texts(self._service, council, self._outcomes.statuses):
+            self._note(version, version).needed = needed
         for ballot in council.box.ballots.values():
             if ballot.endorsing:
                 self._add_asking(ballot)
-        for question in self._questions.values():
-            self._settle(question)
         seats = {id for id, member in council.branch.people.items() if member.seat is not None}
         return [
             one
-            for one in self._questions.values()
+            for one in map(self._settle, self._questions.values())
             if one.proposal
             or one.subject
             or (one.needs_communes and one.is_open)
@@ -255,9 +242,9 @@ class _Histories:
         if id not in self._questions:
             proposal = council.talk.proposal_of.get(id)
             self._questions[id] = FederationQuestion(
-                id,
-                0,
-                council.membership_of(id),
+                id=id,
+                time=0,
+                proposer=council.membership_of(id),
                 proposal=proposal,
                 needs_communes=bool(proposal) and council.head.refers,
             )
@@ -280,16 +267,11 @@ class _Histories:
             question.needs_communes = needs_endorsement(council, effect)
             assents: tuple[bytes, ...] = ()
             if fact.id in council.settled:
-                entry = council.settled[fact.id][1]
-                assents = tuple(entry.get("assents", ()))
-                question.entry = question.entry if entry["kind"] == "lapse" else entry
+                assents = tuple(council.settled[fact.id][1].get("assents", ()))
             elif (motion := pending.get(fact.id)) is not None:
                 count = council.count(motion)
                 assents = count.assents
                 question.needed = count.needed
-                is_live = assents and not is_text and not find_superseded_reason(council, motion, self._service.clock())
-                if is_live or council.passed(fact.id):
-                    question.stage = "delegates"
             question.assents |= {member: one for one in assents if (member := council.membership_of(one))}
 
     def _add_vote(self, ballot: Ballot) -> None:
@@ -299,31 +281,6 @@ class _Histories:
         question.ballots.append(ballot)
         question.needs_communes = effect is not None and ballot_needs_endorsement(council, effect, ballot)
         self._by_reason |= dict.fromkeys(ballot.certificates, question)
-        settled = find_epoch_effect(council, ballot)
-        if settled is not None and settled[1]["kind"] not in ("lapse", "decision"):
-            question.vote = ballot
-            question.entry = settled[1]
-        elif question.entry is None and question.stage != "voting":
-            question.vote = ballot
-            question.stage = self._find_vote_stage(ballot, settled and settled[1])
-
-    def _find_vote_stage(self, ballot: Ballot, entry: EpochEntry | None) -> Stage:
-        if ballot.final is None:
-            return "voting" if is_undecided(self._service, self._council, ballot) else "lapsed"
-        has_failed = find_standing(self._service, self._council, ballot).phase == "failed"
-        if has_failed or (entry and entry["kind"] == "lapse"):
-            return "lapsed"
-        if is_adopted(ballot) and ballot.body.effect is not None and entry is None:
-            return "voting"  # Only the next epoch shows what follows from it.
-        if not has_valid_result(self._council, ballot):
-            return "lapsed"
-        return "refused" if not ballot.body.question.options and is_voted_down(ballot) else "decided"
-
-    def _add_open_texts(self) -> None:
-        for version, needed in list_open_texts(self._service, self._council):
-            if (question := self._note(version, version)).stage != "voting" and needed is not None:
-                question.stage = "delegates"
-                question.needed = needed
 
     def _add_asking(self, ballot: Ballot) -> None:
         council = self._council
@@ -353,29 +310,12 @@ class _Histories:
         is_text = find_asked_effect(self._service, self._council, relay) is None
         return is_text and was_opened(self._service, self._council, relay)
 
-    def _settle(self, question: FederationQuestion) -> None:
-        """Give a question that the delegates have decided or relayed its stage, and any question its standing."""
-        if question.entry is not None and not is_referred(question.entry):
-            question.stage = "decided"
-            question.needs_communes = False
-        elif question.entry is not None or question.relays is not None:
-            question.subject = question.subject or question.id
-            question.needs_communes = True
-            question.asking = self._find_asking(question, question.subject)
-            outcome = find_outcome(self._service, self._council, question.subject, question.asking, question.referral)
-            question.stage = TERMS[outcome].stage
-        ballot = {"voting": question.vote, "communes": question.asking}.get(question.stage)
-        if ballot is not None:
+    def _settle(self, question: FederationQuestion) -> FederationQuestion:
+        """Return a question with its outcome."""
+        outcome = self._outcomes.find(question.ballots[-1].id if question.relays else question.id)
+        question = replace(question, **vars(outcome))
+        if outcome.entry is not None or outcome.subject is not None:
+            question.needs_communes = outcome.subject is not None
+        if ballot := {"voting": outcome.vote, "communes": outcome.asking}.get(outcome.stage):
             question.standing = find_standing(self._service, self._council, ballot)
-
-    def _find_asking(self, question: FederationQuestion, subject: bytes) -> Ballot | None:
-        council = self._council
-        referral = question.referral
-        asked = [one for one in question.ballots if one.endorsing]
-        if question.relays is not None:
-            return find_endorsement_ballot(council, subject, 0, question.relays) or asked[-1]
-        if subject in council.head.waiting() and referral is find_referral(council, subject):
-            epoch = referral.epoch if referral else council.head.adopted[council.talk.proposal_of[subject]].epoch
-            return find_endorsement_ballot(council, subject, epoch)
-        counted = [one for one in asked if one.certified and not has_lapsed(council, one)]
-        return next(reversed(counted or asked), None)
+        return question

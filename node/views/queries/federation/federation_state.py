@@ -79,6 +79,7 @@ def _build_progress(
         deadline=None if ending is None else ending.end,
         endorsement=get_endorsement(service, parent, question.asking.id) if question.asking else None,
         all_answered=ending is not None and ending.all_answered,
+        setback=question.setback,
     )
 
 

@@ -10,6 +10,7 @@ from node.engine.councils.history_index import fold_epochs, get_version
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.discussion.attachments import proposal_title, signed_at
 from node.views.messages.effects import describe_effect, find_unendorsed_subject
+from node.views.messages.federation.referrals import is_referred
 from node.views.messages.motions.effect_wording import word_entry
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_epoch_effect
@@ -21,8 +22,9 @@ from node.views.queries.federation.recorded_outcomes import read_answers
 from node.views.queries.motions.assignments import build_assignment_answer
 from node.views.queries.motions.ballot_decisions import ENDORSEMENT_EFFECTS, build_ballot_decision, list_counted_ballots
 from node.views.queries.motions.decision_status import find_end_reason
-from node.views.queries.motions.endorsed_decisions import add_endorsed_text, is_answered
+from node.views.queries.motions.endorsed_decisions import add_endorsed_text
 from node.views.queries.motions.rules_and_tasks import is_rule
+from node.views.queries.outcomes.question_outcomes import QuestionOutcomes
 from node.views.schemas.news import DecidedAnswer
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
@@ -45,20 +47,28 @@ class _Steps(NamedTuple):
     """Finds the decisions of `council` that were only steps towards an outcome, which has its own entry."""
 
     council: Council
+    own: QuestionOutcomes
     outcomes: OutcomesAbove | None
 
     def has_ballot(self, ballot: Ballot) -> bool:
         if self.outcomes is not None and self.outcomes.is_step(ballot):
             return True
         if ballot.endorsing:
-            return read_answers(self.council, ballot) == "sent back"
+            return read_answers(self.council, ballot) in ("sent back", "superseded")
         settled = find_epoch_effect(self.council, ballot)
-        return settled is not None and is_answered(self.council, *settled)
+        return settled is not None and self._is_answered(settled[1], ballot.id)
 
-    def has_entry(self, epoch: int, entry: EpochEntry) -> bool:
+    def has_entry(self, entry: EpochEntry) -> bool:
         if self.outcomes is not None and entry["kind"] == "instruct":
             return self.outcomes.is_settled(entry["ballot"])
-        return is_answered(self.council, epoch, entry)
+        return self._is_answered(entry, entry.get("reason", b""))
+
+    def _is_answered(self, entry: EpochEntry, id: bytes) -> bool:
+        """Return whether the member councils have answered what a decision put to them, or got another wording."""
+        if not is_referred(entry):
+            return False
+        outcome = self.own.find(get_version(entry) or id)
+        return outcome.is_amended or outcome.stage in ("in force", "replaced", "refused")
 
 
 def list_decisions(
@@ -89,7 +99,7 @@ def list_decisions(
         with service.faults.isolate("features", "the results in the councils above"):
             outcomes = OutcomesAbove(service, council)
             sources.append(_list_results_above(outcomes, with_steps=with_steps))
-    steps = _Steps(council, outcomes) if above and not with_steps else None
+    steps = _Steps(council, QuestionOutcomes(service, council), outcomes) if above and not with_steps else None
     results = _list_results(service, council, names, steps) if with_ballots else iter(())
     for own in (results, _list_assented(service, council, names, steps)):
         sources.append(one for one in own if until is None or one.max_time <= until)
@@ -138,7 +148,7 @@ def _list_assented(
     """Yield the decisions that members made by agreeing to motions, or that followed from member councils' answers."""
 
     def build(effect: EpochEntry, time: int, number: int) -> DecidedAnswer | None:
-        is_step = steps is not None and steps.has_entry(number, effect)
+        is_step = steps is not None and steps.has_entry(effect)
         if is_step or (
             effect["kind"] == "instruct" and names_helper_ballot(service, effect["parent"], effect["ballot"])
         ):

@@ -2,32 +2,15 @@
 
 from msgspec.structs import replace
 
-from node.engine.councils.history_index import get_version, list_endorsements_about
+from node.engine.councils.history_index import get_version
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.discussion.attachments import format_version_title
-from node.views.messages.federation.referrals import find_entry_referral, is_referred
 from node.views.messages.people import PeopleNames
-from node.views.queries.ballots.ballot_results import find_epoch_effect
-from node.views.queries.federation.endorsement_subjects import find_epoch_in_force
 from node.views.queries.motions.assignments import build_assignment_answer
-from node.views.queries.motions.ballot_decisions import ENDORSEMENT_EFFECTS
 from node.views.queries.motions.rules_and_tasks import is_rule
 from node.views.schemas.news import DecidedAnswer
 from protocol.council.council import Council
-from protocol.council.epoch_entry import EpochEntry
 from protocol.ids import format_operation_id, parse_operation_id
-
-
-def is_answered(council: Council, epoch: int, entry: EpochEntry) -> bool:
-    """Return whether the member councils have since accepted or refused what an entry of this epoch put to them."""
-    if not is_referred(entry):
-        return False
-    if (referral := find_entry_referral(council, entry)) is not None:
-        return referral.state in ("in force", "returned")
-    version = get_version(entry)
-    asked = (find_epoch_effect(council, one) for one in list_endorsements_about(council, version))
-    has_result = any(number > epoch and result["kind"] in ENDORSEMENT_EFFECTS for number, result in filter(None, asked))
-    return has_result or find_epoch_in_force(council, version) is not None
 
 
 def add_endorsed_text(

@@ -5,10 +5,11 @@ from typing import Any, Literal, NamedTuple
 
 from node.engine.councils.passed_questions import shares_debate
 from node.formats.i18n.languages import Language
-from node.views.messages.failure_reasons import describe_failure
+from node.views.messages.federation.delegate_wording import adapt_language
 from node.views.messages.federation.parent_council import describe_seat_vote
 from node.views.messages.federation.relay_notes import build_relay_notes
 from node.views.messages.federation.waiting_effects import AskedEffect, build_sheet, find_asked_effect
+from node.views.messages.outcomes import describe_setback
 from node.views.messages.people import PeopleNames
 from node.views.queries.discussion.text_changes import compare_in_thread
 from node.views.queries.federation.delegate_votes import asks_member_councils
@@ -17,10 +18,12 @@ from node.views.queries.federation.endorsements import get_endorsement
 from node.views.queries.federation.federation_questions import (
     FederationQuestion,
     find_delegate_assent,
+    find_federation_question,
     find_question_title,
+    find_version_above,
+    get_lasting_id,
 )
 from node.views.queries.federation.head_counts import build_head_counts
-from node.views.queries.federation.late_instructions import find_referral_failure
 from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.schemas.endorsements import EndorsementAnswer
 from node.web.components.ballots.voted_texts import make_foreign
@@ -32,6 +35,7 @@ from node.web.visits import Visit
 from protocol.council.council import Council
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import CharterChange
+from protocol.ids import format_operation_id
 
 
 class Step(NamedTuple):
@@ -49,8 +53,9 @@ def describe_course(visit: Visit, parent: Council, question: FederationQuestion)
     vote = question.vote
     endorsement = _find_endorsement(visit, parent, question)
     is_readable = parent is visit.council or shares_debate(parent)
-    referral = None if question.is_open else question.referral
-    failure = None if referral is None else find_referral_failure(service, parent, referral)
+    setback = question.setback
+    if setback is not None and setback.ballot is not None and vote is not None and vote.final is not None:
+        setback = None  # The vote's own result says more.
     # Inside the federation, the rows also say which answers are on their way or came too late.
     asking = question.asking if parent is visit.council else None
     detailed = [vote, asking] if is_readable else []
@@ -66,7 +71,8 @@ def describe_course(visit: Visit, parent: Council, question: FederationQuestion)
         "marks": list_marks(visit, endorsement.councils) if endorsement and question.asking else [],
         "consequences": None if endorsement is None else endorsement.text,
         "effect": view_asked_effect(visit, _find_effect(visit, parent, question)),
-        "failure": None if failure is None else describe_failure(failure, language),
+        "setback": setback and describe_setback(setback, adapt_language(language, parent.charter.name)),
+        "successor": _find_successor(visit, parent, question),
         "delegate_marks": _list_delegate_marks(visit, parent, question) if is_readable else [],
         "assent": find_delegate_assent(service, parent, visit.council, question),
         "earlier_vote": vote and seat and describe_seat_vote(build_seat_vote(service, parent, vote, seat), language),
@@ -76,6 +82,17 @@ def describe_course(visit: Visit, parent: Council, question: FederationQuestion)
             if one and asks_member_councils(one)
         ],
     }
+
+
+def _find_successor(visit: Visit, parent: Council, question: FederationQuestion) -> str | None:
+    """Return the address of the version that took the place of a question's, if the reader may follow it."""
+    if question.successor is None:
+        return None
+    if parent is visit.council:
+        found = find_federation_question(visit.service, parent, None, question.successor)
+    else:
+        _, found = find_version_above(visit.service, visit.council, question.successor) or (None, None)
+    return found and f"{visit.path}/question/{format_operation_id(get_lasting_id(found))}"
 
 
 def _list_delegate_marks(visit: Visit, parent: Council, question: FederationQuestion) -> list[Mark]:
@@ -167,6 +184,8 @@ def _build_delegates_step(language: Language, question: FederationQuestion) -> S
         return Step(name, language.gettext("waiting for the count"), "current")
     if question.relays is not None:
         return Step(name, language.gettext("passed on"), "done")
+    if question.entry is None and question.is_amended:
+        return Step(name, language.gettext("changed the text"), "stopped")
     if question.entry is None and question.stage != "decided":
         return Step(
             name, language.gettext("no") if question.stage == "refused" else language.gettext("no result"), "stopped"

@@ -4,24 +4,13 @@ from typing import Final
 
 from node.formats.i18n.languages import gettext_noop
 from node.views.messages.federation.binding_decisions import get_decision_outcome
+from node.views.messages.outcomes import STAGE_TEXTS
 from node.views.messages.overview import describe_decision, describe_reporter
 from node.views.queries.federation.outcomes_above import OutcomesAbove
 from node.views.schemas.news import TextOutcome
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 
-STAGE_TEXTS: Final = {
-    "delegates": gettext_noop("With the delegates"),
-    "voting": gettext_noop("The delegates vote"),
-    "communes": gettext_noop("With the communes"),
-    "agreed": gettext_noop("Agreed, but not yet in force"),
-    "in force": gettext_noop("In force"),
-    "replaced": gettext_noop("Replaced by another text"),
-    "decided": gettext_noop("Decided"),
-    "answered": gettext_noop("The outcome further up is not known here"),
-    "refused": gettext_noop("Not accepted"),
-    "lapsed": gettext_noop("Ended without a decision"),
-}
 _OUTCOME_STAGES: Final = {"holds": "in force", "soon": "agreed"}
 """The values of `TextOutcome.state` that differ from the stage."""
 

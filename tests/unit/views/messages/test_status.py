@@ -34,6 +34,7 @@ from node.views.schemas.ballots import (
 from node.views.schemas.endorsements import EndorsementAnswer
 from node.views.schemas.fates import LastAnswer
 from node.views.schemas.news import DecidedAnswer, NewsAnswer
+from node.views.schemas.outcomes import Setback
 from node.views.schemas.pending import TurnAnswer
 from node.views.schemas.votes import CastAnswer
 from tests.support.harness.table_tests import for_each_row
@@ -362,7 +363,7 @@ PROPOSALS: list[tuple[str, ProposalAnswer, str, tuple[str, ...]]] = [
     ("changed", make_proposal(agreed=["nina"]), "You agreed with an earlier version of this text.", ("see-new", "agree")),
     ("agreed", make_proposal(**NINA), "You and 1 other agree. It is decided once 13 agree.", ("take-back",)),
     ("agreed", make_proposal(agree=["nina"]), "You agree. It is decided once 13 agree.", ("take-back",)),
-    ("forgotten", make_proposal(agree=[], lapsed=True), "Too few people agreed in time.", ("agree-anew",)),
+    ("forgotten", make_proposal(agree=[], setback=Setback("expired")), "Too few people agreed in time.", ("agree-anew",)),
     ("new", make_proposal(agree=[], comments=0), "Ben proposed this. No one has agreed yet.", ("say", "agree")),
     ("open", make_proposal(agree=[]), "No one has agreed yet. It is decided once 13 agree.", ("agree", "disagree", "ask")),
     ("open", make_proposal(), "9 of us agree. It is decided once 13 agree.", ("agree", "disagree", "ask")),

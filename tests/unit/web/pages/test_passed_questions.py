@@ -80,7 +80,14 @@ async def test_one_question_one_deadline_one_instruction_and_the_result(tmp_path
         assert ("cannot see how it stands further up" in words, "Insist" in words) == (logs < height, False)
         assert list_asked(hall, home, me) == []
 
-        for place in range(1, height):
+        tower.count(1)
+        await deliver(hall, here)
+        for path in ("/decided", "/decided/report"):
+            words = read_part(await hall.page(who, path))
+            assert "District: The answer is “No”: 1 of 1 communes said no." in words
+        assert ": No, its decision." in words, words
+
+        for place in range(2, height):
             tower.count(place)
         await deliver(hall, here)
         assert (await hall.press(who, f"/asked/{item.id}", {"choice": "yes"}))[0] != 200

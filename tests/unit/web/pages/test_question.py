@@ -71,7 +71,7 @@ async def test_one_page_follows_a_text_and_names_the_delegate_who_agreed(tmp_pat
         for old in ("asked", "below", "delegates"):
             assert (await hall.asks(member, f"/{old}/{format_operation_id(ballot)}"))[0] == 302
         show_delegate_assents(list_delegate_assents(service, service.councils[birch.id]))
-        assert re.search(rf"A toll\s+.*{name} agreed. It is now up to the communes", capsys.readouterr().out)
+        assert re.search(rf"A toll\s+.*{name} agreed. With the communes", capsys.readouterr().out)
 
         wished = wish(valley, birch, ballot, "yes")
         await hear(hall, birch)

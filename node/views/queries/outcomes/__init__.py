@@ -1,0 +1,1 @@
+"""How a text, a vote or a motion stands. Every page, command and report asks `question_outcomes.py`."""

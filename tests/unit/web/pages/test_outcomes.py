@@ -1,0 +1,96 @@
+"""Every screen tells the same about how a text stands, why its last attempt ended, and what replaced it."""
+
+import re
+
+import pytest
+
+from node.views.queries.outcomes.question_outcomes import QuestionOutcomes
+from node.views.queries.period_report import build_period_report
+from protocol.ids import format_operation_id
+from tests.support.federations.delegate_federations import DELEGATE_DEVICE, DelegateFederation, read_part
+from tests.unit.web.pages.test_asked import DAY, address, open_hall
+from tests.unit.web.pages.test_question import hear
+from tests.vectors.council_histories import run_tellers
+
+pytestmark = [pytest.mark.trio, pytest.mark.slow]
+
+
+def adoption(proposal, version=None, **more):
+    return {"kind": "adopt", "proposal": proposal, "version": version or proposal, **more}
+
+
+def amend(valley, proposal, replaces, text):
+    body = {"proposal": proposal, "replaces": replaces, "text": 0}
+    return valley.world.say(valley.people[0], "proposal.amend", body, (replaces,), texts=(text,))
+
+
+def move_as_delegate(valley, effect):
+    return valley.world.move(valley.below[0].people[0], effect, (effect["version"],), device=DELEGATE_DEVICE)
+
+
+async def test_a_text_says_why_its_last_attempt_ended(tmp_path):
+    valley = DelegateFederation("Birch", "Quay", "Elm", "Oak")
+    world, birch = valley.world, valley.below[0]
+    texts = {}
+    for kind, choices in (("no quorum", "y"), ("tie", "yynn"), ("rejected", "ynnn")):
+        text = texts[kind] = world.proposal(valley.people[0], kind)
+        terms = {"effect": adoption(text), "pins": [text], "proposal": text, "needs": (text,)}
+        ballot = valley.open_vote(deadline=world.clock + 600_000, **terms)
+        for place, choice in enumerate(choices):
+            valley.vote(place, ballot, {"y": "yes", "n": "no"}[choice])
+        world.clock += 599_000
+        run_tellers(world, valley.tellers, 1200)
+    for kind in ("withdrawn", "recalled"):
+        texts[kind] = world.proposal(valley.people[0], kind)
+        move_as_delegate(valley, adoption(texts[kind]))
+    world.say(valley.people[0], "proposal.withdraw", {"proposal": texts["withdrawn"]}, (texts["withdrawn"],))
+    valley.recall(0)
+    valley.bring(0)
+    expected = {
+        "no quorum": ("delegates", "Nothing was decided|Too few took part in the vote"),
+        "tie": ("refused", "Not approved|was a tie"),
+        "rejected": ("refused", "Not approved|too few of us were in favour"),
+        "withdrawn": ("lapsed", "This was withdrawn|withdrew this"),
+        "recalled": ("delegates", "is no longer a delegate"),
+    }
+    async with open_hall(tmp_path, birch, valley) as hall:
+        service = hall.node.service
+        outcomes = QuestionOutcomes(service, service.councils[valley.id])
+        for kind, (stage, words) in expected.items():
+            outcome = outcomes.find(texts[kind])
+            assert (outcome.stage, outcome.setback.kind) == (stage, kind)
+            for who, path in (
+                (birch.people[1], address(texts[kind])),
+                (valley.people[0], valley.path("/p/", texts[kind])),
+            ):
+                page = read_part(await hall.page(who, path))
+                assert re.search(words, page), page
+
+
+async def test_an_amended_text_has_one_row_and_leads_to_its_successor(tmp_path):
+    valley = DelegateFederation("Birch", "Quay")
+    world, birch = valley.world, valley.below[0]
+    member, federation = birch.people[1], f"/federation/{format_operation_id(valley.id)}"
+    first = world.proposal(valley.people[0], "Statutes", "We share beans.")
+    motion = move_as_delegate(valley, adoption(first))
+    second = amend(valley, first, first, "We share peas.")
+    world.say(birch.people[0], "motion.withdraw", {"assent": motion}, (motion,), device=DELEGATE_DEVICE)
+    valley.decide(adoption(first, second), second)
+    valley.ask(second, deadline=world.clock + DAY)
+    third = amend(valley, first, second, "We share lentils.")
+    valley.decide(adoption(first, third, replaces=second), third)
+    async with open_hall(tmp_path, birch, valley) as hall:
+        page = await hall.page(member, address(motion))
+        assert ("Replaced by another wording" in page, "Ended without" in page) == (True, False)
+        link = re.search(r'(/question/\w+)">Read the new text', page)[1]
+        assert "lentils" in read_part(await hall.page(member, link))
+
+        valley.endorse(third)
+        await hear(hall, birch, valley)
+        assert re.findall("Statutes (In force|Replaced|Ended)", read_part(await hall.page(member, federation))) == [
+            "In force"
+        ]
+        service = hall.node.service
+        report = build_period_report(service, service.councils[valley.id])
+        printed = [(one.decision.kind, one.wording) for one in report.entries if "We share" in str(one.wording)]
+        assert printed == [("in-force", ["We share lentils."])]
