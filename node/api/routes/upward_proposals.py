@@ -5,7 +5,8 @@ from litestar.params import FromPath, FromQuery
 
 from node.api.routes.dependencies import NodeDependency
 from node.views.queries.federation.destinations import map_destinations
-from node.views.queries.federation.upward_proposals import add_same_title, build_upward_plan, list_upward_proposals
+from node.views.queries.federation.upward_outcomes import add_question_above
+from node.views.queries.federation.upward_proposals import build_upward_plan, list_upward_proposals
 from node.views.schemas.upward_proposals import DestinationAnswer, UpwardPlanAnswer, UpwardProposalAnswer
 from protocol.ids import format_operation_id, parse_operation_id
 
@@ -16,7 +17,7 @@ _BASE = "/v1/councils/{council:str}/upward-proposals"
 def list_proposed_up(local: NodeDependency, council: FromPath[str]) -> list[UpwardProposalAnswer]:
     """List the texts that members propose to parent councils, and whether the delegate has taken them up."""
     home = local.get_council(council)
-    return [add_same_title(local.service, home, one) for one in list_upward_proposals(local.service, home)]
+    return [add_question_above(local.service, home, one) for one in list_upward_proposals(local.service, home)]
 
 
 @get(f"{_BASE}/{{version:str}}", sync_to_thread=False)

@@ -11,19 +11,18 @@ from node.formats.parsing.ballot_question import get_rule
 from node.formats.parsing.pledges import read_pledge_question
 from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.shown_question import build_shown_question
-from node.views.messages.discussion.attachments import attachment_text, proposal_title
+from node.views.messages.discussion.attachments import proposal_title
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_epoch_effect
 from node.views.queries.federation.councils_above import find_item_above, has_logs_above
 from node.views.queries.federation.departures import list_all_parents
-from node.views.queries.federation.endorsement_subjects import get_ballot_subject
-from node.views.queries.federation.endorsements import get_subject_text
 from node.views.queries.federation.federation_questions import FederationQuestion, list_federation_questions
 from node.views.queries.federation.head_counts import build_head_counts
 from node.views.queries.federation.own_part import build_own_part, list_delegate_steps
 from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.federation.result_reports import MAX_RESULTS
 from node.views.queries.federation.seat_changes import list_seat_changes
+from node.views.queries.federation.wordings import list_ballot_wording, read_version_text
 from node.views.queries.motions.ballot_decisions import ENDORSEMENT_EFFECTS
 from node.views.queries.motions.decisions import list_decisions
 from node.views.queries.tellers.seals import compute_ballot_seal, compute_council_seal
@@ -106,7 +105,7 @@ class _EntryBuilder:
             return _add_ballot(service, council, ballot, entry)
         version = parse_operation_id(row.on) if row.on else question and question.id
         is_text = version is not None and version in council.talk.proposal_of
-        return replace(entry, wording=[_read_version(service, council, version)]) if version and is_text else entry
+        return replace(entry, wording=[read_version_text(service, council, version)]) if version and is_text else entry
 
     def _find_council(self, row: DecidedAnswer) -> Council | None:
         if not row.is_from_above:
@@ -151,26 +150,11 @@ def _find_endorsement(council: Council, row: DecidedAnswer) -> Ballot | None:
     return None
 
 
-def _read_version(service: CouncilSource, council: Council, id: bytes) -> str | None:
-    version = council.talk.proposals[council.talk.proposal_of[id]].versions[id]
-    return attachment_text(service, council, id, version.body.text)
-
-
-def _list_wording(service: CouncilSource, council: Council, ballot: Ballot) -> list[str | None]:
-    if ballot.endorsing:
-        return [get_subject_text(service, council, get_ballot_subject(service, council, ballot), ballot)]
-    texts = [] if ballot.body.text is None else [attachment_text(service, council, ballot.id, ballot.body.text)]
-    for version in dict.fromkeys((ballot.adopts, *ballot.body.pins)):
-        if version is not None and version in council.talk.proposal_of:
-            texts.append(_read_version(service, council, version))
-    return texts
-
-
 def _add_ballot(service: CouncilSource, council: Council, ballot: Ballot, entry: ReportEntry) -> ReportEntry:
     question = build_shown_question(PeopleNames(service, council), ballot)
     entry = replace(
         entry,
-        wording=_list_wording(service, council, ballot),
+        wording=list_ballot_wording(service, council, ballot),
         options=[] if read_pledge_question(question) else list(question.options),
         heads=build_head_counts(service, council, ballot),
         counted_in=collapse_spaces(council.charter.name) if is_relay(ballot) else None,

@@ -14,8 +14,6 @@ from node.views.queries.ballots.vote_progress import (
     build_instruction_progress,
     build_vote_progress,
 )
-from node.views.queries.discussion.alternatives import Wording
-from node.views.queries.discussion.proposal_status import ProposalStatuses
 from node.views.queries.federation.endorsements import get_endorsement
 from node.views.queries.federation.lead_progress import build_lead_progress
 from node.views.queries.ineffective_operations import reason_without_effect
@@ -25,6 +23,7 @@ from node.views.queries.motions.decision_status import find_end_reason
 from node.views.queries.motions.motions import build_motion_answer
 from node.views.queries.motions.obsolete_motions import find_obsolete_reason, is_already_done
 from node.views.queries.motions.twins import group_twins
+from node.views.queries.outcomes.question_outcomes import QuestionOutcomes
 from node.views.schemas.log import LastAssent, ProgressAnswer
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
@@ -171,13 +170,11 @@ def _follow_version(service: CouncilSource, council: Council, id: bytes) -> Prog
         return _IN_FORCE
     if coming != adopted:
         return _UNRECORDED
-    statuses = ProposalStatuses(service, council, PeopleNames(service, council))
-    wording = next((one for one in statuses.list_open(proposal) if id in one.ids), Wording(proposal.versions[id]))
     effect = Adopt(proposal.id, id, None if adopted is None else adopted.version, adopted.matter if adopted else "")
     is_voted_on = any(ballot in council.box.running for ballot in council.box.adopting.get(id, ()))
     if (reason := find_obsolete_reason(council, effect, by_vote=is_voted_on)) is not None:
         return ProgressAnswer.failed("lapsed", f"This text cannot be adopted: {describe_failure(reason)}.")
-    if not is_voted_on and statuses.is_rejected(proposal, wording):
+    if not is_voted_on and QuestionOutcomes(service, council).find(id).stage == "refused":
         return ProgressAnswer.failed("rejected", "A ballot has rejected this text.")
     if adopted is not None and not is_voted_on and not _can_replace(council, proposal, effect):
         return ProgressAnswer.failed(

@@ -29,6 +29,8 @@ class LatestCopy(Answer, frozen=True):
     """
     withdrawn_at: int | None = None
     """When it was withdrawn there; otherwise null."""
+    used_in: str | None = None
+    """For a suggestion, the id of a version there that has its changes; null if members can read none."""
 
 
 class UpwardProposalAnswer(Answer, frozen=True):

@@ -135,16 +135,7 @@ def _list_rules_above(visit: Visit) -> list[tuple[str, tuple[Sequence[_Decision]
 
 def _is_valid(decision: DecidedAnswer | None) -> bool:
     """Return whether an entry of `list_decisions` is a decision that holds, and not a vote that came to nothing."""
-    if decision is None:
-        return False
-    result = decision.brief
-    if result is not None and (
-        result.outcome != "decided" or result.withdrawn or result.lapsed or result.only_by_weights
-    ):
-        return False
-    if result is not None and result.idle and not result.candidates:  # Electing no one is a result, like a no.
-        return False
-    return decision.ended is None
+    return decision is not None and decision.ended is None and not (decision.brief and decision.brief.is_void)
 
 
 def _add_text(visit: Visit, row: DecisionRow, *, is_quoted: bool) -> DecisionRow:

@@ -1,4 +1,4 @@
-"""The page for searching the people, rules, decisions and texts of the reader's councils."""
+"""The page for searching the people, rules, decisions and texts of the reader's councils and of those above."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -10,6 +10,7 @@ from litestar.params import FromQuery
 
 from node.support.unicode_forms import normalize
 from node.web.components import search_rows
+from node.web.components.federation.search_rows_above import list_rows_above
 from node.web.components.search_rows import DECIDED, IN_FORCE, PEOPLE, TOPICS, SearchRow
 from node.web.rendering import render_page
 from node.web.search_index import MAX_RESULTS
@@ -39,6 +40,7 @@ def show_search(visit: VisitDependency, q: FromQuery[str] = "") -> Response[str]
             search_rows.list_rule_rows(one, terms),
             search_rows.list_effect_rows(one, terms),
             search_rows.list_text_rows(one, [result for result in results if result.council is one.council]),
+            list_rows_above(one, terms),
         ):
             if row.outcome and row.address in decided:
                 continue  # A vote can be found by its effect, its question and its text.

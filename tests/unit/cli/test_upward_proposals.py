@@ -44,6 +44,11 @@ def test_a_members_change_to_the_federations_text_waits_for_the_delegate(tmp_pat
             return [(one["title"], one["text"]) for one in shown["suggestions"]]
 
         assert list_suggested() == []
+        shown = valley.look(
+            "show", valley.mill.moot("show", "Seeds", "-c", "valley", "--json").json["proposal"], "-c", "mill"
+        )
+        assert "By ana. It has not been taken up yet." in shown
+        assert "Sweeter." in shown
         assert valley.sign("cleo", "propose", "--up", draft, "-c", "mill", "--json").json["copy"] is None
         walk = converse(real_time_moot, valley.mill, "vote --as ben -c mill", "y", "")
         assert "ana suggests a change to this text of The valley" in walk.screen

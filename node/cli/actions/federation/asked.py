@@ -9,7 +9,12 @@ from node.cli.actions.federation.answer_totals import fetch_totals, format_optio
 from node.cli.actions.federation.answer_warnings import describe_deciding_votes
 from node.cli.actions.federation.delegate_output import show_instruction_reason
 from node.cli.actions.federation.endorsement_output import list_relay_notes
-from node.cli.actions.federation.question_progress import fetch_progress, show_answers, show_stages
+from node.cli.actions.federation.question_progress import (
+    fetch_progress,
+    show_answers,
+    show_own_suggestions,
+    show_stages,
+)
 from node.cli.actions.motions.last_answer import show_last_answer
 from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import format_end, format_time, indent, one_line, print_lines, print_notes, short_id
@@ -88,6 +93,8 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
     print_notes(list_relay_notes(answer))
     if endorsement:
         show_answers(endorsement, council)
+    if client and answer.base:
+        show_own_suggestions(client, council, answer.base.version)
     if not answer.readable:
         print_lines(["", f"The debate in {origin} cannot be read here."])
     for debate in answer.debates:

@@ -10,11 +10,9 @@ from weakref import WeakKeyDictionary
 from msgspec.structs import replace
 
 from node.engine.councils.visitor_view import CouncilSource
-from node.formats.texts.merge import is_contained
 from node.formats.texts.paragraphs import split_quote
-from node.views.messages.discussion.attachments import attachment_text, load_title, proposal_title
+from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.discussion.comment_texts import comment_text
-from node.views.messages.discussion.current_text import find_current_text
 from node.views.messages.discussion.mentions import build_mention_finder
 from node.views.messages.motions.objections import parse_objection
 from node.views.messages.people import PeopleNames
@@ -30,13 +28,12 @@ from node.views.queries.discussion.discussions import (
 )
 from node.views.queries.discussion.drafts import is_draft
 from node.views.queries.discussion.hidden_comments import is_hidden
-from node.views.queries.discussion.suggestions import read_suggested_text
+from node.views.queries.discussion.used_suggestions import find_taking_version
 from node.views.queries.operations import find_title
 from node.views.schemas.news import NewsAnswer
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import Annotation
-from protocol.council.discussion.proposals import Version
 from protocol.council.operations.annotations import MarkDraft, Suggest, Touch
 from protocol.ids import Membership, format_operation_id
 
@@ -47,11 +44,6 @@ _MAX_LINES_BY_ONE: Final = 3
 """The most discussions that get a line each because of one member. If there are more, they share one."""
 _MAX_MERGED: Final = 20
 """The number of a member's latest suggestions that are compared with changed texts."""
-_MAX_VERSIONS: Final = 5
-"""The number of a proposal's latest texts among which the one that took a suggestion in is looked for."""
-_MAX_MERGED_LENGTH: Final = 50_000
-"""The longest text that is compared, in characters. Other requests have to wait for this, once for each version."""
-_MAX_CACHED: Final = 10_000
 
 
 class DiscussionEvent(NamedTuple):
@@ -72,11 +64,10 @@ class DiscussionEvent(NamedTuple):
 
 @dataclass(slots=True)
 class _Cache:
-    """A council's suggestions, the latest first, its labels, and (suggestion, version) -> whether it is in it."""
+    """A council's suggestions, the latest first, and its labels."""
 
     suggestions: CachedValue[list[tuple[Annotation, Suggest]]] = field(default_factory=CachedValue)
     statements: CachedValue[list[Annotation]] = field(default_factory=CachedValue)
-    contained: dict[tuple[bytes, bytes], bool] = field(default_factory=dict)
 
 
 _CACHES: "WeakKeyDictionary[Council, _Cache]" = WeakKeyDictionary()
@@ -210,7 +201,7 @@ def _list_taken_suggestions(
     """Yield an event for each of the member's latest suggestions that someone else took into the text."""
     own = [(annotation, body) for annotation, body in _list_suggestions(council) if annotation.author == me]
     for annotation, body in own[:_MAX_MERGED]:
-        version = _find_taking_version(service, council, annotation, body, since)
+        version = find_taking_version(service, council, annotation, body, since=since)
         if version is not None and version.author != me and council.dag.rows[version.id] > after:
             proposal = council.talk.proposal_of[version.id]
             yield DiscussionEvent("taken", version.id, proposal, version.author, version.time)
@@ -299,52 +290,6 @@ def _select_unknown(
         is_relevant = follows or event.kind != "commented"
         if is_relevant and not is_known:
             yield event
-
-
-def _find_taking_version(
-    service: CouncilSource, council: Council, annotation: Annotation, body: Suggest, since: int
-) -> Version | None:
-    """Return the version with which a suggestion got into the text, if that was after `since` (ms) and it is there."""
-    proposal = council.talk.proposals[council.talk.proposal_of[body.on]]
-    if all(version.time <= since for version in proposal.versions.values()):
-        return None
-    version: Version | None = find_current_text(council, proposal).version
-    first = None
-    for _ in range(_MAX_VERSIONS + 1):
-        if version is None or version.id == body.on or not _has_suggestion(service, council, annotation, version):
-            return first
-        if version.time <= since or council.dag.rows[version.id] < council.dag.rows[annotation.id]:
-            return None
-        first = version
-        version = proposal.versions.get(version.replaces or b"")
-    return None
-
-
-def _has_suggestion(service: CouncilSource, council: Council, annotation: Annotation, version: Version) -> bool:
-    """Return whether a version has all changes of a suggestion. False if a text is missing, erased or long."""
-    body = annotation.body
-    known = _CACHES.setdefault(council, _Cache()).contained
-    assert isinstance(body, Suggest)
-    proposal = council.talk.proposals[council.talk.proposal_of[version.id]]
-    suggested = read_suggested_text(service, council, annotation.id)
-    if suggested is None:
-        return False
-    key = (annotation.id, version.id)
-    if key in known:
-        return known[key]
-    base = attachment_text(service, council, body.on, proposal.versions[body.on].body.text)
-    text = attachment_text(service, council, version.id, version.body.text)
-    if base is None or text is None or max(map(len, (base, text, suggested))) > _MAX_MERGED_LENGTH:
-        return False
-    title = load_title(service, council, annotation.id, body.title)
-    if title in (None, proposal_title(service, council, proposal, proposal.versions[body.on])):
-        may_be_taken = suggested != base  # A suggestion that changes nothing would be in every version.
-    else:
-        may_be_taken = title == proposal_title(service, council, proposal, version)
-    if len(known) > _MAX_CACHED:
-        known.clear()
-    known[key] = may_be_taken and is_contained(base, text, suggested)
-    return known[key]
 
 
 def summarize_events(

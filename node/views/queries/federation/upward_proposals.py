@@ -9,7 +9,6 @@ from typing import Literal, NamedTuple
 
 from msgspec.structs import replace
 
-from node.engine.councils.relayed_words import is_relay, read_relayed_words
 from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.formats.parsing.matters import select_matter
@@ -18,7 +17,6 @@ from node.views.messages.discussion.current_text import find_base_version, is_ve
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.discussion.alternatives import compute_wording_digest
-from node.views.queries.federation.councils_above import list_questions
 from node.views.queries.federation.departures import find_departure, get_earliest, is_before_departure, list_all_parents
 from node.views.queries.federation.destinations import (
     HIGHEST,
@@ -105,26 +103,6 @@ def _find_withdrawal_time(council: Council, version: bytes) -> int | None:
     """Return when the proposal of a version was withdrawn (ms), or None if it stands."""
     proposal = council.talk.proposals[council.talk.proposal_of[version]]
     return min(map(council.time_of, proposal.withdrawn)) if council.withdrawn(proposal.id) else None
-
-
-def add_same_title(service: CouncilSource, home: Council, text: UpwardProposalAnswer) -> UpwardProposalAnswer:
-    """Fill in `LatestCopy.same_title`, which takes too long for the lists of pending items."""
-    parent = service.councils.get(parse_operation_id(text.parent))
-    if (
-        parent is None
-        or text.last_copy is None
-        or not text.last_copy.is_passing
-        or parent.head.parents <= service.councils.keys()
-    ):
-        return text
-    relays = (one for council, one in list_questions(service, home) if council is parent and is_relay(one))
-    later = [one for one in relays if parent.time_of(one.id) >= text.time]
-    same = next((one for one in reversed(later) if read_relayed_words(service, one).title == text.title), None)
-    return (
-        text
-        if same is None
-        else replace(text, last_copy=replace(text.last_copy, same_title=format_operation_id(same.id)))
-    )
 
 
 def list_proposed_up(service: CouncilSource, home: Council) -> set[bytes]:

@@ -9,7 +9,7 @@ from node.views.queries.period_report import build_period_report
 from protocol.ids import format_operation_id
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE, DelegateFederation, read_part
 from tests.unit.web.pages.test_asked import DAY, address, open_hall
-from tests.unit.web.pages.test_question import hear
+from tests.unit.web.pages.test_question import hear, wish
 from tests.vectors.council_histories import run_tellers
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
@@ -73,13 +73,21 @@ async def test_an_amended_text_has_one_row_and_leads_to_its_successor(tmp_path):
     member, federation = birch.people[1], f"/federation/{format_operation_id(valley.id)}"
     first = world.proposal(valley.people[0], "Statutes", "We share beans.")
     motion = move_as_delegate(valley, adoption(first))
+    draft = birch.world.proposal(member, "Statutes", "We share peas.")
+    birch.world.say(member, "talk.draft", {"on": draft, "draft": True}, (draft,))
+    birch.world.say(member, "talk.about", {"council": first, "on": draft}, (draft,))
+    suggestion = {"on": first, "text": 0}
+    world.say(
+        birch.people[0], "proposal.suggest", suggestion, (first,), texts=("We share peas.",), device=DELEGATE_DEVICE
+    )
     second = amend(valley, first, first, "We share peas.")
     world.say(birch.people[0], "motion.withdraw", {"assent": motion}, (motion,), device=DELEGATE_DEVICE)
     valley.decide(adoption(first, second), second)
     valley.ask(second, deadline=world.clock + DAY)
-    third = amend(valley, first, second, "We share lentils.")
+    third = amend(valley, first, second, "We share peas.\n\nAnd lentils.")
     valley.decide(adoption(first, third, replaces=second), third)
     async with open_hall(tmp_path, birch, valley) as hall:
+        assert "Your suggestion was used in The valley." in await hall.page(member)
         page = await hall.page(member, address(motion))
         assert ("Replaced by another wording" in page, "Ended without" in page) == (True, False)
         link = re.search(r'(/question/\w+)">Read the new text', page)[1]
@@ -93,4 +101,34 @@ async def test_an_amended_text_has_one_row_and_leads_to_its_successor(tmp_path):
         service = hall.node.service
         report = build_period_report(service, service.councils[valley.id])
         printed = [(one.decision.kind, one.wording) for one in report.entries if "We share" in str(one.wording)]
-        assert printed == [("in-force", ["We share lentils."])]
+        assert printed == [("in-force", ["We share peas.\n\nAnd lentils."])]
+
+        page = read_part(await hall.page(member, f"/p/{format_operation_id(draft)}"))
+        assert re.search("Used in a text of The valley.*In force", page)
+        assert "Put it to a vote" not in page
+        found = read_part(await hall.page(member, "/search?q=lentils"))
+        assert (found.count("Statutes"), "In force Statutes We share peas." in found) == (1, True)
+
+
+@pytest.mark.parametrize("visibility", ["seats", "members"])
+async def test_a_communes_search_finds_what_its_members_may_read_above(tmp_path, visibility):
+    valley = DelegateFederation("Birch", "Quay", visibility=visibility)
+    world, birch = valley.world, valley.below[0]
+    world.proposal(valley.people[0], "A weir", "It would stop the ferry.")
+    talked = world.proposal(valley.people[0], "A toll", "Carts pay.")
+    world.say(valley.people[0], "comment.write", {"on": talked, "text": 0}, (talked,), texts=("The ferry too.",))
+    ballot = valley.open_vote(deadline=world.clock + 600_000)
+    wish(valley, birch, ballot, "no")
+    for place in (0, 1):
+        valley.vote(place, ballot, "yes")
+    async with open_hall(tmp_path, birch, valley) as hall:
+        found = read_part(await hall.page(birch.people[1], "/search?q=ferry"))
+        assert "A ferry ? The delegates vote" in found
+        assert ("weir" in found, "toll" in found) == (visibility == "seats", False)
+
+        world.clock += 599_000
+        run_tellers(world, valley.tellers, 1200)
+        await hear(hall, valley)
+        found = read_part(await hall.page(birch.people[1], "/search?q=ferry"))
+        result = re.search(r"A ferry\? (The valley: .*?)\.", read_part(await hall.page(birch.people[1], "/decided")))[1]
+        assert (f"Decided A ferry ? {result}" in found, "Not decided yet" in found) == (True, False)

@@ -1,0 +1,111 @@
+"""The rows of the search page for the councils above: their texts in force, their decisions and their questions."""
+
+from collections.abc import Iterator, Sequence
+from itertools import islice
+
+from node.engine.councils.passed_questions import shares_debate
+from node.views.messages.overview import describe_reporter
+from node.views.queries.federation.binding_decisions import had_part_in
+from node.views.queries.federation.councils_above import list_tiers_above
+from node.views.queries.federation.federation_questions import (
+    FederationQuestion,
+    drop_amended,
+    find_question_title,
+    list_federation_questions,
+)
+from node.views.queries.federation.helper_ballots import describe_vote_above
+from node.views.queries.federation.outcomes_above import OutcomesAbove
+from node.views.queries.federation.passed_questions import find_passed_question
+from node.views.queries.federation.texts_above import list_texts_above
+from node.views.queries.federation.wordings import list_ballot_wording, read_version_text
+from node.views.schemas.news import DecidedAnswer
+from node.web.components.federation.question_rows import build_question_row, merge_helper_ballots
+from node.web.components.motions.decision_rows import build_decision_row
+from node.web.components.search_rows import DECIDED, IN_FORCE, TOPICS, SearchRow
+from node.web.formatted_text import remove_formatting
+from node.web.search_entries import Excerpt, find_excerpt
+from node.web.search_index import MAX_RESULTS
+from node.web.visits import Visit
+from protocol.council.council import Council
+from protocol.ids import format_operation_id, parse_operation_id
+
+
+def list_rows_above(visit: Visit, terms: Sequence[str]) -> Iterator[SearchRow]:
+    """Yield what has the terms among all that the reader may read of the councils above, except their debates."""
+    if not terms:
+        return
+    service = visit.service
+    language = visit.names.language
+    listed = set[str]()
+    for text, reporter in list_texts_above(service, visit.council):
+        listed.add(text.id)
+        if excerpt := _match(text.title, [text.text], terms):
+            notes = [] if reporter is None else [describe_reporter(reporter, language)]
+            words = language.join_parts([text.council_name, *notes])
+            yield SearchRow(IN_FORCE, text.title, f"{visit.path}/question/{text.id}", "text", words, text.time, excerpt)
+    outcomes = OutcomesAbove(service, visit.council)
+    yield from islice(_list_questions(visit, outcomes, terms, listed), MAX_RESULTS)
+    for result in outcomes.list_without_debate():
+        if find_excerpt(result.title or "", terms):
+            yield _build_result_row(visit, result)
+
+
+def _list_questions(
+    visit: Visit, outcomes: OutcomesAbove, terms: Sequence[str], listed: set[str]
+) -> Iterator[SearchRow]:
+    """Yield each question of the followed tiers once, from the highest that has it. listed: the versions to skip."""
+    service = visit.service
+    higher = set[bytes]()
+    for parent, child in reversed(list_tiers_above(service, visit.council)):
+        questions = drop_amended(list_federation_questions(service, parent, child))
+        for question in merge_helper_ballots(visit, parent, questions, higher):
+            is_relayed = question.relays is not None and question.relays.ballot in higher
+            if is_relayed or format_operation_id(question.subject or question.id) in listed:
+                continue
+            above = question.vote and describe_vote_above(service, parent, question.vote)
+            ballot = question.asking or question.vote
+            asked = parse_operation_id(above.ballot) if above else ballot and ballot.id
+            title = above.title if above else find_question_title(service, parent, question)
+            texts = _read_passed(visit, asked) if above and asked else _read_wording(visit, parent, child, question)
+            if (excerpt := _match(title, texts, terms)) is None:
+                continue
+            result = None
+            if asked is not None and not question.is_open:
+                result = outcomes.find_final(asked) or outcomes.find_for_subject(question.subject or asked)
+            if result is not None:
+                yield _build_result_row(visit, result, excerpt)
+                continue
+            row = build_question_row(visit, parent, question, child)
+            is_open = question.is_open or (above and asked and outcomes.find_decider(asked))
+            section, symbol = (TOPICS, "proposals") if is_open else (DECIDED, "decided")
+            name = visit.names.council(parent.id)
+            yield SearchRow(section, row.title, row.address, symbol, name, question.time, excerpt, state=row.words)
+        higher |= {ballot.id for question in questions for ballot in question.ballots}
+
+
+def _read_wording(visit: Visit, parent: Council, child: Council, question: FederationQuestion) -> list[str | None]:
+    """Return the words of a question, as far as its council shares its debate or has put it to `child`."""
+    is_shared = shares_debate(parent)
+    if is_shared and question.proposal is not None:
+        return [read_version_text(visit.service, parent, question.id)]
+    ballots = [
+        one for one in (question.asking, question.vote) if one and (is_shared or had_part_in(parent, one, child))
+    ]
+    return list_ballot_wording(visit.service, parent, ballots[0]) if ballots else []
+
+
+def _read_passed(visit: Visit, id: bytes) -> list[str | None]:
+    passed = find_passed_question(visit.service, visit.council, id)
+    return [] if passed is None or passed.words is None else [passed.words.text]
+
+
+def _match(title: str, texts: Sequence[str | None], terms: Sequence[str]) -> Excerpt | None:
+    """Return an excerpt with a term that the title lacks, or an empty one. None unless both together have all terms."""
+    missing = [term for term in terms if not find_excerpt(title, [term])]
+    return find_excerpt(remove_formatting("\n\n".join(filter(None, texts))), missing) if missing else ("", "", "")
+
+
+def _build_result_row(visit: Visit, result: DecidedAnswer, excerpt: Excerpt | None = None) -> SearchRow:
+    row = build_decision_row(visit, result)
+    day = visit.names.language.day(row.time, visit.service.clock())
+    return SearchRow(DECIDED, row.title, row.address, "decided", day, row.time, excerpt, outcome=row.words)
