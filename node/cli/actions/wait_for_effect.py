@@ -15,8 +15,9 @@ from node.client import Client
 from node.errors import Refused
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.views.messages.failure_reasons import NOT_IN_FORCE_YET, describe_failure
+from node.views.messages.federation.delegate_wording import name_those_asked
 from node.views.messages.motions.assent_counts import describe_lacking_classes
-from node.views.messages.motions.motion_status import is_short_of_shares, name_those_asked
+from node.views.messages.motions.motion_status import is_short_of_shares
 from node.views.messages.tellers.tellers import describe_unreachable_tellers
 from node.views.schemas import CouncilAnswer, EffectAnswer, EpochAnswer, MotionAnswer
 from node.views.schemas.log import ProgressAnswer
@@ -237,7 +238,7 @@ def describe_motion_status(answer: MotionAnswer, no_say: str | None = None) -> s
         return f"This no longer has to be decided: {proposed}. The reason: {describe_failure(answer.why)}."
     if answer.state == "lapsed":
         return f"This was not decided: {proposed}. The reason: {describe_failure(answer.why)}."
-    who = name_those_asked(answer)
+    who = name_those_asked(answer.federation)
     if answer.met and answer.waits:
         return f"Enough {who} agree: {proposed}. It has to wait: {answer.waits}."
     if answer.met and answer.needs_councils:

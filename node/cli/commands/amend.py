@@ -54,6 +54,7 @@ from node.cli.terminal.text_options import read_text_option, text_options
 from node.errors import Refused
 from node.formats.texts.paragraphs import normalize_line_breaks
 from node.support.white_space import collapse_spaces
+from node.views.messages.federation.delegate_wording import name_those_asked
 from node.views.schemas import FileAnswer, ProposalAnswer, VersionAnswer
 
 
@@ -346,7 +347,7 @@ def _sign_version(signer: Signer, amendment: _Amendment, text: str) -> None:
     outcome = (
         f"You changed the text of '{title}'."
         if is_text
-        else f"You proposed an alternative to '{title}'. The text stays as it is, unless enough members agree to yours."
+        else f"You proposed an alternative to '{title}'. The text stays as it is, unless enough {name_those_asked(signer.council.federation)} agree to yours."
     )
     hint = f"To agree to it: {format_assent_command(after, written, _get_label(signer, after))}"
     if after.standing is not None and after.standing.assembly is not None:
@@ -375,7 +376,7 @@ def _withdraw(signer: Signer, proposal: ProposalAnswer, yes: bool) -> None:
     if proposal.standing is not None and proposal.standing.final:
         raise Refused(
             "adopted",
-            f"Enough members have agreed to '{title}', so it can no longer be withdrawn. To change it, suggest a new version.",
+            f"Enough {name_those_asked(signer.council.federation)} have agreed to '{title}', so it can no longer be withdrawn. To change it, suggest a new version.",
         )
     if not yes:
         confirm_consequences(signer, "take-back", proposal.proposal, "Withdraw it anyway?", unless="--yes")

@@ -39,6 +39,7 @@ from node.client import Client
 from node.errors import Refused
 from node.views.messages.ballots.ballot_status import describe_ballot_status
 from node.views.messages.ballots.missing_voters import list_missing_voters
+from node.views.messages.federation.delegate_wording import name_voter
 from node.views.messages.rule_versions import join_english_names
 from node.views.schemas import CouncilLine, MemberAnswer, PersonAnswer
 from node.views.schemas.ballots import BallotAnswer, BallotLine
@@ -83,6 +84,7 @@ def command(caller: CommandContext, ballot: str | None) -> None:
     local_names = {person.person: person.name for person in people}
     reminders = []
     above = []
+    voters: dict[str, str] = {}
     for line in lines:
         path = f"/v1/councils/{line.council}"
         ids, unanswered = _find_votes(client, line, ballot)
@@ -94,6 +96,7 @@ def command(caller: CommandContext, ballot: str | None) -> None:
         if ballot is not None and answers and not answers[0].takes_votes and not caller.as_json:
             return _print_state(answers[0])
         pages = [find_ballot_url(client, line.council, answer.ballot) for answer in answers]
+        voters |= {answer.ballot: name_voter(answer.federation) for answer in answers}
         reminders += [
             _build_reminder(answer, line, local_members, members, page)
             for answer, page in zip(answers, pages, strict=True)
@@ -121,7 +124,7 @@ def command(caller: CommandContext, ballot: str | None) -> None:
     if not reminders and not above:
         print_lines("No vote is open.")
     for reminder in reminders:
-        _print_reminder(reminder)
+        _print_reminder(reminder, voters[reminder["ballot"]])
     for reminder in above:
         _print_reminder(reminder, is_above=True)
     for finding in assents:
@@ -259,7 +262,7 @@ def _print_state(answer: BallotAnswer) -> None:
     print_lines(f"  To see it: moot ballot show {short_id(answer.ballot)}")
 
 
-def _print_reminder(reminder: dict[str, Any], *, is_above: bool = False) -> None:
+def _print_reminder(reminder: dict[str, Any], voter: str = "member", *, is_above: bool = False) -> None:
 
     missing = reminder["missing"]
     time_left = format_time_left(reminder["deadline"])
@@ -273,6 +276,6 @@ def _print_reminder(reminder: dict[str, Any], *, is_above: bool = False) -> None
     local_names = reminder["here"]
     verb = "uses" if len(local_names) == 1 else "use"
     local_note = f" This includes {join_english_names(local_names)}, who {verb} this computer." if local_names else ""
-    print_lines(f"{heading}: {pluralize(len(missing), 'member has', 'members have')} not voted.{local_note}")
+    print_lines(f"{heading}: {pluralize(len(missing), f'{voter} has', f'{voter}s have')} not voted.{local_note}")
     print_lines("  A reminder that you can send:")
     print_lines(make_pasteable(indent(reminder["text"], 4)))

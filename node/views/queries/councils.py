@@ -15,6 +15,7 @@ from node.views.messages.effects import build_effects
 from node.views.messages.federation.referrals import find_waiting
 from node.views.messages.people import PeopleNames
 from node.views.messages.readers import describe_other_readers
+from node.views.queries.federation.deciding_delegates import name_deciding_federation
 from node.views.queries.federation.vote_time import suggest_vote_days
 from node.views.queries.members.repeated_requests import find_shown_request, group_open_requests
 from node.views.queries.motions.twins import group_twins
@@ -69,6 +70,7 @@ def build_council_line(service: CouncilSource, council: Council) -> CouncilLine:
         put_away=council.charter.chooses or service.load_fact(format_put_away_key(council.id)) is not None,
         stray=has_abandoned_teller(council),
         alarm=bool(list_alarming_ballots(council)),
+        federation=name_deciding_federation(council),
     )
 
 

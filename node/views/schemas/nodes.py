@@ -88,6 +88,8 @@ class CouncilLine(Answer, frozen=True):
     """True if one of its tellers runs on a computer that no member lists any more, such as that of a removed member."""
     alarm: bool = False
     """True if former tellers have signed an unexpected result. `out_of_term` of the CouncilAnswer names the ballots."""
+    federation: str | None = None
+    """The council's name if only delegates decide there, otherwise null."""
 
 
 class PluginLine(Answer, frozen=True):

@@ -50,6 +50,7 @@ from node.views.messages.ballots.ballot_status import (
     shorten_ballot_status,
 )
 from node.views.messages.ballots.elections import describe_dropped_winners
+from node.views.messages.federation.delegate_wording import name_voter
 from node.views.messages.reader_context import Reader, capitalize
 from node.views.schemas import CommentAnswer
 from node.views.schemas.ballots import BallotAnswer, BallotLine, BallotTeller, PinnedText, ResultAnswer, VoterAnswer
@@ -215,7 +216,7 @@ def _describe_voters(answer: BallotAnswer) -> str:
     if answer.drawn:
         return "no one votes, lots are drawn"
     weights = ", with different weights" if answer.weighted else ""
-    voters = pluralize(answer.people, "commune" if answer.federation else "member")
+    voters = pluralize(answer.people, name_voter(answer.federation))
     if answer.needed_turnout:
         return f"{voters} can vote{weights}; needed: at least {answer.needed_turnout}"
     needed = pluralize(answer.quorum_needed, "has to", "have to")

@@ -15,6 +15,7 @@ from node.cli.terminal.formatting import print_notes
 from node.errors import Refused
 from node.formats.parsing.durations import format_duration, parse_duration
 from node.support.white_space import collapse_spaces
+from node.views.messages.federation.delegate_wording import name_those_asked, name_voter
 from protocol.errors import Malformed
 
 if TYPE_CHECKING:
@@ -334,12 +335,15 @@ def build_changed_charter(
         return parse_charter({name: value for name, value in new.items() if value is not None})
 
 
-def describe_charter_terms(charter: Mapping[str, Any], name_of: Callable[[str], str], reviewer: str = "") -> list[str]:
+def describe_charter_terms(
+    charter: Mapping[str, Any], name_of: Callable[[str], str], reviewer: str = "", federation: str | None = None
+) -> list[str]:
     """Describe a charter's rules for absent members and for ballots, in sentences.
 
     charter: as plain data.
     name_of: returns the name for a membership given as text.
     reviewer: the name of the council that reviews this council's decisions, if the charter has one.
+    federation: the council's name if only delegates decide there.
     """
     from node.formats.documents.charter_text import (
         describe_absentee_rule,
@@ -354,12 +358,13 @@ def describe_charter_terms(charter: Mapping[str, Any], name_of: Callable[[str], 
 
     ballots = charter["ballots"]
     durations = charter["durations"]
-    members = "one member asks" if ballots["supporters"] == 1 else f"{ballots['supporters']} members ask"
+    who = name_those_asked(federation, ballots["supporters"])
+    members = f"one {who} asks" if ballots["supporters"] == 1 else f"{ballots['supporters']} {who} ask"
     classes = ballots.get("classes")
     class_text = "" if classes is None else describe_classes(classes, name_of)
     sentences = [
         f"{describe_absentee_rule(charter['rules'])}.",
-        f"A vote can start once {members} for it, and {format_threshold(ballots['quorum'])} of the members have to vote.",
+        f"A vote can start once {members} for it, and {format_threshold(ballots['quorum'])} of the {name_voter(federation)}s have to vote.",
         f"Minimum time for voting: {format_duration(durations['notice'])}. Minimum time to discuss a proposal before that: {format_duration(durations['discussion'])}.",
         f"Counting computers wait {format_duration(durations['grace'])} for each other; {describe_extensions(charter)}.",
         *_describe_secret_votes(charter),

@@ -19,6 +19,7 @@ from node.formats.documents.report_sheet import ReportLine, ReportSheet, SheetEn
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.views.messages.ballots.strongly_affected import describe_affected
 from node.views.messages.failure_reasons import describe_failure
+from node.views.messages.federation.delegate_wording import name_those_asked
 from node.views.messages.motions.effect_lines import list_row_lines
 from node.views.messages.motions.movers import list_signed_reasons
 from node.views.messages.reader_context import Reader
@@ -61,7 +62,7 @@ def build_motion_report(
         state = (
             f"was not decided ({describe_failure(motion.why)})"
             if motion.state == "lapsed"
-            else f"is not decided yet: {motion.yes} of {motion.needed} members needed agree"
+            else f"is not decided yet: {motion.yes} of {motion.needed} {name_those_asked(motion.federation)} needed agree"
         )
         raise Refused("minutes", f"The motion '{one_line(motion.words, 200)}' {state}. Only decisions have minutes.")
     number = motion.epoch

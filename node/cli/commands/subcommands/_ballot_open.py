@@ -23,6 +23,7 @@ from node.cli.terminal.formatting import (
 from node.cli.terminal.selection import command_argument, council_option, wait_options
 from node.errors import Refused
 from node.formats.parsing.elections import is_election
+from node.views.messages.federation.delegate_wording import name_voter
 from node.views.messages.tellers.tellers import REPLACE_TELLERS_COMMAND, needs_all_tellers
 from node.views.schemas.ballots import BallotAnswer
 
@@ -188,7 +189,7 @@ def open_(
     if answer.drawn:
         print_lines(f"Lots are drawn at {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}).")
     else:
-        members = pluralize(answer.people, "commune" if answer.federation else "member")
+        members = pluralize(answer.people, name_voter(answer.federation))
         print_lines(
             f"{members if answer.committee is None else f'{members} of the committee {quoted_title(answer.committee)}'} can vote until {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}):"
         )

@@ -16,6 +16,7 @@ from node.cli.terminal.formatting import clean_text, print_notes, short_id
 from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.selection import council_argument
 from node.errors import Refused
+from node.views.messages.federation.delegate_wording import name_those_asked
 from node.views.schemas.seats import RepairAnswer
 from protocol.codec import decode, encode
 from protocol.council.operations.kinds import Effect
@@ -83,8 +84,9 @@ def resume(caller: CommandContext, /, after: str | None, wait: bool, seconds: fl
     end_dry_run()
     awaited = [wait_for_decision(signer, motion, seconds)] if wait and motion is not None else []
     rest = _fetch_repair(signer)
+    who = name_those_asked(signer.council.federation)
     counts = [
-        f"{step.agree} of the {step.needed} members needed agree: {clean_text(step.words)}."
+        f"{step.agree} of the {step.needed} {who} needed agree: {clean_text(step.words)}."
         for step in rest.steps
         if step.needed
     ]
@@ -98,7 +100,7 @@ def resume(caller: CommandContext, /, after: str | None, wait: bool, seconds: fl
         )
     if after is not None:
         counts.append(
-            f"Once enough members have agreed, apply again: moot seat apply FILE -c {council_argument(signer.client, signer.council.council)}"
+            f"Once enough {who} have agreed, apply again: moot seat apply FILE -c {council_argument(signer.client, signer.council.council)}"
         )
     caller.print_answer(rest, "\n".join(counts) or "As far as this computer knows, there is nothing to repair.")
     raise_if_lapsed(signer.client, signer.path, *awaited)

@@ -27,10 +27,26 @@ DELEGATE_TEXTS: Final = {
     "Enough of us agree. It is decided as soon as the counting computer has received this.": gettext_noop("Enough delegates agree. It is decided as soon as the counting computer has received this."),
     ONE_MORE_YES: gettext_noop("Enough delegates agree now. One more yes decides it, even from one who has already agreed."),
     "Most of those who voted want this, but too few of us overall.": gettext_noop("Most of those who voted want this, but too few of the delegates overall."),
+    "This only takes effect if at least %(needed)s of today’s %(people)s members vote for it.": gettext_noop("This only takes effect if at least %(needed)s of today’s %(people)s communes vote for it."),
+    "This vote only asks %(asked)s of today’s %(people)s members. It has to ask more than half, so it will have no effect. Start a new vote.": gettext_noop("This vote only asks %(asked)s of today’s %(people)s communes. It has to ask more than half, so it will have no effect. Start a new vote."),
     "we have since decided otherwise": gettext_noop("the delegates have since decided otherwise"),
     "at least as many of us have since decided otherwise": gettext_noop("the delegates have since decided otherwise"),
 }  # fmt: skip
 """A text, or the singular of one -> its counterpart, which fits every number."""
+
+
+def name_those_asked(federation: str | None, number: int = 2) -> str:
+    """Return the terminal's word for those who decide in a council: its members, or a `federation`'s delegates.
+
+    number: how many are meant. It chooses between the singular and the plural.
+    """
+    noun = "member" if federation is None else "delegate"
+    return noun if number == 1 else f"{noun}s"
+
+
+def name_voter(federation: str | None) -> str:
+    """Return the terminal's word for one on a ballot's roll. A `federation` asks communes, with or without delegate."""
+    return "member" if federation is None else "commune"
 
 
 def adapt_language(language: Language, federation: str | None) -> Language:

@@ -4,7 +4,7 @@ from typing import TYPE_CHECKING, Final
 
 from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages.failure_reasons import describe_failure
-from node.views.messages.federation.delegate_wording import adapt_reader, lead_with_federation
+from node.views.messages.federation.delegate_wording import adapt_reader, lead_with_federation, name_those_asked
 from node.views.messages.motions.assent_counts import add_classes_note, describe_own_assent, describe_support
 from node.views.messages.reader_context import FINAL_NOTE, ONE_MORE_YES, Reader, StatusText
 from node.views.schemas import MotionAnswer
@@ -96,11 +96,6 @@ def describe_progress(count: "MotionCount", language: Language) -> str:
     return text if shares is None or 2 * shares[0] > shares[1] else text + " " + language.gettext(SHARES_NOTE)
 
 
-def name_those_asked(answer: MotionAnswer) -> str:
-    """Return the terminal's word for those who decide on a motion."""
-    return "members" if answer.federation is None else "delegates"
-
-
 def format_tally(answer: MotionAnswer, of: str = "of", after: str = "") -> str:
     """Return the support for an open motion for the terminal, such as `2 of 3`, and its shares if it needs more.
 
@@ -109,7 +104,7 @@ def format_tally(answer: MotionAnswer, of: str = "of", after: str = "") -> str:
     if answer.standing is not None:
         return f"{answer.yes}, {'leading' if answer.is_lead else 'not leading'}"
     if answer.lacks_shares:
-        return f"enough members, but only {answer.shares} of {answer.all_shares} shares"
+        return f"enough {name_those_asked(answer.federation)}, but only {answer.shares} of {answer.all_shares} shares"
     heads = f"{answer.yes} {of} {answer.needed}{after}"
     return f"{heads}, with {answer.shares} of {answer.all_shares} shares" if is_short_of_shares(answer) else heads
 

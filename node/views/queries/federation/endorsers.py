@@ -10,9 +10,11 @@ from node.engine.councils.relayed_leads import has_idle_result, is_idle_lead
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.inner_seats import has_seats
 from node.support.white_space import collapse_spaces
+from node.views.messages.federation.delegate_wording import name_those_asked
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_counted_votes
 from node.views.queries.ballots.ballot_states import is_undecided
+from node.views.queries.federation.deciding_delegates import name_deciding_federation
 from node.views.queries.federation.instructions import find_latest_answer
 from node.views.queries.federation.question_standing import find_question_standing
 from node.views.queries.motions.twins import group_twins
@@ -256,8 +258,9 @@ def _describe_progress(
         for motion in group_twins(child).pending
         if isinstance(motion.effect, Instruct) and (motion.effect.parent, motion.effect.ballot) == (parent, ballot)
     ]
+    who = name_those_asked(name_deciding_federation(child))
     for count, effect in sorted(counts, key=lambda pair: -len(pair[0].yes)):
-        yield f"is deciding: {len(count.yes)} of the {count.needed} members needed want to say {_describe_choice(effect)}"
+        yield f"is deciding: {len(count.yes)} of the {count.needed} {who} needed want to say {_describe_choice(effect)}"
 
 
 def _describe_choice(effect: Instruct) -> str:

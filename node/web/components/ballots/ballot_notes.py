@@ -7,11 +7,13 @@ from node.formats.parsing.opened_ballots import list_candidates, opens_election
 from node.views.messages.ballots.door_needs import NEEDS_BACKING, list_ballot_needs
 from node.views.messages.ballots.opener_choices import describe_counting_choices, describe_people_choices
 from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.federation.delegate_wording import adapt_language
 from node.views.messages.motions.committees import format_committee_name
 from node.views.messages.phrases import format_task
 from node.views.queries.ballots.ballot_consequences import list_ballot_consequences
 from node.views.queries.ballots.ballot_warnings import list_ballot_warnings
 from node.views.queries.discussion.text_changes import list_text_warnings
+from node.views.queries.federation.deciding_delegates import name_voting_federation
 from node.web.visits import Visit
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.operations.ballot_effects import read_effect
@@ -53,7 +55,13 @@ def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
         *list_ballot_consequences(visit.service, visit.council, visit.names, ballot),
         *_describe_voters(visit, ballot),
         *describe_counting_choices(visit.names, ballot),
-        *(needs := list_ballot_needs(visit.council, ballot, visit.names.language)),
+        *(
+            needs := list_ballot_needs(
+                visit.council,
+                ballot,
+                adapt_language(visit.names.language, name_voting_federation(visit.council, ballot)),
+            )
+        ),
     ]
     effect = read_effect(ballot.body.effect)
     language = visit.names.language
