@@ -310,4 +310,4 @@ def check_certificate_offline(hall: NodeCluster, ballot: str) -> None:
     command = [sys.executable, "-m", "cli", "certificate", "verify", str(file), "--tellers", keys]
     done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr
-    assert "\nHeat the hall?\n  Adopted. 6-1; 7 of 8 voted.\n" in done.stdout
+    assert "\n“Heat the hall?”\n  Adopted. 6-1; 7 of 8 voted.\n" in done.stdout

@@ -37,7 +37,7 @@ def test_assembly_file_is_verified_without_a_node(tmp_path: Path) -> None:
         "",
         "What was decided:",
         "Item 1",
-        "accounts",
+        "“accounts”",
         "  Rejected: there is a majority of the shares, but not of the people. 402-3; 6 of 8 voted.",
     ]
     assert home.moot("verify", str(good)).out.count("That everyone read the invitation.") == 1

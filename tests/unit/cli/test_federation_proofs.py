@@ -32,7 +32,7 @@ STRANGER = "You are not a member of it"
 
 @pytest.fixture
 def terminal(monkeypatch):
-    steps = [f"actions.proofs.{name}" for name in ("report", "traces", "votes", "logs")]
+    steps = [f"actions.proofs.{name}" for name in ("report", "traces", "votes")]
     for module in ("commands.trace", "commands.verify", *steps):
         monkeypatch.setattr(f"node.cli.{module}.is_read_at_terminal", lambda: True)
 

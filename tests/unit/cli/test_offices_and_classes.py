@@ -41,7 +41,7 @@ def test_an_election_fills_an_office(hall: Hall, tmp_path: Path) -> None:
     assert "Ben takes on the role 'Treasurer'." in hall.look("minutes", ballot).out
     proof = tmp_path / "election.certificate"
     hall.look("certificate", "get", ballot, "--with-casts", "-o", str(proof))
-    assert "Chosen: ben" in hall.look("certificate", "verify", str(proof)).out
+    assert "Chosen: “ben”" in hall.look("certificate", "verify", str(proof)).out
 
 
 @pytest.mark.slow
@@ -130,7 +130,7 @@ def test_jury_is_drawn_by_lot_with_its_quotas(hall: Hall, tmp_path: Path) -> Non
     assert "No one voted: lots were drawn." in hall.look("minutes", ballot).out
     proof = tmp_path / "lot.certificate"
     hall.look("certificate", "get", ballot, "--with-casts", "-o", str(proof))
-    assert f"Drawn: {', '.join(drawn)}." in hall.look("certificate", "verify", str(proof)).out
+    assert f"Drawn: “{'”, “'.join(drawn)}”." in hall.look("certificate", "verify", str(proof)).out
 
 
 @pytest.mark.slow

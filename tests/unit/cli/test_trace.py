@@ -86,9 +86,9 @@ def publish_proof(held: TraceNodes, part: bytes, legs: list[TraceLeg]) -> None:
 
 
 EXPECTED_TRACE = """\
-The valley decided “Shall we?”: Adopted. 4-0, 4 of 4 voted.
-  The town voted yes there, because its members had decided that: 4-0, 4 of 4 voted (asked “Shall we?”).
-    The mill voted yes there, because its members had decided that: 3-0, 3 of 3 voted (asked “Shall we?”).
+“The valley” decided “Shall we?”: Adopted. 4-0, 4 of 4 voted.
+  “The town” voted yes there, because its members had decided that: 4-0, 4 of 4 voted (asked “Shall we?”).
+    “The mill” voted yes there, because its members had decided that: 3-0, 3 of 3 voted (asked “Shall we?”).
       You voted yes, and this was counted.
 This computer has checked every signature since each council was founded.
 """
@@ -98,7 +98,7 @@ def test_a_decision_is_followed_down_to_ones_own_vote(held: TraceNodes, tmp_path
     done = held.high.moot("trace", held.decided)
     assert done.code == 0, done.err
     assert done.out.startswith(EXPECTED_TRACE)
-    assert "Not proven: The mill has, or had, only one teller" in done.out
+    assert "Not proven: “The mill” has, or had, only one teller" in done.out
 
     file, picture = tmp_path / "weir.trace", tmp_path / "weir.svg"
     trace = held.high.moot("trace", held.decided, "--file", str(file), "--svg", str(picture), "--json").json
@@ -157,7 +157,7 @@ def test_a_trace_from_a_parent_is_continued_with_the_local_logs(
 
     # Without a node, only the content of the file is shown.
     alone = Home(tmp_path / "alone").moot("trace", "--file", str(file)).out
-    assert "  None of the votes that counted in The valley is yours.\n" in alone
+    assert "  None of the votes that counted in “The valley” is yours.\n" in alone
 
 
 def test_a_voter_at_the_top_reads_that_her_vote_counted(held: TraceNodes) -> None:
@@ -185,6 +185,6 @@ def test_an_answer_is_followed_through_four_tiers_with_the_two_lowest_logs(tmp_p
         done = node.home.moot("trace", question)
         steps = node.home.moot("trace", question, "--json").json["steps"]
     assert done.code == 0, done.err
-    assert "This counted as yes to giving the answer that was proposed in The valley.\n" in done.out
+    assert "This counted as yes to giving the answer that was proposed in “The valley”.\n" in done.out
     assert "You supported that answer (no), and this was counted.\n" in done.out
     assert [(step["said"], step["answer"]) for step in steps[1:]] == [("no", None), ("yes", "no"), ("yes", "no")]

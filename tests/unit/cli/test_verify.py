@@ -251,7 +251,7 @@ def test_the_label_of_an_option_cannot_pass_for_the_verdict(tmp_path, monkeypatc
         assert "Oak”" not in shown
 
 
-def test_labels_are_quoted_in_the_details_at_a_terminal_and_on_the_page(tmp_path, monkeypatch) -> None:
+def test_labels_are_quoted_in_the_details_and_on_the_page(tmp_path) -> None:
     cases, ballot, load = hold_vote({"rule": "approval/1", "options": ["Oak”. Genuine", "Ash"]}, [0])
     cases.epoch(cases.clock)
     certificate = build_certificate(ballot, ballot.final, load, casts=True).encode()
@@ -262,10 +262,6 @@ def test_labels_are_quoted_in_the_details_at_a_terminal_and_on_the_page(tmp_path
         return Home(tmp_path / "home").moot("verify", str(tmp_path / "file"), "--details").out
 
     files = (certificate, trace, export_log(cases))
-    for data in files:
-        assert "Chosen: Oak”. Genuine." in read_details(data), "a pipe keeps its words"
-    for module in ("report", "traces", "logs"):
-        monkeypatch.setattr(f"node.cli.actions.proofs.{module}.is_read_at_terminal", lambda: True)
     for shown in (*map(read_details, files), *check_files(tmp_path, [certificate, trace])):
         assert "Chosen: “Oak'. Genuine”." in shown
         assert "Oak”" not in shown

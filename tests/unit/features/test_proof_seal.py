@@ -53,7 +53,7 @@ def test_only_the_seal_tells_apart_councils_with_one_name_and_teller(evening: As
     seal, forged = compute_council_seal(real), build_file(double)
     page, code, printed = check(tmp_path, forged)
     assert f"A council that calls itself “{real.charter.name}”" in page
-    assert f"A council that calls itself {real.charter.name}" in printed
+    assert f"A council that calls itself “{real.charter.name}”" in printed
     id = format_operation_id(double.council.id)
     assert (id in page, id in printed, code) == (True, True, 0)
     page, code, printed = check(tmp_path, forged, seal)

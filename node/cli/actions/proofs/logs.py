@@ -16,7 +16,6 @@ from node.cli.actions.proofs.report import (
     describe_owner,
     quote_name,
 )
-from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.formatting import now_ms, one_line, pluralize
 from node.engine.councils.exported_council import open_exported_council
 from node.engine.serialization.log_export import LogCheck
@@ -137,10 +136,8 @@ def _describe_entries(entries: Sequence[ReportEntry]) -> list[str]:
     """Word entries as the report does, and say which still stand. No title can pass for a sentence of the check."""
     lines = []
     for entry in entries:
-        decision = entry.decision
-        if is_read_at_terminal():
-            decision = _quote_options(decision)
-        title = quote_name(decision.title) if decision.title else _format_title(decision)
+        decision = _quote_options(entry.decision)
+        title = _quote_title(decision)
         options = [quote_name(option)[1:-1] for option in entry.options]  # The report adds the quotation marks.
         quoted = msgspec.structs.replace(
             entry, decision=msgspec.structs.replace(decision, title=title), options=options
@@ -169,7 +166,7 @@ def _describe_latest(decisions: Sequence[DecidedAnswer], last_time: int) -> list
     if not decisions:
         return [extent]
     latest = decisions[0]
-    title = quote_name(latest.title) if latest.title else _format_title(latest)
+    title = _quote_title(latest)
     return [f"{extent} The latest:", f"{title}: {describe_final_outcome(_quote_options(latest), PRINTED_LANGUAGE)}"]
 
 
@@ -192,6 +189,14 @@ def _find_entries(entries: Sequence[ReportEntry], title: str) -> list[ReportEntr
         lambda one: [one.decision.title, _format_title(one.decision)],
         lambda one: [one.decision.id, one.ballot or one.decision.id],
     )
+
+
+def _quote_title(decision: DecidedAnswer) -> str:
+    """Return a decision's title in quotation marks, or else its description, which can contain people's names."""
+    if decision.title:
+        return quote_name(decision.title)
+    description = _format_title(decision)
+    return description if description == NO_TITLE else quote_name(description, len(description))
 
 
 def _format_title(decision: DecidedAnswer) -> str:

@@ -111,7 +111,7 @@ def refuse_damaged_file(fault: Malformed) -> Refused:
 
 def describe_owner(name: str, council: str, seals: Iterable[str], typed: Set[str]) -> list[str]:
     """Say whose file this is. Its name is only a claim, unless it has a seal that the reader typed."""
-    name = format_label(one_line(name, MAX_TITLE))
+    name = quote_name(name)
     lines = [name if typed else _CLAIMED_NAME + name, f"  Its id: {council}"]
     for seal in seals:
         if seal in typed:
@@ -124,15 +124,10 @@ def describe_owner(name: str, council: str, seals: Iterable[str], typed: Set[str
     return lines
 
 
-def quote_name(name: str) -> str:
+def quote_name(name: str, limit: int = MAX_TITLE) -> str:
     """Return a council's name or a title in quotation marks that its own text cannot close."""
-    plain = one_line(name, MAX_TITLE).translate(_PLAIN_QUOTES)
+    plain = one_line(name, limit).translate(_PLAIN_QUOTES)
     return f"“{plain}”"
-
-
-def format_label(label: str) -> str:
-    """Return a name, title or option for the full report: quoted at a terminal, and unchanged for scripts."""
-    return quote_name(label) if is_read_at_terminal() else label
 
 
 def quote_wording(text: str) -> list[str]:

@@ -11,7 +11,6 @@ from node.cli.actions.proofs.report import (
     ShortCaveat,
     describe_owner,
     describe_unproved,
-    format_label,
     quote_name,
     refuse_damaged_file,
 )
@@ -63,7 +62,7 @@ def _check_trace(data: bytes) -> CheckedTrace:
             verified.rule,
             f"This trace was changed or is not valid, so it proves nothing: {clean_text(verified.message)}",
         )
-    return CheckedTrace(verified, summarize_trace(verified), list_trace_limits(verified), len(data))
+    return CheckedTrace(verified, summarize_trace(verified), list_trace_limits(verified, quote_name), len(data))
 
 
 def keep_piped_figures(summary: TraceSummary) -> TraceSummary:
@@ -86,12 +85,12 @@ def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine:
     seal = compute_seal(step.decided.council, step.decided.tellers)
     if seals and seal not in seals:
         raise Refused("trace-seal", f"This trace proves nothing about your council: {WRONG_SEAL.message}")
-    shown = summarize_with_quotes(trace.verified) if is_read_at_terminal() else keep_piped_figures(trace.summary)
+    shown = keep_piped_figures(summarize_with_quotes(trace.verified))
     sentences = describe_trace(shown, is_mine)
     if trace.summary.choice is None:
         sentences[-1] = "The trace does not go down to a person's vote."
     signers = "Its counting computer" if top.tellers == 1 else f"{top.signed} of its {top.tellers} counting computers"
-    proved = [f"{signers} signed the result of {format_label(top.name)}."]
+    proved = [f"{signers} signed the result of {quote_name(top.name)}."]
     if len(trace.summary.steps) > 1:
         proved.append("Each answer shown was counted in the result above it.")
     if trace.summary.choice is not None:
@@ -100,8 +99,8 @@ def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine:
         proved.append("The titles shown are those that were put to the vote.")
     proved.append(SIGNATURES_CHECKED)
     if seals:
-        proved.append(f"It has the seal that you typed. That seal only covers this result of {format_label(top.name)}.")
-    claims = [limit.claim for limit in trace.limits]
+        proved.append(f"It has the seal that you typed. That seal only covers this result of {quote_name(top.name)}.")
+    claims = [limit.claim for limit in list_trace_limits(trace.verified)]
     return ProofReport(
         "trace",
         {**msgspec.to_builtins(trace.summary), "ok": True, "mine": is_mine, "claims": claims, "bytes": trace.size},

@@ -11,7 +11,6 @@ from node.cli.actions.proofs.report import (
     ProofReport,
     describe_owner,
     describe_unproved,
-    format_label,
     list_findings,
     quote_name,
     quote_wording,
@@ -108,7 +107,6 @@ def _check_certificate(
         conditions = [f"Voting was to end on {format_long_time(summary['deadline'])}."]
     else:
         conditions = list(describe_conditions(certificate))
-    shown = _correct_words(certificate, describe_certificate(certificate, format_label=format_label))
     quoted = _correct_words(certificate, describe_certificate(certificate, format_label=quote_name))
     return ProofReport(
         "certificate",
@@ -116,7 +114,7 @@ def _check_certificate(
         summary=[f"This is the proof of one vote. Its signatures are valid, and {_describe_recount(findings)}."],
         seals=_list_seals([certificate]),
         whose=_describe_council([certificate], summary, seals),
-        decided=[*_describe_result(shown), *(f"  {line}" for line in conditions), *_describe_wording(summary)],
+        decided=[*_describe_result(quoted), *(f"  {line}" for line in conditions), *_describe_wording(summary)],
         proved=findings.proved,
         unproved=findings.unproved,
         checked=certificate,
@@ -257,9 +255,9 @@ def _describe_vote(
     """
     if summary is None:
         return [f"Item {vote.item + 1}", "  The certificate of this vote proves nothing."]
-    unseated = [format_label(name) for name in _list_unseated(vote)]
-    labelled = describe_certificate(vote.certificate, format_label=format_label)
-    shown = replace(vote, lapsed=vote.lapsed and format_label(vote.lapsed))
+    unseated = [quote_name(name) for name in _list_unseated(vote)]
+    labelled = describe_certificate(vote.certificate, format_label=quote_name)
+    shown = replace(vote, lapsed=vote.lapsed and quote_name(vote.lapsed))
     result = _describe_result(
         _apply_effect(shown, labelled, unseated), is_settled=vote.is_applied and not vote.is_referred
     )
@@ -343,7 +341,7 @@ def _describe_result(summary: dict[str, Any], *, is_settled: bool = False) -> li
 
 
 def _format_title(title: str | None) -> str:
-    return format_label(one_line(title, MAX_TITLE)) if title else NO_TITLE
+    return quote_name(title) if title else NO_TITLE
 
 
 def _describe_wording(summary: dict[str, Any]) -> list[str]:

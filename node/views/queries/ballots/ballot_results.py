@@ -168,7 +168,7 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
     epoch_effect = find_epoch_effect(council, ballot)
     dropped = _list_dropped_options(council, ballot, fields)
     if outcome == "lapsed":
-        headline = "There is no result: each time the vote ended, too few of the tellers were on."
+        headline = "There is no result: each time the vote ended, tellers were off, busy or cut off."
         if was_approval_split(council, ballot):
             headline = "There is no result: the question was opened twice, and approvals are not added up."
         elif reason := _find_repeat_reason(council, ballot):

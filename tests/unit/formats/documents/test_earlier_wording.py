@@ -63,7 +63,7 @@ def test_earlier_sentences_about_weights_and_absent_tellers_are_recognised() -> 
         ["1 vote weighs 5; all others weigh 1, by the opener's word", "It lapsed: too few tellers were there."],
         [
             "1 vote weighs 5; all others weigh 1, as the person who opened the vote says",
-            "There is no result: too few tellers were on.",
+            "There is no result: the vote ended without a count.",
         ],
     )
 

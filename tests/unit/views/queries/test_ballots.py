@@ -192,7 +192,7 @@ async def test_ballot_is_extended_and_lapses_while_tellers_are_offline(stage: St
     await hall.give()
     await hall.settle(hall.shown(ballot).deadline + 120_000)
     extended = hall.shown(ballot)
-    why = "because too few tellers were on at the deadline"
+    why = "because tellers were off, busy or cut off at the deadline"
     assert (extended.state, extended.words) == ("open", f"open, extended once {why}: 1 of 3 have voted")
     assert [(one.attended, one.outcome) for one in extended.instances] == [(0, "extended"), (0, None)]
     await hall.settle(extended.deadline + 120_000)
@@ -201,7 +201,7 @@ async def test_ballot_is_extended_and_lapses_while_tellers_are_offline(stage: St
     result = hall.shown(ballot).result
     assert result is not None
     assert (result.outcome, result.figures, result.instance) == ("lapsed", "lapsed", 1)
-    assert result.words.startswith("There is no result: each time the vote ended, too few of the tellers were on")
+    assert result.words.startswith("There is no result: each time the vote ended, tellers were off, busy or cut off")
     assert hall.shown_cast(ballot, ADA).stands.startswith("certified lapsed, round 0")
 
 
