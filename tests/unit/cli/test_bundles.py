@@ -189,9 +189,13 @@ def test_an_invited_person_can_get_the_council_on_a_stick(places: MemberPair, tm
         ana.moot("node", "peers", "away", get_peer_id(dan.home))
         ben.moot("node", "peers", "away", get_peer_id(dan.home))
         dan.home.sign("join", ticket)
+        second = ana.sign("invite", "--json").json["ticket"]
+        waited = dan.home.moot("join", second, "--wait", "--seconds", "0.1", passphrase=PASSPHRASE)
+        assert (waited.code, "none of the council's computers could be reached yet" in waited.err) == (1, True)
         done = dan.home.moot("bundle", "read", stick)
         assert done.code == 0, done.err
         listed = dan.home.moot("council", "list").out
+        assert listed.count("joining ") == 1
         assert "copied from a file\njoining " in listed
         assert "none of its members lists this computer" not in listed + dan.home.moot("doctor").out
 

@@ -4,6 +4,7 @@ import pytest
 
 from node.cli.actions.wait_for_effect import describe_motion_status
 from node.views.messages.people import PeopleNames
+from node.views.queries.councils import build_council_line
 from node.views.queries.federation.delegate_assents import list_delegate_assents
 from node.views.queries.motions.motions import build_motion_answer
 from tests.attacks.councils import leave
@@ -75,7 +76,9 @@ def test_delegates_are_not_called_members(tmp_path):
         with open_service(tmp_path / folder, valley.world) as service:
             council = service.councils[valley.id]
             names = PeopleNames(service, council)
-            return describe_motion_status(build_motion_answer(service, council, names, council.motions[motion]))
+            answer = build_motion_answer(service, council, names, council.motions[motion])
+            assert build_council_line(service, council).federation == answer.federation
+            return describe_motion_status(answer)
 
     assert "1 of 7 members agrees" in describe("with founders")
     for founder in valley.people:
