@@ -1,9 +1,14 @@
 """Members decide once on a person who has asked to join with two invitations."""
 
+import json
+
+import pytest
+
 from node.views.queries.members.repeated_requests import find_shown_request
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from protocol.ids import format_operation_id
-from tests.support.councils.small_councils import Person
+from tests.support.councils.small_councils import Person, wire
+from tests.support.pages.page_client import open_pages
 from tests.support.pages.signing_scenes import ADA, BEN, CLEO, Commune, press_agree, type_command
 
 LEA = Person("Lea")
@@ -36,3 +41,15 @@ def test_the_other_request_stands_in_if_an_invitation_is_withdrawn(tmp_path):
     world.move(CLEO, {"kind": "admit", "request": second}, (second,))
     world.say(CLEO, "council.uninvite", {"invitation": invitation.id}, (invitation.id,))
     assert press_agree(tmp_path, world, f"/m/{format_operation_id(first)}", who=BEN)[1] == [motion]
+
+
+@pytest.mark.trio
+async def test_a_browser_that_opens_a_second_invitation_keeps_its_request(tmp_path):
+    world = Commune()
+    first = world.request(world.invite(ADA), LEA, named=True)
+    invitation = world.invite(CLEO)
+    async with open_pages(tmp_path, world) as pages:
+        pages.hall.invitation_codes.add_invitation(world.council.id, invitation.id, invitation.seed)
+        world.request(invitation, LEA, named=True)
+        _, reply = await pages.post(None, "//operations", wire(world.said[-1]))
+        assert json.loads(reply)["id"] == format_operation_id(first)
