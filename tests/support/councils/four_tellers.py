@@ -19,9 +19,9 @@ HALLS = tuple(Teller(name) for name in ("hall", "barn", "mill", "forge"))
 
 
 class HonestNode:
-    def __init__(self, world: World, teller: Teller) -> None:
+    def __init__(self, world: World, teller: Teller, **options: Any) -> None:
         self.teller, self.council, self.receipts = teller, copy_council(world), dict[bytes, int]()
-        self.tasks = TellerTasks(self.council, teller.seed, self)
+        self.tasks = TellerTasks(self.council, teller.seed, self, **options)
 
     def received(self, operation: bytes) -> int | None:
         return self.receipts.get(operation, 0)
@@ -34,12 +34,15 @@ class HonestNode:
 
 
 class Network:
-    """`world` has every operation as soon as it is written. Members and the liar write there."""
+    """`world` has every operation as soon as it is written. Members and the liar write there.
 
-    def __init__(self, world: World, liar: bytes) -> None:
+    options: passed to the `TellerTasks` of each honest teller.
+    """
+
+    def __init__(self, world: World, liar: bytes, **options: Any) -> None:
         self.world, self.now, self.number = world, world.clock, world.council.head.number
         self.liar = next(teller for teller in world.tellers if teller.key == liar)
-        self.nodes = {teller.key: HonestNode(world, teller) for teller in world.tellers if teller.key != liar}
+        self.nodes = {one.key: HonestNode(world, one, **options) for one in world.tellers if one.key != liar}
         self._events: list[tuple[int, int, bytes, bytes | None]] = []
         self._order, self._wakes = count(), set[tuple[int, bytes]]()
 

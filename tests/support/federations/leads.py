@@ -1,7 +1,10 @@
 """Communes and federations under `folkmoot/9`, in which only some members answer a question from above."""
 
+from types import SimpleNamespace
+
 from msgspec.structs import replace
 
+from node.engine.tellers.closing_times import find_closing_time
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import QuorumWorld
@@ -81,6 +84,11 @@ def find_counted_choice(ballot, seat):
     return next((one.choice for one in casts if one.voter == seat), None)
 
 
+def build_reading_node(world):
+    """Return as much of a node's service as is needed to read the log of this council."""
+    return SimpleNamespace(councils={world.council.id: world.council}, node=world.teller.node)
+
+
 class Cedar:
     """Cedar has `size` members, of whom the last is its delegate. Valley votes for a week, or asks for approval.
 
@@ -101,7 +109,7 @@ class Cedar:
         self.world.clock = max(self.world.clock, start)
         self.home.decide(build_mandate(self.world, top, self.people[-1]))
         self.valley.bring(0)
-        self.home.tellers = [TellerTasks(self.council, self.world.teller.seed, EarlyWitness())]
+        self.start_teller()
         self.valley.tellers = [TellerTasks(top.council, top.teller.seed, TimedWitness(top))]
         self.start = top.clock = self.world.clock = max(top.clock, self.world.clock)
         end = self.start + 169 * HOUR
@@ -113,6 +121,14 @@ class Cedar:
             self.question = top.say(top.founder, "ballot.open", body, texts=("Buy a ferry?",))
         self.run_until(0.1)
         self.ballot = top.council.box.ballots[self.question]
+
+    def start_teller(self):
+        """Start Cedar's teller, on a node that has Valley's log."""
+        seed = self.world.teller.seed
+        self.home.tellers = [TellerTasks(self.council, seed, EarlyWitness(), find_closing_time=self.find_closing_time)]
+
+    def find_closing_time(self, parent, question):
+        return find_closing_time(build_reading_node(self.top), parent, question)
 
     def build_answer(self, choice):
         return build_answer(self.valley, self.question, choice)

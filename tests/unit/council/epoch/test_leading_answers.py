@@ -6,10 +6,12 @@ from random import Random
 import pytest
 
 from protocol.codec import encode
+from protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import copy_council
-from tests.support.councils.four_tellers import HALLS, Network
+from tests.support.councils.four_tellers import HALLS, MINUTE, Network
+from tests.support.councils.real_charters import HOUR, PLAIN, EarlyWitness
 from tests.support.councils.restored_councils import back_up, build_resume
-from tests.support.federations.leads import LEAD_RULES, Cedar, found_commune
+from tests.support.federations.leads import LEAD_RULES, Cedar, build_answer, found_commune
 from tests.support.harness.repetitions import repetitions
 from tests.vectors.council_histories import run_tellers
 
@@ -18,6 +20,11 @@ pytestmark = pytest.mark.slow
 
 def build_office(us, name):
     return {"kind": "office", "office": name, "members": [us.council.id]}
+
+
+def get_lead(us, question=None):
+    lead = us.council.head.leads.get((us.valley.id, question or us.question))
+    return None if lead is None else lead.choices[0]
 
 
 def press(us, place, choice, **more):
@@ -78,18 +85,71 @@ def test_one_member_who_keeps_changing_her_mind_makes_few_epochs():
 
 
 @pytest.mark.parametrize("silent", repetitions(range(4), quick=1, long=1))
-def test_three_of_four_tellers_record_each_lead(silent):
+def test_three_of_four_tellers_record_each_lead_and_only_pause_far_from_the_deadline(silent):
     us = Cedar(12)
     keys = [one.keys(us.council.id) for one in HALLS]
     us.home.decide({"kind": "tellers", "profile": "4", "tellers": keys, "replaces": us.council.head.tellers_digest()})
     us.world.tellers = HALLS
-    network = Network(us.world, HALLS[silent].key)
-    for places, choice in ((range(3), "yes"), (range(3, 7), "no")):
+    us.world.clock = us.ballot.body.deadline - 12 * MINUTE
+    network = Network(us.world, HALLS[silent].key, find_closing_time=us.find_closing_time)
+
+    def record_lead(places, choice, span):
         for place in places:
             network.send(press(us, place, choice))
-        network.run(90_000, lambda: False)
+        network.run(span)
+        return get_lead(us)
+
+    assert record_lead(range(3), "yes", 30_000) == "yes"
+    assert record_lead(range(3, 7), "no", 20_000) == "yes"
+    assert record_lead((), None, 10 * MINUTE) == "no"
+    assert record_lead(range(7, 9), "yes", 30_000) == "yes"
+    assert record_lead(range(9, 11), "no", 30_000) == "no"
     us.home.tellers = []
     assert us.count("yes") == "no"
+
+
+@pytest.mark.parametrize("case", ["deadline", "restart", "late close", "second question", "no log", "early end"])
+def test_no_lead_waits_while_its_ballot_above_may_close(case):
+    us = Cedar(12, is_approval=case == "early end")
+
+    def record_lead(places, choice, question=us.question):
+        for place in places:
+            us.world.move(us.people[place], build_answer(us.valley, question, choice))
+        run_tellers(us.world, us.home.tellers, 1)
+        return get_lead(us, question)
+
+    assert record_lead(range(3), "yes") == "yes"
+    assert record_lead(range(3, 7), "no") == "yes"
+    if case == "second question":
+        body = {"title": 0, "epoch": us.top.council.head.digest, "question": PLAIN, "deadline": us.world.clock + MINUTE}
+        second = us.top.say(us.top.founder, "ballot.open", body, texts=("A pier?",))
+        assert record_lead(range(3), "no", second) == "no"
+    elif case == "no log":
+        us.home.tellers = [TellerTasks(us.council, us.world.teller.seed, EarlyWitness())]
+    elif case == "early end":
+        us.answer(range(12), "yes")
+        us.report()
+        assert us.find_closing_time(us.valley.id, us.question) == 0
+        return
+    else:
+        us.world.clock = us.ballot.body.deadline + (MINUTE if case == "late close" else -50_000)
+    if case == "restart":
+        us.start_teller()
+    assert record_lead((), None) == "no"
+    assert record_lead(range(7, 9), "yes") == ("no" if case == "second question" else "yes")
+
+
+def test_the_closing_time_is_that_of_the_direct_parent_until_its_ballot_has_closed():
+    us = Cedar(6)
+    further_up = bytes(32)
+    assert us.find_closing_time(us.council.id, us.question) == us.find_closing_time(us.valley.id, further_up) == 0
+    end = us.ballot.body.deadline - 36 * HOUR
+    body = {"title": 0, "epoch": us.top.council.head.digest, "question": PLAIN, "deadline": end}
+    effect = {"kind": "instruct", "parent": bytes([1]) * 32, "ballot": further_up, "split": [[1, 1, "yes"]]}
+    us.top.say(us.top.founder, "ballot.open", {**body, "effect": effect}, texts=("?",))
+    assert us.find_closing_time(us.valley.id, further_up) == end
+    us.count()
+    assert us.find_closing_time(us.valley.id, us.question) is None
 
 
 def test_a_motion_that_was_made_old_does_not_take_the_answers_with_it():

@@ -2,8 +2,10 @@
 
 import pytest
 
+from tests.attacks.councils import leave
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, Street, build_setup_charter
 from tests.support.councils.small_councils import Person
+from tests.vectors.council_histories import decide
 
 
 def vote_on_two_applicants(street, gap):
@@ -37,3 +39,33 @@ def test_an_admission_waits_no_longer_than_a_minute():
     epochs, now = street.tellers[0]._epochs, street.world.clock
     assert epochs.deed(now) is None
     assert epochs.deed(now + 60_000) is not None
+
+
+@pytest.mark.parametrize("case", ["counted", "never counted", "departure"])
+def test_with_four_tellers_an_admission_waits_for_the_result_of_a_closed_vote(case):
+    street = Street(build_setup_charter(), 9)
+    street.choose_four_tellers()
+    world = street.world
+    ada = street.people[0]
+    ballot = street.open(ada, PLAIN, effect={"kind": "office", "office": "cook", "members": [street.id(ada)]})
+    street.vote(ballot, street.people[:5], "yes")
+    request = world.request(world.invite(ada), Person("Ida"))
+    end = street.council.box.ballots[ballot].body.deadline
+    street.wait(end - world.clock - 1_000)
+    world.clock = end
+    decide(world, street.people, {"kind": "admit", "request": request}, (request,))
+
+    def is_proposed(now):
+        return any(teller._epochs.deed(now) is not None for teller in street.tellers)
+
+    assert not is_proposed(world.clock)
+    if case == "counted":
+        street.wait(HOUR)
+        assert street.holders("cook") == [street.id(ada)]
+        assert request in street.council.head.members
+    elif case == "never counted":
+        assert not is_proposed(end + DAY - 1)
+        assert is_proposed(end + DAY)
+    else:
+        leave(world, street.people[-1])
+        assert is_proposed(world.clock)
