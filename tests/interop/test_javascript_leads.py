@@ -50,12 +50,20 @@ def test_both_libraries_spell_a_choice_alike(tmp_path):
         ("equal-shares-cost/1", budget, [[1, 1]]),
         ("schulze-margins/1", [[2, 0], [1]], [[0, 2], [1]]),
         ("majority-simple/1", "yes", "yes"),
+        ("score/1", [5, None, 0], [5, 0, 0]),
+        ("majority-judgement/1", [None, None, 2], [0, 0, 2]),
+        ("irv/1", [[2], [0]], [[2], [0], [1]]),
+        ("stv-scottish/1", [[2]], [[2]]),
+        ("schulze-winning/1", [[2], [0]], [[2], [0]]),
     ]
     program = """
     import { normalizeChoice } from "./folkmoot/choices.js";
-    console.log(JSON.stringify(JSON.parse(process.argv[1]).map(([rule, choice]) => normalizeChoice({ rule }, choice))));
+    const options = ["A", "B", "C"];
+    console.log(JSON.stringify(JSON.parse(process.argv[1]).map(([rule, choice]) => normalizeChoice({ rule, options }, choice))));
     """
     done = run_program("node", "--input-type=module", "-e", program, json.dumps(cases), folder=tmp_path, home=tmp_path)
     expected = [spelling for _, _, spelling in cases]
     assert json.loads(done.stdout) == expected, done.stderr
-    assert [normalize_choice(BallotQuestion(rule), choice) for rule, choice, _ in cases] == expected
+    assert [
+        normalize_choice(BallotQuestion(rule, options=["A", "B", "C"]), choice) for rule, choice, _ in cases
+    ] == expected

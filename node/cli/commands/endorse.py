@@ -157,7 +157,7 @@ def answer(caller: CommandContext, /, text: str, answer: str, **params: Any) -> 
 
     If another member has already made the same proposal, the command records that you agree. Once enough members
     have agreed, the answer is sent to the federation automatically. To let all members vote on the answer instead,
-    add --in or --deadline.
+    add --in or --deadline. There is no such vote on the delegates' answer to a vote above.
 
     If your council's quorum is below half, add --vote to answer as the pages do. Your yes or no then also counts in the
     council's vote on saying yes. If there is none and enough time is left, you start one, which ends 36 hours before

@@ -82,10 +82,10 @@ async def use_api(region, who, act):
             nursery.cancel_scope.cancel()
 
 
-def run_moot(*words):
+def run_moot(*words, code=0):
     with pytest.raises(SystemExit) as end:
         cli.main(["--as", "me", *words])
-    assert end.value.code == 0
+    assert end.value.code == code
 
 
 def list_own_answers(region, who, ballot):
@@ -221,7 +221,7 @@ async def test_a_yes_to_the_delegates_answer_replaces_the_members_own(region, wa
 
 
 @pytest.mark.parametrize("way", ["assent", "library", "vote", pytest.param("javascript", marks=NEEDS_NODE)])
-async def test_every_other_approval_of_the_delegates_answer_replaces_the_members_own(region, way):
+async def test_every_other_approval_of_the_delegates_answer_replaces_the_members_own(region, way, capsys):
     vote, asking = await propose_no(region)
     member, neighbour = region.mill.people[1:3]
     sign_motion(region.mill, [member], build_instruction(region.north, vote, "yes"))
@@ -243,9 +243,10 @@ async def test_every_other_approval_of_the_delegates_answer_replaces_the_members
         elif way == "library":
             program.assent(motion)
         else:
-            run_moot("endorse", format_operation_id(asking), "yes", "--in", "1d", "-c", region.mill.id)
-            (ballot,) = program.get("/ballots")
-            program.vote(ballot["ballot"], "yes")
+            run_moot("endorse", format_operation_id(asking), "yes", "--in", "1d", "-c", region.mill.id, code=1)
+            assert "is not approved by a vote" in " ".join(capsys.readouterr().err.split())
+            run_moot("endorse", format_operation_id(asking), "yes", "--vote", "-c", region.mill.id)
+            assert program.get("/ballots") == []
 
     await use_api(region, member, act)
     assert list_own_answers(region, member, vote) == ["no"]

@@ -13,6 +13,7 @@ from tests.support.federations.brought_traces import bring_traces_down
 from tests.support.federations.lead_laptops import BUDGET, ask, open_laptop, open_own_ballot
 from tests.support.federations.leads import Cedar
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE
+from tests.support.replication.log_writing import enrol_device
 
 pytestmark = pytest.mark.slow
 
@@ -98,6 +99,8 @@ def test_waiting_for_a_lead_that_never_arrived_fails(tmp_path):
 def test_a_member_reads_how_the_answers_stand_and_changes_hers(tmp_path):
     cedar = ask()
     cedar.answer(range(4), "yes")
+    enrol_device(cedar.world, cedar.people[5], 1)
+    cedar.world.epoch()
     with open_laptop(tmp_path, cedar, 5) as laptop:
         here = ("-c", laptop.council)
         for choice, counts in (("no", {"Yes": 4, "No": 1}), ("yes", {"Yes": 5})):
@@ -107,6 +110,21 @@ def test_a_member_reads_how_the_answers_stand_and_changes_hers(tmp_path):
             assert laptop.count_answers() == counts
         assert "5, leading" in laptop.read("motion", "list", *here)
         assert "is leading, with 5" in laptop.read("show", "ferry", *here)
+
+        def list_signed():
+            return {one["assent"] for motion in laptop.program.get("/motions") for one in motion["assents"]}
+
+        for repeat in (
+            lambda: laptop.home.sign("mandate", "instruct", "Buy a ferry?", "yes", *here),
+            lambda: laptop.program.instruct(laptop.question, "yes"),
+        ):
+            before = list_signed()
+            repeat()
+            assert list_signed() - before
+        laptop.home.sign("assent", "Buy a ferry?", "--withdraw")
+        assert laptop.count_answers() == {"Yes": 4}
+        again = laptop.home.moot("assent", "Buy a ferry?", "--withdraw", *here, passphrase=PASSPHRASE)
+        assert (again.code, "already withdrawn your answer" in again.err) == (1, True)
 
 
 def test_the_wait_lasts_only_while_an_answer_has_to_be_recorded(tmp_path):

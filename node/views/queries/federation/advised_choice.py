@@ -8,6 +8,7 @@ from typing import Any, Final, Literal, NamedTuple, cast
 
 from msgspec.structs import replace
 
+from node.formats.parsing import choice as spelling
 from node.formats.parsing.ballot_question import get_rule, has_unnamed_last
 from node.formats.parsing.elections import is_election, read_ticks
 from node.views.schemas.answer_totals import Measure
@@ -76,21 +77,9 @@ def normalize_choice(question: BallotQuestion, choice: Any) -> Choice | None:
         return None
     if is_election(question) and choice and read_ticks(choice, size) is None:
         return None
-    shape = _get_shape(question)
-    match shape:
-        case "answer" | "ticks":
-            return cast("Choice", choice)
-        case "grades":
-            grades: _Grades = [grade or 0 for grade in choice]
-            return grades
-        case "ranking":
-            ranking: _Ranking = [sorted(tier) for tier in choice]
-            return ranking
-        case "projects":
-            ticked: _Points = sorted([option, 1] for option, points in choice if points)
-            return ticked
-        case "points":
-            return _scale_points([dict(choice).get(option, 0) for option in range(size)])
+    if _get_shape(question) == "points":
+        return _scale_points([dict(choice).get(option, 0) for option in range(size)])
+    return cast("Choice", spelling.normalize_choice(question, choice))
 
 
 def compute_advice(question: BallotQuestion, choices: Sequence[Choice], seed: bytes) -> Advice:

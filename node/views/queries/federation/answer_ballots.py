@@ -15,8 +15,10 @@ from node.views.queries.ballots.revoked_devices import list_revoked_devices
 from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer
 from node.views.queries.ballots.votes import map_own_votes
 from node.views.queries.federation.endorsement_subjects import find_idle_endorsement_reason
+from node.views.queries.federation.implied_answers import is_approval_of_answer
 from node.views.queries.federation.instructions import ProposedInstruction, own_instruction
 from protocol.council.council import Council
+from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership
 from protocol.tellers.ballot_close import choose_casts
@@ -48,6 +50,7 @@ def needs_answer_ballot(service: CouncilSource, council: Council, above: Ballot,
         and all(one.body.deadline > end for one in running)
         and own_instruction(council, above.council, above.id) is None
         and not does_lead_count(service, council, above)
+        and not is_approval_of_answer(service, council, Instruct(above.council, above.id))
     )
 
 

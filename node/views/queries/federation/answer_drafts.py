@@ -15,6 +15,7 @@ from node.views.queries.federation.answer_ballots import (
 )
 from node.views.queries.federation.answer_windows import find_answer_window
 from node.views.queries.federation.councils_above import list_questions
+from node.views.queries.motions.other_devices import has_several_devices
 from node.views.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked, BallotAsked
 from protocol.codec import encode
 from protocol.council.council import Council
@@ -42,5 +43,7 @@ def plan_answer_votes(local: NodeContext, council: Council, question: bytes, ask
         with suppress(Refused):  # A member who cannot open a ballot still agrees to the answer.
             opening = build_ballot_draft(local, council, request)
     due = [one for one in running if me in one.roll and map_choices(council, one).get(me, "abstain") != asked.answer]
+    if has_several_devices(council, me):  # She may have voted otherwise on another one.
+        due += [one for one in running if one not in due and me in map_choices(council, one)]
     due += [one for one in running if one not in due and me in map_crossed_voters(service, council, [one])]
     return AnswerVotes(opening, [format_operation_id(one.id) for one in due])

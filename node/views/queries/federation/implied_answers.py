@@ -38,6 +38,20 @@ def find_implied_answer(service: CouncilSource, endorsement: Ballot) -> Instruct
     return Instruct(parent.id, effect.ballot, effect.split, effect.allowed)
 
 
+def is_approval_of_answer(service: CouncilSource, home: Council, signed: object) -> bool:
+    """Return whether `signed` is a commune's reply to the delegates' proposed answer to a vote above.
+
+    No ballot is opened on that: a hidden or offline vote would leave a member's earlier answer to overrule it.
+    """
+    if not isinstance(signed, Instruct) or home.head.seats:
+        return False
+    parent = service.councils.get(signed.parent)
+    if parent is None or (ballot := parent.box.ballots.get(signed.ballot)) is None:
+        return False
+    asked = find_asked_effect(service, parent, ballot)
+    return asked is not None and isinstance(asked.sheet.effect, Instruct)
+
+
 def find_answer_with(service: CouncilSource, signed: object) -> Instruct | None:
     """Return the answer that goes with supporting the effect `signed`. None unless that is a yes to an endorsement."""
     if not isinstance(signed, Instruct) or signed.split != [(1, 1, "yes")]:

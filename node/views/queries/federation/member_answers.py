@@ -58,18 +58,25 @@ def map_answers_to(
         envelope = service.find_envelope(council.id, id)
         return envelope is not None and envelope.operation.author in member.devices
 
-    standing: dict[bytes, dict[bytes, bytes]] = {}
+    given: dict[bytes, dict[bytes, bytes]] = {}
+    withdrawn = set[bytes]()
     for motion in (id for one in {*former_parents, *council.head.parents} for id in groups.get((one, question), ())):
         for assent in council.fold.list_assents(motion):
             member = members.get(who) if (who := council.membership_of(assent)) else None
             if member is None or not (member.has_vote and is_in_time(assent) and has_device(member, assent)):
                 continue
             withdrawals = (id for id in council.fold.withdrawals.get(assent, ()) if council.membership_of(id) == who)
-            if not any(is_in_time(id) for id in withdrawals):
-                standing.setdefault(member.membership, {})[assent] = motion
+            given.setdefault(member.membership, {})[assent] = motion
+            if any(is_in_time(id) for id in withdrawals):
+                withdrawn.add(assent)
     answers = {}
-    for voter, motions in standing.items():
-        effect = get_effect(council, motions[max(list_last_answers(council, motions), key=council.time_of)])
+    # Where a new answer ends the earlier ones, its withdrawal does not bring them back.
+    do_answers_replace = council.charter.behaviour.answers_lead and not council.head.seats
+    for voter, motions in given.items():
+        last = list_last_answers(council, motions.keys() if do_answers_replace else motions.keys() - withdrawn)
+        if not (standing := [id for id in last if id not in withdrawn]):
+            continue
+        effect = get_effect(council, motions[max(standing, key=council.time_of)])
         if isinstance(effect, Instruct) and [part == whole for part, whole, _ in effect.split] == [True]:
             answers[voter] = effect.split[0][2]
     return answers

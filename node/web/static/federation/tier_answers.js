@@ -2,7 +2,7 @@
 // names ballots and answers. The phone reads from their signed records which vote stands for the member's answer.
 import { castOrThrow, hasOnly, MARGIN_MS } from "./answer_votes.js";
 import { tell } from "./parent_council.js";
-import { choiceOf } from "../voting/ballot_choice.js";
+import { answerOf } from "../voting/ballot_choice.js";
 import { ready } from "../voting/cast_vote.js";
 import { findForeign } from "../copy/foreign_records.js";
 import { hex, parseOperation, unhex } from "../base/ids.js";
@@ -39,7 +39,7 @@ function readPassedVote(record, question, choice) {
 
 // A member signs one instruction, which names the vote itself. A delegate votes in the tellers' ballots, and opens none.
 async function answerPassed(context, { ballot, isDelegate, passed }, formData, form) {
-  const { path, council, device } = context, choice = choiceOf(form), votes = new Map();
+  const { path, council, device } = context, choice = answerOf(form), votes = new Map();
   for (const id of passed.split(" ")) votes.set(id, readPassedVote(await (isDelegate ? findRecord : findForeign)(council, parseOperation(id)), ballot, choice));
   insistMatches([...votes.values()].includes("yes"));
   if (!isDelegate) return tell(context, { ballot, shape: "answer" }, formData, form);
@@ -53,7 +53,7 @@ async function answerPassed(context, { ballot, isDelegate, passed }, formData, f
 // passed: the ids of the tellers' ballots, if they pass the vote down.
 export async function answerThroughTier(context, { ballot, isDelegate, insist, passed }, formData, form) {
   if (passed) return answerPassed(context, { ballot, isDelegate, passed }, formData, form);
-  const { path, council, device, say } = context, choice = insist ? JSON.parse(insist) : choiceOf(form);
+  const { path, council, device, say } = context, choice = insist ? JSON.parse(insist) : answerOf(form);
   const instruct = (id, value) => tell(context, { ballot: id }, formData, form, { value });
   const above = await findForeign(council, parseOperation(ballot));
   insistMatches(above?.kind === "ballot.open" && !above.body.endorses);

@@ -7,7 +7,11 @@ from node.engine.councils.passed_questions import TIER_TITLE
 from node.formats.parsing.choice import normalize_choice, read_choice
 from node.views.queries.federation.answer_totals import get_answer_totals
 from node.views.queries.federation.implied_answers import find_answer_in_vote
-from protocol.ids import format_operation_id
+from node.views.queries.federation.member_answers import map_member_answers
+from node.views.queries.motions.motion_drafts import build_motion_plan
+from protocol.council.operations.seats import Instruct
+from protocol.ids import format_operation_id, parse_operation_id
+from tests.attacks.councils import membership
 from tests.life.busy.phones import sign_motion
 from tests.life.predictions.terminal import read_commands
 from tests.life.tiers.passed_votes import pass_down
@@ -54,6 +58,43 @@ async def test_a_member_whose_phones_disagree_is_told_that_neither_answer_helps(
         assert "“Yes” is leading, with 3 of the 3" in await pages.read(2)
 
 
+@pytest.mark.parametrize("is_recorded", [False, True])
+async def test_a_repeated_answer_crosses_one_from_a_device_that_was_cut_off(tmp_path, is_recorded):
+    cedar = Cedar(6)
+    world = cedar.world
+    member = cedar.people[2]
+    me = membership(world, member)
+
+    def plan(choice):
+        effect = Instruct(cedar.valley.id, cedar.question, [(1, 1, choice)])
+        return build_motion_plan(cedar.council, effect, me)
+
+    cedar.answer(range(2), "yes")
+    (first,) = cedar.answer([2], "no")
+    assert (plan("no").assent, plan("yes").back) == ([], [format_operation_id(first)])
+    enrol_device(world, member, 1)
+    world.epoch()
+    deps = cedar.council.draft(()).deps
+    changed = plan("yes")
+    assert (plan("no").assent, changed.back) == ([format_operation_id(first)], [])
+    world.assent(member, first)
+    if is_recorded:
+        cedar.answer([3], "abstain")
+    motion = parse_operation_id(changed.assent[0])
+    world.assent(member, motion, deps=tuple(sorted({*deps, motion})), device=1)
+    world.epoch()
+    async with open_cedar(tmp_path, cedar) as pages:
+        page = await pages.read(2)
+        assert "No answer is leading yet" in page
+        assert "Until you answer again, none of these helps an answer to lead: No, Yes." in page
+        last = world.assent(member, parse_operation_id(plan("yes").assent[0]))
+        world.epoch()
+        assert "“Yes” is leading, with 3 of the 3" in await pages.read(2)
+        cedar.withdraw(2, last)
+        home, ballot = await pages.sync()
+        assert me not in map_member_answers(pages.service, home, ballot, world.clock)
+
+
 async def test_the_sentence_follows_a_recall_and_promises_no_time_in_the_last_minutes(tmp_path):
     cedar = Cedar(6)
     cedar.home.decide({"kind": "recall", "parent": cedar.valley.id, "person": cedar.people[-1].key})
@@ -68,6 +109,8 @@ async def test_the_sentence_follows_a_recall_and_promises_no_time_in_the_last_mi
     ("question", "signed", "others"),
     [
         ({"rule": "approval/1", "options": THREE}, [0, 2], ["Roof, Battery", ["Roof", "Battery"]]),
+        ({"rule": "score/1", "options": THREE, "settings": {"best": 5}}, [0, 5, 0], ["Van=5", {"Van": 5, "Roof": 0}]),
+        ({"rule": "irv/1", "options": THREE}, [[1], [2], [0]], ["Van > Roof", ["Van", "Roof"]]),
         ({"rule": "equal-shares-cost/1", **BUDGET}, [[1, 1]], ["Van=2", "Roof=0, Van"]),
         ({"rule": "equal-shares-points/1", **BUDGET}, [[1, 2]], ["Van=2, Battery=0", {"Roof": 0, "Van": 2}]),
         (
@@ -87,7 +130,8 @@ async def test_a_typed_list_leads_together_with_the_same_list_from_a_form(tmp_pa
         page = await pages.read(0)
     assert f"is leading, with {len(others) + 1} of the {len(others) + 1}" in page
     assert "advice" not in page
-    assert cedar.count() == signed
+    assert cedar.count(read_choice(asked, others[0])) == signed
+    assert cedar.ballot.obedience()[cedar.valley.seats[0]].verdict == "as told"
 
 
 @pytest.mark.parametrize(
