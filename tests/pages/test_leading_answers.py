@@ -16,18 +16,26 @@ from tests.support.councils.real_charters import DAY
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
+TREES = ["Oak", "Ash", "Elm"]
 # The teller leaves a minute between epochs that only record leads.
 YES_LEADS = re.compile("“Yes” (is leading|will lead), with 3 of the 3 who take a side")
 
 
 async def found_region(folder):
-    """Return Mill, where two of seven have said yes to a vote in North, that vote, and Mill's ballot on a yes."""
+    """Return Mill, where two of seven have said yes to a vote in North, that vote, and Mill's ballot on a yes.
+
+    The ids of a rating and of a ranking follow, in which the same two have answered.
+    """
     async with open_region(folder, sizes=(7, 3, 3, 3), days=(36_500,) * 4) as region:
         region.top.world.clock = time.time_ns() // 1_000_000 - 60_000
         await region.sync()
         mill = region.communes[0]
         vote = open_vote(mill.above, 7)
+        rating = open_vote(mill.above, 7, {"rule": "score/1", "options": TREES, "settings": {"best": 5}}, "Rate")
+        ranking = open_vote(mill.above, 7, {"rule": "irv/1", "options": TREES}, "Rank")
         await region.sync()
+        for question, choice in ((rating, [5, 0, 0]), (ranking, [[0], [1], [2]])):
+            sign_motion(mill, mill.people[1:3], build_instruction(mill.above, question, choice))
         yes = build_instruction(mill.above, vote, "yes")
         sign_motion(mill, mill.people[1:3], yes)
         body = {
@@ -37,11 +45,11 @@ async def found_region(folder):
             "effect": yes,
         }
         own = open_planned_ballot(mill, mill.people[1], body, {"needs": [], "texts": ["Shall we say yes?"]})
-        return mill, format_operation_id(vote), format_operation_id(own)
+        return mill, *map(format_operation_id, (vote, own, rating, ranking))
 
 
 def test_an_answer_takes_the_lead_and_can_be_changed(browser, tmp_path, real_time_moot):
-    mill, vote, own = trio.run(found_region, tmp_path)
+    mill, vote, own, rating, ranking = trio.run(found_region, tmp_path)
     with run_hall(tmp_path, real_time_moot, browser, mill.world, mill.above.world) as hall:
         hall.phones.copies = 0
         phone = hall.of(mill.people[3])
@@ -67,3 +75,14 @@ def test_an_answer_takes_the_lead_and_can_be_changed(browser, tmp_path, real_tim
             phone.locator(".send .do").click()
         phone.goto(f"{address}/question/{vote}")
         expect(standing).to_contain_text(YES_LEADS)
+
+        phone.goto(f"{address}/question/{rating}")
+        phone.locator("fieldset.mark", has_text="Oak").locator("label", has_text="5").click()
+        press_button(phone, "Send")
+        expect(standing).to_contain_text("with 3 of the 3 who take a side")
+
+        phone.goto(f"{address}/question/{ranking}")
+        for tree in TREES[:2]:
+            phone.locator(".rest > li", has_text=tree).locator("button").click()
+        press_button(phone, "Send")
+        expect(standing).to_contain_text("with 3 of the 3 who take a side")

@@ -6,10 +6,10 @@ from node.cli.actions.signing import Signer, check_can_sign, connect_to_node, un
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import one_line, short_id
 from node.cli.terminal.full_names import check_named_in_full
-from node.cli.terminal.selection import LATEST_WORDS, pick_single
+from node.cli.terminal.selection import pick_single
 from node.client.motions import fetch_assent_steps
 from node.errors import Refused
-from node.support.name_matching import normalized_name
+from node.support.name_matching import LATEST_WORDS, normalized_name
 from node.views.schemas import AgreeingAnswer, MotionAnswer
 from protocol.ids import parse_operation_id
 
