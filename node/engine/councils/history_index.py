@@ -62,6 +62,18 @@ def list_entries(council: Council, kind: str) -> Sequence[tuple[int, EpochEntry]
     return _group_entries(council).get(kind, ())
 
 
+def _add_adoptions(entries: dict[bytes, EpochEntry], _: Council, link: BranchEpoch) -> None:
+    entries |= {entry["version"]: entry for entry in link.effects if entry["kind"] == "adopt"}
+
+
+_index_adoptions = fold_epochs(dict[bytes, EpochEntry], _add_adoptions)
+
+
+def find_adoption(council: Council, version: bytes) -> EpochEntry | None:
+    """Return the latest entry that adopted a version, or None if none has."""
+    return _index_adoptions(council).get(version)
+
+
 def _add_instructions(
     latest: dict[tuple[bytes, bytes], tuple[int, InstructEntry]], _: Council, link: BranchEpoch
 ) -> None:

@@ -41,8 +41,13 @@ CONSENT_INVALID: Final = gettext_noop("someone is proposed without a valid offer
 """The reason for which members are not asked to agree to a mandate with a false signature."""
 DELEGATE_SKIPPED: Final = gettext_noop("the first person proposed cannot serve for the whole term")
 """The reason for which members are not asked to agree to a mandate that would go to a substitute."""
+MOVER_RECALLED: Final = gettext_noop("the person who first agreed is no longer a delegate")
+ASSENTS_ENDED: Final = gettext_noop("the agreements to it no longer count")
+"""The reasons for which a motion is no longer open, although no epoch has recorded its end."""
 
 REASONS: Final = {
+    MOVER_RECALLED: MOVER_RECALLED,
+    ASSENTS_ENDED: ASSENTS_ENDED,
     ASKED_TWICE: ASKED_TWICE,
     TERM_POSTDATED: TERM_POSTDATED,
     CONSENT_INVALID: CONSENT_INVALID,

@@ -4,6 +4,7 @@ from typing import Final
 
 from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages.failure_reasons import describe_failure
+from node.views.schemas.news import TextOutcome
 from node.views.schemas.outcomes import Setback, SetbackKind
 
 STAGE_TEXTS: Final = {
@@ -32,7 +33,7 @@ _SETBACK_TEXTS: Final[dict[SetbackKind, str]] = {
     "cancelled": gettext_noop("The vote on this was cancelled."),
     "no effect": gettext_noop("The vote on this had no effect: %(why)s."),
     "expired": gettext_noop("Too few people agreed in time."),
-    "recalled": gettext_noop("The person who first agreed is no longer a delegate, so the agreements have ended."),
+    "recalled": gettext_noop("The earlier agreements no longer count: %(why)s."),
     "dropped": gettext_noop("The earlier agreements no longer count."),
     "obsolete": gettext_noop("This did not go ahead: %(why)s."),
     "withdrawn": gettext_noop("This was withdrawn."),
@@ -45,6 +46,20 @@ def label_stage(stage: str, setback: Setback | None, language: Language) -> str:
     """Say in a few words where a federation's question stands, such as `With the communes`."""
     ending = None if setback is None else _ENDING_TEXTS.get(setback.kind)
     return language.gettext(ending or STAGE_TEXTS[stage])
+
+
+def label_text_outcome(outcome: TextOutcome, language: Language) -> str:
+    """Return `label_stage` for a text above, as it concerns the reader's council."""
+    if outcome.sent_back:
+        return language.gettext("Sent back by the reviewer")
+    if outcome.state == "holds" and outcome.ending:
+        return language.gettext("Ended")
+    if outcome.state == "holds" and (outcome.has_left or outcome.taken_back is not None):
+        return language.gettext("In force, but not for us")
+    # Most of a charter that has been changed since still applies.
+    if outcome.state == "holds" or (outcome.state == "replaced" and not outcome.is_text):
+        return label_stage("in force", None, language)
+    return label_stage("agreed" if outcome.state == "soon" else outcome.state, None, language)
 
 
 def describe_setback(setback: Setback, language: Language) -> str:

@@ -33,7 +33,7 @@ class Setback(Answer, frozen=True):
     ballot: str | None = None
     """The id of the vote; null for a motion or a text."""
     why: str | None = None
-    """For `no effect` and `obsolete`, the reason, if one is known; otherwise null."""
+    """For a motion, or a vote without effect, the reason in words, if one is known; otherwise null."""
 
     @property
     def is_rejection(self) -> bool:

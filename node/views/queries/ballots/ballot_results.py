@@ -365,7 +365,11 @@ def is_adopted(ballot: Ballot) -> bool:
 def find_result_lapse(council: Council, ballot: Ballot) -> str | None:
     """Return `ResultLine.lapsed`, without the cost of a whole line. None until there is a result."""
     certified = find_certificate(ballot)
-    return certified and _find_lapse_reason(council, ballot, certified, find_epoch_effect(council, ballot))
+    return (
+        None
+        if certified is None
+        else _find_lapse_reason(council, ballot, certified, find_epoch_effect(council, ballot))
+    )
 
 
 def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> ResultLine | None:

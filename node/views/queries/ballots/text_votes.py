@@ -11,7 +11,7 @@ from node.formats.i18n.languages import gettext_noop
 from node.formats.texts.places import shorten
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.people import PeopleNames
-from node.views.queries.ballots.ballot_results import find_counted_votes, has_lapsed, is_voted_down
+from node.views.queries.ballots.ballot_results import find_counted_votes
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballot_texts import list_ballot_versions
 from node.views.queries.ballots.handovers import find_deciding_committee
@@ -20,6 +20,7 @@ from node.views.queries.discussion.alternatives import is_same_wording
 from node.views.queries.discussion.hidden_comments import is_hidden
 from node.views.queries.discussion.proposal_status import trace_version
 from node.views.queries.discussion.text_changes import list_assents, locate_version
+from node.views.queries.outcomes.setbacks import find_text_setback
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
@@ -91,9 +92,8 @@ def find_overruling_warning(service: CouncilSource, council: Council, id: bytes)
     """Return an untranslated warning if agreeing to the version `id` goes past a vote, a result or a committee."""
     if list_open_votes(service, council, id):
         return _VOTING
-    ballots = _list_ballots(council, _list_voted_copies(service, council, id))
-    is_rejected = any(one.adopts and is_voted_down(one) and not has_lapsed(council, one) for one in ballots)
-    if is_rejected:
+    setback = find_text_setback(service, council, _list_voted_copies(service, council, id), ())
+    if setback is not None and setback.is_rejection:
         return _VOTED_DOWN
     proposal, _ = locate_version(council, id)
     return _HANDED_OVER if find_deciding_committee(service, council, proposal) else None

@@ -9,6 +9,7 @@ from typing import Literal, NamedTuple
 
 from msgspec.structs import replace
 
+from node.engine.councils.history_index import find_adoption
 from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.formats.parsing.matters import select_matter
@@ -351,7 +352,7 @@ def _read_copy(service: CouncilSource, parent: Council, copy: Proposal, destinat
         done = [id for id in versions if parent.anchors.about(destination, id)]
         passed = done[-1] if done else None
         version = passed or base
-    is_intact = withdrawn_at is None and (version == base == copy.id or _was_adopted(parent, copy.id))
+    is_intact = withdrawn_at is None and (version == base == copy.id or find_adoption(parent, copy.id) is not None)
     return _Copy(copy.id, version, passed, is_intact, copy.id in done, withdrawn_at)
 
 
@@ -380,19 +381,12 @@ def _list_copies(service: CouncilSource, home: Council, parent: Council, wording
     return sorted(same, key=lambda one: one.id)
 
 
-def _was_adopted(parent: Council, version: bytes) -> bool:
-    if (adopted := parent.head.adopted.get(parent.talk.proposal_of[version])) is None:
-        return False
-    entries = (entry for _, entry in parent.settled.values() if entry["kind"] == "adopt")
-    return adopted.version == version or any(entry["version"] == version for entry in entries)
-
-
 def _is_moved(service: CouncilSource, parent: Council, version: bytes) -> bool:
     """Return whether a version was adopted, was put to a vote that has not failed, or has a delegate's agreement."""
     ballots = (parent.box.ballots[id] for id in parent.box.adopting.get(version, ()))
     motions = parent.pending().motions.values()
     return (
-        _was_adopted(parent, version)
+        find_adoption(parent, version) is not None
         or any(find_standing(service, parent, one).phase not in ("waiting", "failed") for one in ballots)
         or any(
             isinstance(one.effect, Adopt) and one.effect.version == version and parent.count(one).yes for one in motions

@@ -74,11 +74,12 @@ def _find_text_end_reason(council: Council, language: Language, epoch: int, effe
     match effect["kind"]:
         case "adopt":
             adoption = head.adopted[effect["proposal"]]
-            if adoption.version != effect["version"]:
+            # A text stays in force while its successor waits for the member councils.
+            if adoption.version != effect["version"] and not head.is_version_in_force(effect["version"]):
                 return language.gettext("another text has replaced it")
             if has_failed_endorsement(council, effect):
                 return language.gettext("too few of our communes agreed")
-            return language.gettext("its text was deleted") if _is_text_erased(council, adoption.version) else None
+            return language.gettext("its text was deleted") if _is_text_erased(council, effect["version"]) else None
         case "charter":
             revision = find_revision(council, epoch, effect)
             return (

@@ -1,4 +1,4 @@
-"""Give a federation's decision one row: once the communes have answered, their answer replaces the delegates' step."""
+"""Complete the row of a text that came into force, since it takes the place of the delegates' step."""
 
 from msgspec.structs import replace
 

@@ -28,6 +28,7 @@ from node.views.queries.motions.group_seats import list_seat_warnings
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from node.views.queries.motions.overtaken_rules import find_overtaken_change
 from node.views.queries.motions.twins import group_twins
+from node.views.queries.outcomes.setbacks import find_motion_setback
 from node.views.schemas import Assent, MotionAnswer, Twin
 from protocol.council.council import Council
 from protocol.council.epoch.motions import can_decide_while_forming, get_matter
@@ -98,7 +99,8 @@ def build_motion_answer(
         total = len(recorded)
         needed = len(recorded)
         met = bool(recorded)
-    lapsed = settled is not None and settled[1]["kind"] == "lapse"
+    setback = find_motion_setback(council, fact)
+    lapsed = setback is not None
     obsolete_reason = None
     if settled is None and pending is not None:
         obsolete_reason = find_superseded_reason(council, pending, service.clock()) or _find_late_instruction_reason(
@@ -151,7 +153,7 @@ def build_motion_answer(
         forming=settled is None and _describe_delay(council, effect) is not None,
         state=state,
         epoch=None if settled is None else settled[0],
-        why=settled[1]["why"] if settled is not None and settled[1]["kind"] == "lapse" else obsolete_reason,
+        why=obsolete_reason if setback is None else setback.why,
         idle=is_idle,
         needs_councils=settled is None and needs_endorsement(council, effect),
         assents=[_build_assent(service, council, names, twin, id, id in counted) for id, twin in assents.items()],

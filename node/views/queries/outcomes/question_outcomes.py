@@ -7,7 +7,7 @@ has the words.
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from node.engine.councils.history_index import fold_epochs, get_version, list_endorsements_about
+from node.engine.councils.history_index import find_adoption, get_version, list_endorsements_about
 from node.engine.councils.relayed_words import is_relay
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.endorsement_ballots import find_endorsement_ballot
@@ -28,7 +28,6 @@ from node.views.queries.outcomes.setbacks import find_motion_setback, find_vote_
 from node.views.schemas.outcomes import Setback
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal
-from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.epoch_entry import EpochEntry
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Instruct
@@ -92,7 +91,7 @@ class QuestionOutcomes:
         council = self._council
         statuses = self.statuses
         votes = [council.box.ballots[one] for one in council.box.adopting.get(id, ())]
-        if (entry := _index_adoptions(council).get(id)) is not None:
+        if (entry := find_adoption(council, id)) is not None:
             return self._follow_entry(entry, next((one for one in votes if entry["reason"] in one.certificates), None))
         for vote in votes:
             if (outcome := self._follow_vote(vote)).stage == "voting":
@@ -195,11 +194,3 @@ class QuestionOutcomes:
         ]
         counted = [one for one in asked if one.certified and not has_lapsed(council, one)]
         return next(reversed(counted or asked), None)
-
-
-def _add_adoptions(entries: dict[bytes, EpochEntry], _: Council, link: BranchEpoch) -> None:
-    entries |= {entry["version"]: entry for entry in link.effects if entry["kind"] == "adopt"}
-
-
-_index_adoptions = fold_epochs(dict[bytes, EpochEntry], _add_adoptions)
-"""A version -> the latest entry that adopted it."""

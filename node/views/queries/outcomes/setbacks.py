@@ -1,8 +1,9 @@
 """Find out why a ballot or a motion did not approve its question."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Iterable, Sequence
 
 from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.failure_reasons import ASSENTS_ENDED, MOVER_RECALLED
 from node.views.queries.ballots.ballot_results import (
     find_epoch_effect,
     find_result_lapse,
@@ -53,16 +54,16 @@ def find_motion_setback(council: Council, motion: GoverningOperation) -> Setback
         entry = settled[1]
         if entry["kind"] != "lapse":
             return None
-        return Setback("expired") if entry["why"] == lapse_reasons.TOO_OLD else Setback("obsolete", why=entry["why"])
+        return Setback("expired" if entry["why"] == lapse_reasons.TOO_OLD else "obsolete", why=entry["why"])
     if motion.id in council.pending().motions:
         return None
     mover = None if motion.membership is None else council.head.members.get(motion.membership)
     is_recalled = mover is not None and mover.seat is not None and motion.author not in mover.devices
-    return Setback("recalled" if is_recalled else "dropped")
+    return Setback("recalled", why=MOVER_RECALLED) if is_recalled else Setback("dropped", why=ASSENTS_ENDED)
 
 
 def find_text_setback(
-    service: CouncilSource, council: Council, versions: Collection[bytes], motions: Sequence[GoverningOperation]
+    service: CouncilSource, council: Council, versions: Iterable[bytes], motions: Sequence[GoverningOperation]
 ) -> Setback | None:
     """Return how the last attempt to adopt one of these equal versions failed, or None if none has.
 

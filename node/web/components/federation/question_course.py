@@ -92,7 +92,7 @@ def _find_successor(visit: Visit, parent: Council, question: FederationQuestion)
         found = find_federation_question(visit.service, parent, None, question.successor)
     else:
         _, found = find_version_above(visit.service, visit.council, question.successor) or (None, None)
-    return found and f"{visit.path}/question/{format_operation_id(get_lasting_id(found))}"
+    return None if found is None else f"{visit.path}/question/{format_operation_id(get_lasting_id(found))}"
 
 
 def _list_delegate_marks(visit: Visit, parent: Council, question: FederationQuestion) -> list[Mark]:

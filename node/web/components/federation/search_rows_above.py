@@ -13,7 +13,7 @@ from node.views.queries.federation.federation_questions import (
     find_question_title,
     list_federation_questions,
 )
-from node.views.queries.federation.helper_ballots import describe_vote_above
+from node.views.queries.federation.helper_ballots import describe_vote_above, find_question_id
 from node.views.queries.federation.outcomes_above import OutcomesAbove
 from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.federation.texts_above import list_texts_above
@@ -27,7 +27,7 @@ from node.web.search_entries import Excerpt, find_excerpt
 from node.web.search_index import MAX_RESULTS
 from node.web.visits import Visit
 from protocol.council.council import Council
-from protocol.ids import format_operation_id, parse_operation_id
+from protocol.ids import format_operation_id
 
 
 def list_rows_above(visit: Visit, terms: Sequence[str]) -> Iterator[SearchRow]:
@@ -62,9 +62,9 @@ def _list_questions(
             is_relayed = question.relays is not None and question.relays.ballot in higher
             if is_relayed or format_operation_id(question.subject or question.id) in listed:
                 continue
-            above = question.vote and describe_vote_above(service, parent, question.vote)
+            above = None if question.vote is None else describe_vote_above(service, parent, question.vote)
             ballot = question.asking or question.vote
-            asked = parse_operation_id(above.ballot) if above else ballot and ballot.id
+            asked = None if ballot is None else find_question_id(service, parent, ballot)
             title = above.title if above else find_question_title(service, parent, question)
             texts = _read_passed(visit, asked) if above and asked else _read_wording(visit, parent, child, question)
             if (excerpt := _match(title, texts, terms)) is None:

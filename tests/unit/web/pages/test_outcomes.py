@@ -44,6 +44,7 @@ async def test_a_text_says_why_its_last_attempt_ended(tmp_path):
         texts[kind] = world.proposal(valley.people[0], kind)
         move_as_delegate(valley, adoption(texts[kind]))
     world.say(valley.people[0], "proposal.withdraw", {"proposal": texts["withdrawn"]}, (texts["withdrawn"],))
+    motion = world.move(birch.people[0], valley.build_charter_change(name="Dale"), device=DELEGATE_DEVICE)
     valley.recall(0)
     valley.bring(0)
     expected = {
@@ -54,6 +55,7 @@ async def test_a_text_says_why_its_last_attempt_ended(tmp_path):
         "recalled": ("delegates", "is no longer a delegate"),
     }
     async with open_hall(tmp_path, birch, valley) as hall:
+        assert "is no longer a delegate" in await hall.page(valley.people[0], valley.path("/m/", motion))
         service = hall.node.service
         outcomes = QuestionOutcomes(service, service.councils[valley.id])
         for kind, (stage, words) in expected.items():
