@@ -100,7 +100,7 @@ def test_member_starts_a_vote(phones: Phones) -> None:
     expect(phone.get_by_text("“A pump” costs more than there is to spend.")).to_be_visible()
     costs = phone.get_by_role("region", name="What each answer costs")
     expect(costs.get_by_role("row")).to_have_text(["A bench300 EUR", "A pump1,250 EUR", "Money to spend1,000 EUR"])
-    phone.get_by_label("What can people answer?").fill("A bench 350 €\nA pump: €1,250.00")
+    phone.get_by_label("What can people answer?").fill("A bench for 3\t350 €\nA pump: €1,250.00")
     expect(costs).to_be_hidden()
     phone.get_by_role("button", name="Ask everyone").click()
     expect(costs).to_contain_text("350 EUR")

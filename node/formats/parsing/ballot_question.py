@@ -101,7 +101,7 @@ def parse_question(
         hint = "" if missing is None else f" Add: --setting {missing[1]}={_EXAMPLE_SETTINGS.get(missing[1], '5')}"
         raise Refused(fault.rule, f"{fault.message[:1].upper()}{fault.message[1:]}{hint}")
     if counting_rule.takes is BudgetElection and (total := find_total_row(names, parsed_settings["costs"])):
-        raise Refused("ballot-costs", f"{total!r} is a total, not a project. Leave it out, or give it another name.")
+        raise Refused("ballot-costs", f"{total!r} looks like a total. Leave it out, or rename it if it is a project.")
     return question
 
 

@@ -10,12 +10,14 @@ from node.support.name_matching import normalized_name
 from node.support.white_space import collapse_spaces
 
 _MAX_COST: Final = 10**12
-_SEPARATORS: Final = re.compile(r"\t|(?<!\d):|:(?!\d)|\s[-\u2013\u2014]\s")
+_SEPARATORS: Final = re.compile(r"(?<!\d):|:(?!\d)|\s[-\u2013\u2014]\s")
 """Separators other than `=` between a name and its cost. The colon in a time such as 18:30 is not one."""
 _MAX_AMOUNT_WORDS: Final = 5
 """The most words that an amount has, including its currency: `CHF 1 250 000 .-`."""
 _ARITHMETIC: Final = re.compile(r"(?:[*×@+/]|\b(?:x|à|each|times|je|mal))$", re.IGNORECASE)
 """The end of a name after which a number is only a part of the cost, as in `Three benches x 150`."""
+_YEAR: Final = re.compile(r"20[2-4]\d")
+"""The end of a line such as `Solar panels 2027`, whose cost may be missing."""
 _TOTAL_WORDS: Final = frozenset(
     map(
         normalized_name,
@@ -31,6 +33,7 @@ _TOTAL_WORDS: Final = frozenset(
             "gesamtsumme",
             "gesamtbetrag",
             "gesamtkosten",
+            "gesamtergebnis",
             "insgesamt",
             "zusammen",
             "somme",
@@ -43,6 +46,9 @@ _TOTAL_WORDS: Final = frozenset(
             "المجموع",
             "مجموع",
             "الإجمالي",
+            "إجمالي",
+            "الاجمالي",
+            "اجمالي",
         ],
     )
 )
@@ -77,7 +83,7 @@ class CostProblem(NamedTuple):
     rule: the reason, one of:
         `none`: there is no amount.
         `begin`: the amount could begin at several places.
-        `several`: the line has several numbers or a calculation, and no `=` says which is the cost.
+        `several`: the line has several numbers, a calculation or only a year, and no `=` says what the cost is.
         `ways`: it can be read as two different amounts.
         `cents`: it is not a whole number.
         `amount`: it is not an amount that can be spent.
@@ -119,14 +125,18 @@ def split_at_equals(line: str) -> tuple[str, str]:
 def split_cost(line: str) -> tuple[str, str] | CostProblem:
     """Split a ballot option such as `A bench = 300` into its name and its unparsed amount: `("A bench", "300")`.
 
-    The cost is all that follows `=`. Without that sign, it has to end the line and be its only number. Returns
-    `CostProblem` otherwise.
+    The cost is all that follows `=`, or the second of two cells from a spreadsheet. Otherwise it has to end the line
+    and be its only number. Returns `CostProblem` if there is no such cost.
     """
     name, amount = split_at_equals(line)
     if amount and not name:
         return CostProblem("none", line)
     if amount:
         return collapse_spaces(name), amount
+    cells = [collapse_spaces(cell) for cell in line.split("\t") if cell.strip()]
+    if len(cells) == 2 and _is_amount(cells[1]):
+        return cells[0], cells[1]
+    line = collapse_spaces(line)
     parts = _split_last_amount(line)
     if not isinstance(parts, CostProblem) and (_has_number(parts[0]) or _ARITHMETIC.search(parts[0])):
         return CostProblem("several", line)
@@ -146,6 +156,8 @@ def _split_last_amount(line: str) -> tuple[str, str] | CostProblem:
         return CostProblem("none", line)
     if len({parse_money(suffix) for suffix in amounts}) > 1:
         return CostProblem("begin", line)  # "Paint room 12 300" could end in 12,300 or in 300
+    if _YEAR.fullmatch(amounts[-1]):
+        return CostProblem("several", line)
     return " ".join(words[: len(words) - len(amounts[-1].split())]), amounts[-1]
 
 
@@ -162,15 +174,16 @@ def parse_whole_cost(text: str) -> int | CostProblem:
 def find_total_row(names: Sequence[str], costs: Sequence[int]) -> str | None:
     """Return the name of the first option that is the total of a pasted list, and no project. None if there is none.
 
-    Its name says nothing but `Total`, or has such a word while its cost is the sum of the rows above or of all others.
-    `Total renovation` can be a project, and so can a row that merely equals a sum.
+    Its name says nothing but `Total`, or has such a word while its cost is the sum of the rows above or of all others,
+    and these are several. `Total renovation` can be a project, and so can a row that merely equals a sum.
     """
     whole = sum(costs)
     above = 0
-    for name, cost in zip(names, costs, strict=True):
+    for index, (name, cost) in enumerate(zip(names, costs, strict=True)):
         words = {word for word in re.findall(r"[^\W\d_]+", normalized_name(name)) if not is_currency_name(word)}
         is_bare = words <= _TOTAL_WORDS | _WORDS_BESIDE_TOTAL
-        if words & _TOTAL_WORDS and (is_bare or cost in (above, whole - cost)):
+        is_sum = (index > 1 and cost == above) or (len(costs) > 2 and cost == whole - cost)
+        if words & _TOTAL_WORDS and (is_bare or is_sum):
             return name
         above += cost
     return None

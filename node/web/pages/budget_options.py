@@ -15,6 +15,7 @@ from node.formats.parsing.costs import (
     parse_whole_cost,
     split_cost,
 )
+from node.support.white_space import collapse_spaces
 from node.views.queries.ballots.budget_currency import find_missing_currency
 from node.web.rendering import get_reader
 from node.web.visits import VisitDependency
@@ -73,7 +74,7 @@ def parse_budget(typed: BudgetInput, language: Language) -> ParsedBudget | str:
         amounts.append(parts[1])
     if total := find_total_row(names, costs):
         return language.gettext(
-            "“%(typed)s” is a total, and people could vote for it. Remove that line, or rename it.", typed=total
+            "“%(typed)s” looks like a total. Remove that line, or rename it if it is a project.", typed=total
         )
     if not typed.budget.strip():
         return language.gettext("Say how much there is to spend.")
@@ -87,7 +88,7 @@ def parse_budget(typed: BudgetInput, language: Language) -> ParsedBudget | str:
 
 
 def _describe_fault(fault: CostProblem, language: Language) -> str:
-    return language.gettext(_FAULT_MESSAGES[fault.rule], typed=fault.typed, instead=fault.suggestion)
+    return language.gettext(_FAULT_MESSAGES[fault.rule], typed=collapse_spaces(fault.typed), instead=fault.suggestion)
 
 
 @post("/c/{council:str}/priced", status_code=200, sync_to_thread=False)

@@ -8,7 +8,7 @@ from random import Random
 
 import pytest
 
-from node.formats.documents.certificate_file import read_certificate_file, to_json
+from node.formats.documents.certificate_file import describe_certificate, read_certificate_file, to_json
 from node.formats.documents.result_explanation import describe_outcome, describe_ties, explain_rounds, format_result
 from node.formats.parsing.ballot_question import describe_terms
 from node.formats.parsing.choice import format_choice
@@ -169,13 +169,13 @@ def test_the_page_refuses_an_edit_of_any_field_of_the_readable_part(tmp_path):
         certificates += [read_certificate(bytes.fromhex(case["file"])) for case in cases]
     honest = [json.loads(json.dumps(to_json(one))) for one in certificates]
     files = [*(one.encode() for one in certificates), *(json.dumps(one).encode() for one in honest)]
-    terms = honest[0]["reads"]["terms"]
+    terms = describe_certificate(certificates[0])["terms"]
     assert terms == ["most approvals (approval/1)", "one is chosen"]
-    earlier_reads = honest[0]["reads"] | {"terms": [*terms, "grades go from 0 to 5", "there are 10 to spend"]}
-    earlier_file = json.dumps(honest[0] | {"reads": earlier_reads}).encode()
-    *reports, earlier_report = check_files(tmp_path, [*files, earlier_file])
+    # Earlier versions refuse a file that leaves the ignored settings out.
+    assert honest[0]["reads"]["terms"] == [*terms, "grades go from 0 to 5", "there are 10 to spend"]
+    assert not is_refused_by_command(files[len(honest)])
+    reports = check_files(tmp_path, files)
     assert reports[len(honest) :] == reports[: len(honest)]
-    assert (earlier_report, is_refused_by_command(earlier_file)) == (reports[0], False)
 
     edits = {}
     for file, report in zip(honest, reports, strict=False):

@@ -236,10 +236,10 @@ def _list_seals(certificates: Sequence[Certificate]) -> list[str]:
 def _describe_council(certificates: Sequence[Certificate], summary: dict[str, Any], seals: Set[str]) -> list[str]:
     """Say whose valid certificates these are. summary: that of the first."""
     first = certificates[0]
-    voters = "Communes that" if is_of_communes(first) else "Members who"
+    voters = "Could vote, counting each commune as one" if is_of_communes(first) else "Members who could vote"
     return [
         *describe_owner(first.charter["name"], summary["council"], _list_seals(certificates), seals),
-        f"  {voters} could vote: {summary['people']}",
+        f"  {voters}: {summary['people']}",
         *(() if first.assembly is None else describe_invitation(first)),
     ]
 

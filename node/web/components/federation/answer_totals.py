@@ -2,7 +2,7 @@
 
 from typing import Any, NamedTuple
 
-from node.views.messages.federation.answer_totals import MEASURE_LABELS
+from node.views.messages.federation.answer_totals import MEASURE_LABELS, describe_option_totals
 from node.views.messages.federation.seat_status import translate_choice
 from node.views.queries.federation.answer_totals import build_answer_totals
 from node.views.queries.federation.seat_votes import is_against_instruction
@@ -45,6 +45,14 @@ def view_totals(visit: Visit, totals: AnswerTotals, origin: str, *, is_voted_on:
     rows = [(translate_choice(one.name, language), one.total, 100 * one.total // whole) for one in totals.options]
     caption = language.gettext(MEASURE_LABELS[totals.measure])
     return TotalsView(totals, caption, rows, is_voted_on, origin)
+
+
+def describe_own_totals(visit: Visit, ballot: Ballot) -> str:
+    """Return the sentence with each option's total in the visited council's answers. Empty without any."""
+    totals = build_answer_totals(visit.service, visit.council, ballot) if ballot.body.question.options else None
+    if totals is None or not totals.answered:
+        return ""
+    return f"{describe_option_totals(totals.measure, totals.options, visit.names.language)}."
 
 
 def build_delegate_totals(visit: Visit, ballot: Ballot) -> TotalsView | None:

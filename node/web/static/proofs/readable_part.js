@@ -7,7 +7,7 @@ import { hex, operationText, personText } from "../base/ids.js";
 import { listUnchosen, winsOnlyByChosenWeights } from "./proof_elections.js";
 import { readText } from "./proof_signatures.js";
 import { describeOutcome, describeTies, explainRounds, formatResult, listWinners } from "./readable_counts.js";
-import { decodeVote, describeTerms, describeWeights, dropIgnoredSettings, formatChoice, readQuestion } from "./readable_questions.js";
+import { decodeVote, describeTerms, describeWeights, formatChoice, readQuestion } from "./readable_questions.js";
 
 /**
  * @import { ClassResult } from "./readable_counts.js"
@@ -97,6 +97,7 @@ function describeTheRest(vote, question) {
     title: vote.title?.split(WHITE_SPACE).filter(Boolean).join(" ") ?? null,
     text: readText(opening, text),
     question: { rule, options, seats, settings },
+    terms: describeTerms(question),
     deadline,
     weights: describeWeights(record, weights),
     hidden: Boolean(hidden),
@@ -124,8 +125,6 @@ export function isDescribedBy(vote, reads) {
   return [question, ...asRanking].some((one) => {
     const rest = describeTheRest(vote, one);
     const summaries = listSummaries(vote, one);
-    const allTerms = [dropIgnoredSettings(one), one].map(describeTerms);  // earlier versions described those settings too
-    const variants = listCastFields(vote, one).flatMap((casts) => allTerms.map((terms) => ({ casts, terms })));
-    return variants.some((variant) => summaries.some((summary) => formatComparable({ ...rest, ...summary, ...variant }) === claimed));
+    return listCastFields(vote, one).some((casts) => summaries.some((summary) => formatComparable({ ...rest, ...summary, casts }) === claimed));
   });
 }

@@ -75,10 +75,6 @@ function readNeeds({ rule, options, seats, settings }) {
   return hasCosts && isSame(needs.flatMap(listOptions), options) ? needs : [];
 }
 
-// A setting -> the kind of question whose rules read it.
-/** @type {Record<string, string>} */
-const READ_BY = { budget: "budget", costs: "budget", best: "grades", classes: "lot", shares: "lot" };
-
 // Return the question of a ballot's opening, with its `kind`, whether it `isElection`, and the `needs` of its pledges.
 /** @type {(opening: {kind: string, body: any}, charter: any) => Question} */
 export function readQuestion({ kind, body }, charter) {
@@ -124,14 +120,6 @@ function describeSetting({ kind, options, settings }, name) {
     shares: () => kind === "lot" && `shares of the seats: ${/** @type {string[][]} */ (value).map(([group, a, b]) => `${a}/${b} to ${group}`).join(", ")}`,
   };
   return Object.hasOwn(phrases, name) && phrases[name]();
-}
-
-// Return a question without the settings and seats that its rule ignores (node/formats/parsing/ignored_settings.py).
-/** @type {(question: Question) => Question} */
-export function dropIgnoredSettings(question) {
-  const { kind } = question;
-  const used = Object.entries(question.settings).filter(([name]) => !Object.hasOwn(READ_BY, name) || READ_BY[name] === kind);
-  return { ...question, settings: Object.fromEntries(used), seats: ["question", "budget"].includes(kind) ? 1 : question.seats };
 }
 
 /** @type {(question: Question) => (string | false)[]} */

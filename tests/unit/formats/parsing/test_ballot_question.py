@@ -119,7 +119,7 @@ def test_costs_are_read_as_people_write_money() -> None:
         ("equal-shares-cost", ["A"], ["budget=1", "costs=1,2"], "a whole number for each option"),
         ("equal-shares-cost", ["A=3 x 150"], ["budget=800"], "'3 x 150' is not a clear amount"),
         ("equal-shares-cost", ["A=300 + B=50"], ["budget=800"], "B=50' is not a clear amount"),
-        ("equal-shares-cost", ["A=1", "B=2", "Total=3"], ["budget=800"], "'Total' is a total, not a project"),
+        ("equal-shares-cost", ["A=1", "B=2", "Total=3"], ["budget=800"], "'Total' looks like a total"),
         (None, ["A=1", "B=2"], ["budget=2"], "approval/1 would ignore the setting 'budget'. To share out money"),
         (None, [], ["budget=2"], "would ignore the setting 'budget'"),
         ("schulze-winning", ["A", "B"], ["costs=1,2"], "would ignore the setting 'costs'"),

@@ -64,3 +64,14 @@ async def test_members_are_told_why_a_vote_above_was_extended(tmp_path):
         assert cedar.ballot.current.number == 1
         for path in (None, ""):
             assert "Valley: The counting computer was off, busy or cut off at" in await pages.read(0, path)
+
+
+async def test_the_questions_page_adds_up_the_ticks_for_each_option(tmp_path):
+    cedar = Cedar(12, question={"rule": "approval/1", "options": ["Adler", "Birk", "Cole"]})
+    async with open_cedar(tmp_path, cedar) as pages:
+        cedar.answer([0, 1], [0, 1])
+        cedar.answer([2], [1, 2])
+        assert "How many chose each: Birk 3, Adler 2, Cole 1." in await pages.read(0)
+        cedar.answer([3, 4, 5, 6], [1])
+        cedar.count(delegate=[0])
+        assert "How many chose each: Birk 7, Adler 2, Cole 1." in await pages.read(0)

@@ -18,6 +18,11 @@ from tests.support.harness.table_tests import for_each_row
         ("Flat 4: lamps = 120", "Flat 4: lamps", 120),
         ("Benches, 3 x 150 = 450", "Benches, 3 x 150", 450),
         ("Health = wealth = 300", "Health = wealth", 300),
+        ("Solar panels 2027\t900", "Solar panels 2027", 900),
+        ("3D printer\t\t1 200,00 €", "3D printer", 1200),
+        ("A bench\t€\t300", "A bench", 300),
+        ("A bench: 2027", "A bench", 2027),
+        ("A bench 2000", "A bench", 2000),
         ("A toolbox 300", "A toolbox", 300),
         ("Total renovation = 300", "Total renovation", 300),
         ("Party at 18:30 = 200", "Party at 18:30", 200),
@@ -64,6 +69,8 @@ def test_amounts_in_several_currencies_are_refused() -> None:
         ("Bench = half of 300", "“half of 300” is not a clear amount."),
         ("Benches 3 x 150", "What does “Benches 3 x 150” cost in all?"),
         ("Benches: 150 € × 3", "cost in all?"),
+        ("Solar panels 2027", "What does “Solar panels 2027” cost in all?"),
+        ("Benches\t3\t150 €\t450 €", "cost in all?"),
         ("3 benches at 150", "cost in all?"),
         ("Three benches @ 150", "cost in all?"),
         ("Three benches, each 150", "cost in all?"),
@@ -84,6 +91,8 @@ def test_an_unclear_price_is_reported_with_a_solution(line: str, says: str) -> N
         ("TOTAL COST (EUR): 480", True),
         ("Sub-total 500", True),
         ("Gesamtsumme = 500", True),
+        ("Gesamtergebnis\t500", True),
+        ("إجمالي = 500", True),
         ("الإجمالي = ٥٠٠", True),
         ("Total for the yard = 500", True),
         ("Total renovation = 900", False),
@@ -93,7 +102,9 @@ def test_an_unclear_price_is_reported_with_a_solution(line: str, says: str) -> N
 def test_a_row_of_totals_is_no_project(line: str, is_total: bool) -> None:
     for lines in (["A bench = 300", "A lamp = 200", line], [line, "A bench = 300", "A lamp = 200"]):
         parsed = parse_budget(BudgetInput(lines, "1000"), load_language())
-        assert "is a total" in parsed if is_total else isinstance(parsed, ParsedBudget)
+        assert "looks like a total" in parsed if is_total else isinstance(parsed, ParsedBudget)
+    same_price = BudgetInput(["A bench = 900", "Total renovation = 900"], "1000")
+    assert isinstance(parse_budget(same_price, load_language()), ParsedBudget)
 
 
 def test_a_budget_needs_an_amount_to_spend() -> None:

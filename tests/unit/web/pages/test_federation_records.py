@@ -83,10 +83,10 @@ async def test_a_result_promises_a_recount_only_if_its_file_has_the_votes(tmp_pa
             promises.append((RECOUNT in page, proof.has_evidence()))
             report = check_votes(proof.encode(), set())
             assert report.of_communes is (tier is tiers[1])
-            assert ("Communes that could vote" in "".join(report.whose)) is report.of_communes
+            assert ("counting each commune as one" in "".join(report.whose)) is report.of_communes
             if shutil.which("node"):
                 (shown,) = check_files(tmp_path, [proof.encode()])
-                assert ("Communes that could vote" in shown) is report.of_communes
+                assert ("counting each commune as one" in shown) is report.of_communes
     assert promises == [(True, True), (False, False)]
 
 
