@@ -24,13 +24,11 @@ from protocol.ids import format_operation_id
 def find_vote_setback(service: CouncilSource, council: Council, ballot: Ballot) -> Setback | None:
     """Return why a ballot approved nothing. None while it can get a result, if it passed, or if it counted options."""
     id = format_operation_id(ballot.id)
-    if ballot.final is None:
-        standing = find_standing(service, council, ballot)
-        if standing.phase != "failed":
-            return None
-        return Setback("cancelled", id) if ballot.withdrawn() else Setback("no effect", id, standing.void)
-    if ballot.withdrawn():
+    standing = find_standing(service, council, ballot)
+    if standing.withdrawn:
         return Setback("cancelled", id)
+    if ballot.final is None:
+        return Setback("no effect", id, standing.void) if standing.phase == "failed" else None
     record = read_decision(ballot.final.record)
     if (outcome := read_outcome(record)) != "decided":
         return Setback("no quorum" if outcome == "no quorum" else "uncounted", id)
@@ -74,7 +72,8 @@ def find_text_setback(
     rows = council.dag.rows
     ended = list[tuple[int, Setback]]()
     for ballot in (council.box.ballots[id] for version in versions for id in council.box.adopting.get(version, ())):
-        if not ballot.refused() and (setback := find_vote_setback(service, council, ballot)):
+        setback = find_vote_setback(service, council, ballot)
+        if setback is not None and not find_standing(service, council, ballot).never_opened:
             ended.append((rows[ballot.id], setback))
     if not any(one.id in council.pending().motions for one in motions):
         ended += [(rows[one.id], setback) for one in motions if (setback := find_motion_setback(council, one))]

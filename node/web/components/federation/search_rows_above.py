@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 
 from node.engine.councils.passed_questions import shares_debate
-from node.views.messages.overview import describe_reporter
+from node.views.messages.overview import describe_reporter, format_decision_title
 from node.views.queries.federation.binding_decisions import had_part_in
 from node.views.queries.federation.councils_above import list_tiers_above
 from node.views.queries.federation.federation_questions import (
@@ -18,10 +18,8 @@ from node.views.queries.federation.outcomes_above import OutcomesAbove
 from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.federation.texts_above import list_texts_above
 from node.views.queries.federation.wordings import list_ballot_wording, read_version_text
-from node.views.schemas.news import DecidedAnswer
 from node.web.components.federation.question_rows import build_question_row, merge_helper_ballots
-from node.web.components.motions.decision_rows import build_decision_row
-from node.web.components.search_rows import DECIDED, IN_FORCE, TOPICS, SearchRow
+from node.web.components.search_rows import DECIDED, IN_FORCE, TOPICS, SearchRow, build_result_row
 from node.web.formatted_text import remove_formatting
 from node.web.search_entries import Excerpt, find_excerpt
 from node.web.search_index import MAX_RESULTS
@@ -47,7 +45,7 @@ def list_rows_above(visit: Visit, terms: Sequence[str]) -> Iterator[SearchRow]:
     yield from islice(_list_questions(visit, outcomes, terms, listed), MAX_RESULTS)
     for result in outcomes.list_without_debate():
         if find_excerpt(result.title or "", terms):
-            yield _build_result_row(visit, result)
+            yield build_result_row(visit, result, format_decision_title(result))
 
 
 def _list_questions(
@@ -73,11 +71,11 @@ def _list_questions(
             if asked is not None and not question.is_open:
                 result = outcomes.find_final(asked) or outcomes.find_for_subject(question.subject or asked)
             if result is not None:
-                yield _build_result_row(visit, result, excerpt)
+                yield build_result_row(visit, result, title)._replace(excerpt=excerpt)
                 continue
             row = build_question_row(visit, parent, question, child)
             is_open = question.is_open or (above and asked and outcomes.find_decider(asked))
-            section, symbol = (TOPICS, "proposals") if is_open else (DECIDED, "decided")
+            section, symbol = (TOPICS, "proposals") if is_open else (DECIDED, "text")
             name = visit.names.council(parent.id)
             yield SearchRow(section, row.title, row.address, symbol, name, question.time, excerpt, state=row.words)
         higher |= {ballot.id for question in questions for ballot in question.ballots}
@@ -103,9 +101,3 @@ def _match(title: str, texts: Sequence[str | None], terms: Sequence[str]) -> Exc
     """Return an excerpt with a term that the title lacks, or an empty one. None unless both together have all terms."""
     missing = [term for term in terms if not find_excerpt(title, [term])]
     return find_excerpt(remove_formatting("\n\n".join(filter(None, texts))), missing) if missing else ("", "", "")
-
-
-def _build_result_row(visit: Visit, result: DecidedAnswer, excerpt: Excerpt | None = None) -> SearchRow:
-    row = build_decision_row(visit, result)
-    day = visit.names.language.day(row.time, visit.service.clock())
-    return SearchRow(DECIDED, row.title, row.address, "decided", day, row.time, excerpt, outcome=row.words)
