@@ -3,8 +3,9 @@
 Only the federation's log is read, so a computer that hosts several communes knows no more than any other.
 """
 
-from collections.abc import Iterator, Sequence, Set
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from operator import itemgetter
 from typing import NamedTuple
 
 from node.engine.councils.passed_questions import shares_debate
@@ -91,8 +92,17 @@ def list_federation_questions(
 
 
 def list_delegate_record(service: CouncilSource, parent: Council, home: Council) -> list[FederationQuestion]:
-    """List the questions by which the members of `home` judge their delegates in `parent`."""
-    return drop_amended(list_federation_questions(service, parent, home), set(parent.branch.seats_of(home.id)))
+    """List the questions by which the members of `home` judge their delegates in `parent`.
+
+    An amended version stays if the commune was asked in a ballot, or if it is the last that its delegate agreed to.
+    """
+    questions = list_federation_questions(service, parent, home)
+    seats = parent.branch.seats_of(home.id)
+    kept = {one.id for one in drop_amended(questions)}
+    kept |= {one.id for one in questions for ballot in one.ballots if not ballot.roll.keys().isdisjoint(seats)}
+    agreed = [(parent.dag.rows[one.assents[seat]], one) for one in questions for seat in seats if seat in one.assents]
+    last = {one.proposal: one.id for _, one in sorted(agreed, key=itemgetter(0))}
+    return [one for one in questions if one.id in kept or last.get(one.proposal) == one.id]
 
 
 def find_federation_question(
@@ -142,20 +152,10 @@ def list_open_texts(
             yield wording.version.id, statuses.get_needed(wording)
 
 
-def drop_amended(questions: Sequence[FederationQuestion], seats: Set[bytes] = frozenset()) -> list[FederationQuestion]:
-    """Leave out the versions whose successor is listed too, so that a text has one row.
-
-    seats: those of a commune whose record this is. A version stays if they voted on it, or only agreed to that one.
-    """
-    listed = {one.id: one for one in questions}
-
-    def is_dropped(question: FederationQuestion) -> bool:
-        if not question.is_amended or (successor := listed.get(question.successor or b"")) is None:
-            return False
-        has_voted = any(seat in ballot.roll for ballot in question.ballots for seat in seats)
-        return not has_voted and question.assents.keys() & seats <= successor.assents.keys()
-
-    return [one for one in questions if not is_dropped(one)]
+def drop_amended(questions: Sequence[FederationQuestion]) -> list[FederationQuestion]:
+    """Leave out the versions whose successor is listed too, so that a text has one row."""
+    listed = {one.id for one in questions}
+    return [one for one in questions if not (one.is_amended and one.successor in listed)]
 
 
 def get_lasting_id(question: FederationQuestion) -> bytes:
