@@ -125,9 +125,10 @@ def find_referral(council: Council, subject: bytes | None, until: int | None = N
 
 def find_entry_referral(council: Council, entry: EpochEntry) -> Referral | None:
     """Return the referral that an entry of an epoch's record began, or None."""
-    if get_referred_subject(entry) is None:
+    if (subject := get_referred_subject(entry)) is None:
         return None
-    return next((one for one in reversed(list_referrals(council)) if one.reason == entry.get("reason")), None)
+    same = _read_referrals(council).by_subject.get(subject, [])
+    return next((one for one in reversed(same) if one.reason == entry.get("reason")), None)
 
 
 def get_latest_entry(council: Council, entry: EpochEntry) -> EpochEntry:
