@@ -146,7 +146,12 @@ def list_open_texts(
     service: CouncilSource, council: Council, statuses: ProposalStatuses
 ) -> Iterator[tuple[bytes, int]]:
     """Yield each undecided version with the number of assents that it takes, except drafts on their way up."""
-    passing = {id for id in list_proposed_up(service, council) if is_draft(council, id)}
+    proposed = list_proposed_up(service, council)
+    if any(id not in service.councils for id in council.head.parents):
+        # A suggestion names a version above, which cannot be recognised without that council's log.
+        anchored = {one.body.on for one in council.anchors.said.values()}
+        proposed |= {council.talk.proposal_of[id] for id in anchored if id in council.talk.proposal_of}
+    passing = {id for id in proposed if is_draft(council, id)}
     for proposal in (one for one in council.talk.proposals.values() if one.id not in passing):
         for wording in statuses.list_open(proposal):
             yield wording.version.id, statuses.get_needed(wording)

@@ -25,7 +25,7 @@ from node.views.messages.audience_language import audience_language
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import format_choice
 from node.views.messages.people import PeopleNames
-from node.views.queries.federation.helper_ballots import describe_vote_above
+from node.views.queries.federation.helper_ballots import describe_vote_above, format_helper_choice
 from node.views.schemas.head_counts import HeadCounts, HeadLine, HeadRow
 from protocol.council.council import Council
 from protocol.council.federation.seat_votes import SplitChoice, Standpoint
@@ -232,10 +232,8 @@ class _RowBuilder:
         return replace(row, behind=count.behind if _has_figure(count) else None, unknown=count.unknown)
 
     def _format_answer(self, cast: CastVote) -> str:
-        if self._offered is not None and cast.choice in _SIDES["yes"]:
-            return self._offered
-        if self._offered is not None and cast.choice in _SIDES["no"]:
-            return self._language.gettext("Not for “%(answer)s”", answer=self._offered)
+        if self._offered is not None and (words := format_helper_choice(self._offered, cast.choice, self._language)):
+            return words
         return _format_cast(self._question, cast, self._language)
 
     def _list_rows_below(self, ballot: Ballot, point: Standpoint) -> list[HeadRow]:

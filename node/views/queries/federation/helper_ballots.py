@@ -6,6 +6,7 @@ A yes in the helper ballot on the answer "no" means no. Shown as a question, it 
 from collections.abc import Iterable
 
 from node.engine.councils.visitor_view import CouncilSource
+from node.formats.i18n.languages import Language
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS, format_choice
 from node.views.messages.federation.answer_title import read_tier_instruction
@@ -85,3 +86,15 @@ def describe_vote_above(service: CouncilSource, council: Council, ballot: Ballot
     else:
         label = language.gettext("The answer “%(answer)s” to “%(title)s”", answer=answer, title=title)
     return VoteAbove(format_operation_id(instruction.ballot), title, answer, label)
+
+
+def format_helper_choice(offered: str, choice: object, language: Language) -> str | None:
+    """Say what a vote in a helper ballot means for the vote above. None if it takes no side.
+
+    offered: the answer that the ballot offers, in words.
+    """
+    if choice in ("yes", "agree"):
+        return offered
+    if choice in ("no", "disagree", "block"):
+        return language.gettext("Not for “%(answer)s”", answer=offered)
+    return None

@@ -19,6 +19,7 @@ from node.views.queries.federation.answer_totals import build_answer_totals
 from node.views.queries.federation.delegate_votes import asks_member_councils, list_delegate_votes
 from node.views.queries.federation.federation_questions import FederationQuestion
 from node.views.queries.federation.head_counts import find_answer_source
+from node.views.queries.federation.helper_ballots import describe_vote_above, format_helper_choice
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.views.queries.federation.member_answers import find_epoch_at, map_answers_to
 from node.views.queries.federation.seat_votes import build_seat_vote
@@ -87,8 +88,11 @@ def _format_answer(service: CouncilSource, names: PeopleNames, ballot: Ballot | 
         return language.gettext(ANSWER_LABELS[choice])
     if ballot is None or check_choice(ballot.body.question, choice) is not None:
         return language.gettext("an answer that is not on the list")
-    question = build_shown_question(PeopleNames(service, service.councils[ballot.council]), ballot)
-    return format_choice(question, choice, language)
+    council = service.councils[ballot.council]
+    above = describe_vote_above(service, council, ballot)
+    if above is not None and (words := format_helper_choice(above.answer or "…", choice, language)):
+        return words
+    return format_choice(build_shown_question(PeopleNames(service, council), ballot), choice, language)
 
 
 def list_delegate_steps(

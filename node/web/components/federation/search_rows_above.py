@@ -4,6 +4,8 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 
 from node.engine.councils.passed_questions import shares_debate
+from node.views.messages.federation.delegate_wording import adapt_language
+from node.views.messages.outcomes import describe_setback
 from node.views.messages.overview import describe_reporter, format_decision_title
 from node.views.queries.federation.binding_decisions import had_part_in
 from node.views.queries.federation.councils_above import list_tiers_above
@@ -77,7 +79,11 @@ def _list_questions(
             is_open = question.is_open or (above and asked and outcomes.find_decider(asked))
             section, symbol = (TOPICS, "proposals") if is_open else (DECIDED, "text")
             name = visit.names.council(parent.id)
-            yield SearchRow(section, row.title, row.address, symbol, name, question.time, excerpt, state=row.words)
+            state = row.words
+            if question.is_open and question.setback is not None:
+                language = adapt_language(visit.names.language, parent.charter.name)
+                state = f"{describe_setback(question.setback, language)} {state}"
+            yield SearchRow(section, row.title, row.address, symbol, name, question.time, excerpt, state=state)
         higher |= {ballot.id for question in questions for ballot in question.ballots}
 
 
