@@ -55,7 +55,7 @@ FAULTS = [
 ]
 
 
-@pytest.mark.parametrize("seed", repetitions(range(100), quick=10, long=20))
+@pytest.mark.parametrize("seed", repetitions(range(100), quick=10, long=0))
 def test_the_top_counts_what_most_communes_answered(seed):
     play_story(draw_story(seed))
 

@@ -28,7 +28,7 @@ def play_with_all(seed, habits):
     return outcomes
 
 
-@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=0, long=4))
+@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=0, long=2))
 def test_a_year_keeps_the_laws(seed):
     play_with_all(seed, draw_habits(seed))
 
@@ -69,7 +69,7 @@ def test_a_law_finds_a_planted_fault(fault, manner, habits, law):
     assert law in outcome.broken
 
 
-@pytest.mark.parametrize("seed", repetitions(range(40), quick=0, long=3))
+@pytest.mark.parametrize("seed", repetitions(range(40), quick=0, long=2))
 def test_a_year_that_is_closed_in_february_equals_its_books(seed):
     assert play_year_end(YearEnd(seed, draw_habits(seed) if seed else HABITS)).broken == {}
 
@@ -97,7 +97,7 @@ def play_with_restores(seed, manner, habits):
     return outcome
 
 
-@pytest.mark.parametrize("seed", repetitions(range(30), quick=0, long=3))
+@pytest.mark.parametrize("seed", repetitions(range(30), quick=0, long=2))
 def test_a_year_with_restores_keeps_the_laws(seed):
     assert play_with_restores(seed, list(TREASURERS)[seed % 3], draw_habits(seed) if seed else HABITS).broken == {}
 

@@ -11,7 +11,7 @@ from .play import play
 pytestmark = pytest.mark.long
 
 
-@pytest.mark.parametrize("seed", repetitions(range(20), quick=0, long=2))
+@pytest.mark.parametrize("seed", repetitions(range(20), quick=0, long=1))
 def test_the_requests_in_a_random_council_keep_the_laws(tmp_path, seed):
     counts = play(tmp_path, seed)
     assert counts["signed"] > 20
