@@ -29,6 +29,7 @@ def list_sources() -> list[Path]:
         "docs/**/*.md",
         "tests/*/README.md",
         "tests/interop/libp2p/README.md",
+        "tests/life/*/README.md",
         "tests/pages/*/README.md",
         "tests/simulation/*/**/README.md",
     )

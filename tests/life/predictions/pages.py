@@ -24,12 +24,19 @@ _OWN_PAGES: Final = re.compile(r"/(b|p|question|asked)/\w+$")
 _DEEPEST: Final = 4
 
 
-async def read_pages(node: PageClient, who: Person, council: bytes, title: str, device: int = 0) -> list[Claim]:
-    """Start on a council's "Now", and follow the links to lists and to everything that has this title."""
+async def read_pages(
+    node: PageClient, who: Person, council: bytes, title: str, device: int = 0, also: Collection[str] = ()
+) -> list[Claim]:
+    """Start on a council's "Now", and follow the links to lists and to everything that has this title.
+
+    also: the paths of further pages to start on, such as one that she has left open.
+    """
     home = f"/c/{format_operation_id(council)}"
     presses = {home: 0}
     claims = list[Claim]()
     queue = [home, f"{home}/search?q={title.split()[-1]}"]
+    presses |= {home + path: 1 for path in also}
+    queue += [home + path for path in also]
     for address in queue:  # The list grows meanwhile.
         page = await fetch_page(node, who, address, device)
         if page is None:

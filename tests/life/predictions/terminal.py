@@ -50,10 +50,12 @@ async def read_commands(
     last_look: int = 1,
     *,
     is_piped: bool = False,
+    id: str = "",
 ) -> list[Claim]:
     """Type `moot` with each of these arguments. All output of a command that names the title is about the question.
 
     last_look: when she last typed `moot`, ms. By default that was before the story, so all is news.
+    id: the question's id, which a command can name instead. Each claim's `page` is then its whole command line.
     """
     local = node.hall.local
     name = f"reader{device}"
@@ -76,9 +78,11 @@ async def read_commands(
             ):
                 for words in commands:
                     screen = io.BytesIO() if is_piped else _Screen()
-                    output = await trio.to_thread.run_sync(_run, ["--as", name, *words], screen, title in words)
-                    page = " ".join(["moot", *(one for one in words if re.fullmatch("[a-z]+|--[a-z]+", one))])
-                    parts = [output] if title in words else _split_entries(output)
+                    is_named = title in words or id in words
+                    output = await trio.to_thread.run_sync(_run, ["--as", name, *words], screen, is_named)
+                    named = [one for one in words if id or re.fullmatch("[a-z]+|--[a-z]+", one)]
+                    page = " ".join(["moot", *named])
+                    parts = [output] if is_named else _split_entries(output)
                     claims += [Claim(page, " ".join(part.split())) for part in parts if title in part]
             nursery.cancel_scope.cancel()
     return claims

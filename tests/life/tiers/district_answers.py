@@ -58,15 +58,20 @@ async def answer_as_delegate(region: Region, who: Person, vote: bytes, choice: A
 
 
 async def answer_as_member(region: Region, who: Person, vote: bytes, choice: Any) -> None:
-    home, id = region.get_home(who), format_operation_id(vote)
+    id = format_operation_id(vote)
     votes = (await region.plan(who, f"/asked/{id}/tier", choice=choice))["votes"]
     for ballot, answer in {**votes, id: choice}.items():
-        plan = await region.plan(who, f"/asked/{ballot}", choice=answer)
-        for assent in map(parse_operation_id, plan["back"]):
-            sign(home, who, "motion.withdraw", {"assent": assent}, assent)
-        for motion in map(parse_operation_id, plan["assent"]):
-            sign(home, who, "motion.assent", {"motion": motion}, motion)
-        if plan["effect"]:
-            assert plan["effect"]["parent"] == home.above.council.id.hex()
-            effect = build_instruction(home.above, parse_operation_id(ballot), answer)
-            sign(home, who, "motion.move", {"effect": effect})
+        await answer_in_commune(region, who, parse_operation_id(ballot), answer)
+
+
+async def answer_in_commune(region: Region, who: Person, ballot: bytes, choice: Any) -> None:
+    """Sign what the node plans for a member's answer to one ballot above her commune."""
+    home = region.get_home(who)
+    plan = await region.plan(who, f"/asked/{format_operation_id(ballot)}", choice=choice)
+    for assent in map(parse_operation_id, plan["back"]):
+        sign(home, who, "motion.withdraw", {"assent": assent}, assent)
+    for motion in map(parse_operation_id, plan["assent"]):
+        sign(home, who, "motion.assent", {"motion": motion}, motion)
+    if plan["effect"]:
+        assert plan["effect"]["parent"] == home.above.council.id.hex()
+        sign(home, who, "motion.move", {"effect": build_instruction(home.above, ballot, choice)})

@@ -13,18 +13,18 @@ async def pass_down(region, days):
     return vote
 
 
-async def open_answer_ballots(region):
-    """Let North's teller open the ballots that are due."""
+async def open_answer_ballots(region, district=None):
+    """Let a district's teller, by default North's, open the ballots that are due."""
     await region.sync()
-    north = region.top.below[0]
+    district = district or region.top.below[0]
     service = region.hall.node.service
-    copy = service.councils[north.council.id]
-    task = AnswerBallots(service, north.world.teller.seed, 0)
+    copy = service.councils[district.council.id]
+    task = AnswerBallots(service, district.world.teller.seed, 0)
     for errand in list(task._list_errands(copy)):
         await task._run_errand(copy, errand)
-    for id in [id for id in copy.box.running if id not in north.council]:
-        north.world.insert(service.find_envelope(copy.id, id))
-    north.run_teller()
+    for id in [id for id in copy.box.running if id not in district.council]:
+        district.world.insert(service.find_envelope(copy.id, id))
+    district.run_teller()
     await region.sync()
 
 

@@ -1,0 +1,29 @@
+"""Faults that are planted in the real code, to show that the law finds them. Each lasts for a `with` block."""
+
+from unittest.mock import patch
+
+from node.views.queries.federation import head_counts, own_part
+from node.views.queries.federation.federation_questions import drop_amended
+from node.views.queries.outcomes.question_outcomes import QuestionOutcomes
+from node.web.components.federation import search_rows_above
+from tests.support.harness.planted_code import plant
+
+
+def count_support_for_no_as_yes():
+    return patch.object(head_counts, "describe_vote_above", lambda *_: None)
+
+
+def report_our_no_as_yes():
+    return patch.object(own_part, "describe_vote_above", lambda *_: None)
+
+
+def search_only_at_home():
+    return patch.object(search_rows_above, "list_tiers_above", lambda *_: [])
+
+
+def forget_what_replaced_a_wording():
+    return plant(QuestionOutcomes._follow_version, 'Setback("amended"), successor=successor.id', "None")()
+
+
+def list_every_wording():
+    return plant(drop_amended, "one.is_amended", "False")()
