@@ -76,11 +76,7 @@ class _Amendment(NamedTuple):
 @click.argument("proposal")
 @text_options
 @click.option("--title", metavar="TITLE", help="A new title for the proposal.")
-@click.option(
-    "--note",
-    metavar="TEXT",
-    help="A note that says what you changed, and why. For a federation's text, it is passed on there without your name.",
-)
+@click.option("--note", metavar="TEXT", help="A note that says what you changed, and why.")
 @click.option(
     "--suggest",
     is_flag=True,

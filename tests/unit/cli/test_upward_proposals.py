@@ -35,7 +35,11 @@ def test_a_members_change_to_the_federations_text_waits_for_the_delegate(tmp_pat
         change = ("amend", "Seeds", "--text", "We share peas.")
         assert "--suggest" in valley.no("ana", *change, "-c", "The valley")
         assert "changes nothing" in valley.no("ana", "amend", "Seeds", "--suggest", "--text", "We share beans.")
-        draft = valley.sign("ana", *change, "--suggest", "--note", "Sweeter.", "--json").json["suggestion"]
+        said = " ".join(valley.sign("ana", *change, "--suggest", "--note", "Ben, be quick.").out.split())
+        draft = said.partition("To follow it: moot show ")[2].split()[0]
+        assert "Ben, be quick." in valley.look("show", draft, "-c", "mill")
+        valley.sign("ana", *shlex.split(said.partition("of yours: moot ")[2].partition("TEXT")[0]), "Sweeter.")
+        valley.sign("ana", "amend", "Seeds", "--suggest", "--text", "We share figs.", "--note", "Between us.")
         second = ("amend", "Seeds", "--suggest", "--text", "We share all.", "--title", "Grain", "-c", "The valley")
         other = valley.sign("cleo", *second, "--json").json["suggestion"]
 
@@ -48,9 +52,9 @@ def test_a_members_change_to_the_federations_text_waits_for_the_delegate(tmp_pat
             "show", valley.mill.moot("show", "Seeds", "-c", "valley", "--json").json["proposal"], "-c", "mill"
         )
         assert "By ana. It has not been taken up yet." in shown
-        assert "Sweeter." in shown
+        assert ("Sweeter." in shown, "Between us." in shown, "be quick" in shown) == (True, False, False)
         assert valley.sign("cleo", "propose", "--up", draft, "-c", "mill", "--json").json["copy"] is None
-        walk = converse(real_time_moot, valley.mill, "vote --as ben -c mill", "y", "")
+        walk = converse(real_time_moot, valley.mill, "vote --as ben -c mill", "y", "", "")
         assert "ana suggests a change to this text of The valley" in walk.screen
         assert list_suggested() == [(None, "We share peas.")]
         hint = valley.mill.moot("show", "Seeds", "-c", "valley").out.partition("To use it: moot ")[2].splitlines()[0]

@@ -4,7 +4,6 @@ from contextlib import nullcontext
 
 from node.cli.actions.discussion.version_output import format_text_changes, format_title_change
 from node.cli.actions.federation.asked import find_asked
-from node.cli.actions.federation.passed_arguments import pass_comment
 from node.cli.actions.federation.question_progress import fetch_upward_texts
 from node.cli.actions.item_search import ItemAbove
 from node.cli.actions.open_questions import QuestionFinder
@@ -14,14 +13,12 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.editor import edit_text
 from node.cli.terminal.formatting import one_line, short_id
 from node.cli.terminal.selection import council_argument
-from node.client.anchors import ensure_anchor
 from node.errors import Refused
 from node.formats.texts.paragraphs import normalize_line_breaks
 from node.support.name_matching import is_copied_id, is_whole_title
 from node.support.white_space import collapse_spaces
 from node.views.schemas import ProposalAnswer
 from node.views.schemas.asked import AskedItem
-from protocol.council.operations.talks import MAX_ARGUMENT_LENGTH
 from protocol.ids import parse_operation_id
 
 
@@ -74,26 +71,30 @@ def suggest_above(
         draft = signer.sign("proposal.open", title=heading, text=written)
     signer.sign("talk.draft", on=draft, draft=True)
     signer.sign("talk.about", council=parse_operation_id(base.version), on=draft)
-    notes = _place_note(signer, item, draft, note) if note else []
+    if note:
+        signer.sign("comment.write", on=draft, text=note)
     label = f"{short_id(draft)} -c {council_argument(signer.client, signer.council.council)}"
     caller.print_answer(
         {"proposal": draft, "suggestion": draft, "on": base.version},
         [
             f"You suggested a change to '{one_line(base.title)}' in {one_line(base.council_name)}. It waits for our delegate to take it up.",
-            *notes,
+            *(_describe_note(signer, item) if note else []),
             f"To follow it: moot show {label}",
             f"The delegate types: moot propose --up {label}",
         ],
     )
 
 
-def _place_note(signer: Signer, item: AskedItem, draft: str, note: str) -> list[str]:
-    """Pass the reason for a suggestion on as an argument, if it can be. Return the lines that say who reads it."""
-    if item.can_pass and len(note) <= MAX_ARGUMENT_LENGTH:
-        comment = signer.sign("comment.write", on=ensure_anchor(signer, item), text=note)
-        return [
-            "Your note is your argument about that text, in place of any earlier one.",
-            *pass_comment(signer, item, comment, note),
-        ]
-    signer.sign("comment.write", on=draft, text=note)
-    return [f"Your note stays in {one_line(signer.council.name)}, as a comment."]
+def _describe_note(signer: Signer, item: AskedItem) -> list[str]:
+    """Say that a suggestion's note stays at home, and how to give a reason above.
+
+    It is not passed on unasked: it may be meant for the delegate, and would replace the member's earlier argument.
+    """
+    stays = f"Your note stays in {one_line(signer.council.name)}, as a comment."
+    if not item.can_pass:
+        return [stays]
+    label = f"{short_id(item.id)} -c {council_argument(signer.client, signer.council.council)}"
+    return [
+        stays,
+        f"To tell {one_line(item.council_name)} why, in place of any earlier argument of yours: moot comment {label} --pass --text TEXT",
+    ]
