@@ -45,11 +45,19 @@ export async function findSubject(council, what) {
   return kind.startsWith("proposal.") ? { kind: "adopt", proposal: body.proposal ?? id, version: id } : { kind: "admit", request: id };
 }
 
+// Return whether two effects grant different requests of one applicant, on which members decide as one.
+async function isSameApplicant(council, effects) {
+  if (effects.some(({ kind }) => kind !== "admit") || isSame(effects[0].request, effects[1].request)) return false;
+  const [first, second] = await Promise.all(effects.map(({ request }) => findRecord(council, request)));
+  return first.kind === "council.request" && second.kind === first.kind && ["person", "device"].some((key) => isSame(first.body[key], second.body[key]));
+}
+
 // Throw unless the effect of each step has the fields of `subject`. A withdrawal may be from another text or answer.
 export async function checkPlan(council, steps, subject) {
   const find = (id) => findRecord(council, id);
   for (const [kind, body] of steps) {
     const isWithdrawal = kind === "motion.withdraw", { effect } = (await findMotion(isWithdrawal ? await find(body.assent) : { kind, body }, find)).body;
+    if (await isSameApplicant(council, [effect, subject])) continue;
     const names = Object.keys(subject).filter((name) => (isWithdrawal ? SUBJECT_FIELDS.includes(name) : !TERM_FIELDS.includes(name)));
     insistMatches(names.every((name) => isSame(readField(effect, name), readField(subject, name))));
     if (!isWithdrawal && subject.kind === "mandate") insistMatches(isSameTerm(subject, effect));
