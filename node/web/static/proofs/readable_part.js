@@ -18,7 +18,7 @@ import { decodeVote, describeTerms, describeWeights, formatChoice, readQuestion 
 
 const ONLY_BY_WEIGHTS = "Without effect: the result is different with one vote per person.";
 /** @type {Record<string, string>} */
-const UNDECIDED = { "no quorum": "Without effect: too few voted.", lapsed: "There is no result: the vote ended without a count." };
+const UNDECIDED = { "no quorum": "Without effect: too few voted.", lapsed: "There is no result: too few tellers were on." };
 // Python also counts four separators as white space.
 const WHITE_SPACE = /[\p{White_Space}\x1c-\x1f]+/u;
 const REPLACEMENTS = EARLIER_WORDING.unsaid.map(([earlier, current]) => ({ earlier: new RegExp(earlier, "g"), current: current.replace(/\\(\d)/g, "$$$1") }));

@@ -59,11 +59,15 @@ def test_a_budgets_file_keeps_the_figures_that_earlier_versions_compare() -> Non
 
 
 def test_earlier_sentences_about_weights_and_absent_tellers_are_recognised() -> None:
+    vectors = json.loads(Path("tests/vectors/certificates.json").read_text("utf-8"))["certificates"]
+    lapsed = next(one for one in map(read_vector, vectors) if one.fields()["outcome"] == "lapsed")
+    assert to_json(lapsed)["reads"]["words"] == "There is no result: too few tellers were on."
+    assert describe_certificate(lapsed)["words"] == "There is no result: the vote ended without a count."
     assert say_the_same(
         ["1 vote weighs 5; all others weigh 1, by the opener's word", "It lapsed: too few tellers were there."],
         [
             "1 vote weighs 5; all others weigh 1, as the person who opened the vote says",
-            "There is no result: the vote ended without a count.",
+            "There is no result: too few tellers were on.",
         ],
     )
 
