@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from node.views.queries.councils import list_join_requests
 from node.views.queries.members.repeated_requests import find_shown_request
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from protocol.ids import format_operation_id
@@ -44,12 +45,20 @@ def test_the_other_request_stands_in_if_an_invitation_is_withdrawn(tmp_path):
 
 
 @pytest.mark.trio
-async def test_a_browser_that_opens_a_second_invitation_keeps_its_request(tmp_path):
+async def test_a_browsers_request_with_a_second_invitation_outlasts_the_first(tmp_path):
     world = Commune()
-    first = world.request(world.invite(ADA), LEA, named=True)
+    earlier = world.invite(ADA)
+    world.request(earlier, LEA, named=True)
     invitation = world.invite(CLEO)
     async with open_pages(tmp_path, world) as pages:
         pages.hall.invitation_codes.add_invitation(world.council.id, invitation.id, invitation.seed)
-        world.request(invitation, LEA, named=True)
+        second = format_operation_id(world.request(invitation, LEA, named=True))
         _, reply = await pages.post(None, "//operations", wire(world.said[-1]))
-        assert json.loads(reply)["id"] == format_operation_id(first)
+        assert json.loads(reply)["id"] == second
+        service = pages.hall.service
+        council = service.councils[world.council.id]
+        assert [one.request for one in list_join_requests(service, council)] == [second]
+        world.say(ADA, "council.uninvite", {"invitation": earlier.id}, (earlier.id,))
+        await pages.post(ADA, "//operations", wire(world.said[-1]))
+        assert council.pending().invitations[earlier.id].withdrawn
+        assert [one.request for one in list_join_requests(service, council)] == [second]
