@@ -5,6 +5,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.support.white_space import collapse_spaces
 from node.views.messages.audience_language import audience_language
 from node.views.messages.discussion.attachments import proposal_title
+from node.views.messages.federation.delegate_wording import name_those_asked
 from node.views.messages.federation.waiting_effects import describe_ballot_title
 from node.views.messages.people import PeopleNames
 from protocol.council.council import Council
@@ -42,14 +43,17 @@ def describe_ballot(service: CouncilSource, council: Council, ballot: Ballot | N
     )
 
 
-def describe_withdrawal(names: PeopleNames, ballot: Ballot) -> str | None:
+def describe_withdrawal(names: PeopleNames, ballot: Ballot, federation: str | None) -> str | None:
     """Say that a ballot is withdrawn, or who wants to withdraw it, without a full stop.
 
     None if no one wants to withdraw it, or if it was counted.
+
+    federation: the council's name if only delegates vote in the ballot.
     """
+    who = name_those_asked(federation, 1)
     by = ballot.called_off()
     is_by_voters = all(request.who in ballot.roll for request in ballot.withdrawals.values())
-    voters = "the members who could vote" if ballot.body.committee is not None and is_by_voters else "the council"
+    voters = f"the {who}s who could vote" if ballot.body.committee is not None and is_by_voters else "the council"
     if ballot.withdrawn():
         return (
             f"withdrawn by {names.person(ballot.opener).name} before anyone else voted"
@@ -61,16 +65,16 @@ def describe_withdrawal(names: PeopleNames, ballot: Ballot) -> str | None:
     requesters = sorted({names.person(withdrawal.who).name for withdrawal in ballot.withdrawals.values()})
     everyone = ballot.list_withdrawing_rolls()[-1]
     if by is None and (ballot.drawn or not is_by_voters):
-        return f"{names.language.format_list(requesters)} asked to withdraw it. {len(everyone) // 2 + 1} members of the council have to ask for that"
+        return f"{names.language.format_list(requesters)} asked to withdraw it. {len(everyone) // 2 + 1} {who}s of the council have to ask for that"
     if by is None:
-        return f"{names.language.format_list(requesters)} asked to withdraw it. {len(ballot.roll) // 2 + 1} of the members who can vote have to ask for that"
+        return f"{names.language.format_list(requesters)} asked to withdraw it. {len(ballot.roll) // 2 + 1} of the {who}s who can vote have to ask for that"
     request = f"{names.language.format_list(requesters)} asked to withdraw it"
     if by != "opener":
         return f"{request}, and the tellers will close it"
     # The opener had seen no vote, but each teller goes by what reached it first.
     if not ballot.votes_of_others():
-        return f"{request}, and the tellers will close it unless another member's vote reaches them first"
-    return f"{request}. If another member's vote reached the tellers first, {len(ballot.roll) // 2 + 1} of the members who can vote have to ask for that"
+        return f"{request}, and the tellers will close it unless another {who}'s vote reaches them first"
+    return f"{request}. If another {who}'s vote reached the tellers first, {len(ballot.roll) // 2 + 1} of the {who}s who can vote have to ask for that"
 
 
 def describe_ballot_operation(

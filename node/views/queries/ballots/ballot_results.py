@@ -50,6 +50,7 @@ from node.views.queries.ballots.turnout import (
     format_needed_turnout,
 )
 from node.views.queries.ballots.unwanted_options import count_unwanted
+from node.views.queries.federation.deciding_delegates import name_voting_federation
 from node.views.queries.federation.head_counts import build_head_counts, build_head_line, is_weighted_by_council
 from node.views.queries.motions.decision_status import (
     describe_not_in_force,
@@ -196,7 +197,7 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
     if departed := ballot.gone():
         verb = "has" if departed == 1 else "have"
         explanation = [*explanation, f"{fields['people'] + departed} were asked, and {departed} {verb} left since."]
-    if (withdrawn := describe_withdrawal(names, ballot)) is not None:
+    if (withdrawn := describe_withdrawal(names, ballot, name_voting_federation(council, ballot))) is not None:
         headline = f"{withdrawn[:1].upper()}{withdrawn[1:]}."
         figure = "withdrawn"
         explanation = []
