@@ -69,7 +69,9 @@ def take_up(
     copy = plan.status.copy
     if plan.status.amends is not None and not goes_further(plan):
         new_title = title if plan.changes_title else None
-        return copy or delegate.sign("proposal.suggest", on=plan.status.amends, text=text, title=new_title)
+        return copy or delegate.sign(
+            "proposal.suggest", on=plan.status.amends, text=text, title=new_title, note=plan.reason
+        )
     if copy is None:
         copy = delegate.sign("proposal.open", title=title, text=text, files=files or None)
     elif _read_parts(delegate, plan.status.parent, plan.copied_parts) != original:
@@ -79,6 +81,8 @@ def take_up(
             delegate.sign("talk.names", on=copy, names="\n".join(file.name or "" for file in plan.files))
         if goes_further(plan):
             delegate.sign("talk.draft", on=copy, draft=True)
+            if plan.reason:
+                delegate.sign("comment.write", on=copy, text=plan.reason)
             delegate.sign(
                 "talk.about", council=parse_operation_id(plan.status.amends or plan.status.destination), on=copy
             )

@@ -18,7 +18,7 @@ export async function proposeUp(signer, version, parent, matter, attached) {
 async function takeUp(signer, plan, matter, attached) {
   const { status } = plan, original = await readParts(signer, status.council, plan.parts), [title, text, ...files] = original;
   if (status.amends && status.destination === status.parent) {
-    return status.copy ?? signer.sign("proposal.suggest", { on: status.amends, text, ...(plan.changes_title && { title }) });
+    return status.copy ?? signer.sign("proposal.suggest", { on: status.amends, text, ...(plan.changes_title && { title }), ...(plan.reason && { note: plan.reason }) });
   }
   if (status.copy && !isSame(original, await readParts(signer, status.parent, plan.copied_parts))) {
     throw new Refused("upward-changed", `The copy in ${status.parent_name} differs. Withdraw it, and try again.`);
@@ -29,6 +29,7 @@ async function takeUp(signer, plan, matter, attached) {
   if (names.some(Boolean)) await signer.sign("talk.names", { on: copy, names: names.join("\n") });
   if (status.destination && status.destination !== status.parent) {
     await signer.sign("talk.draft", { on: copy, draft: true });
+    if (plan.reason) await signer.sign("comment.write", { on: copy, text: plan.reason });
     await signer.sign("talk.about", { council: status.amends || status.destination, on: copy }, { needs: [copy] });
     return copy;
   }

@@ -74,6 +74,7 @@ def test_a_members_suggestion_for_the_federations_text_reaches_it(phones, hall):
     expect(fay.locator("#buttons [role=status]")).to_contain_text("would not change anything")
     fay.get_by_role("button", name="Write").click()
     fay.locator("#text").fill("Eight a month.")
+    fay.locator("#note").fill("Rents have risen.")
     fay.get_by_role("button", name="Preview").last.click()
     fay.get_by_role("button", name="Suggest it").click()
     expect(fay.locator("#upward")).to_contain_text("Not yet taken up")
@@ -82,8 +83,10 @@ def test_a_members_suggestion_for_the_federations_text_reaches_it(phones, hall):
     gus.evaluate(KEEP, [f"above {format_operation_id(valley)}", list(GUS.device_seed(5))])
     open_pending_item(gus, "suggests a change")
     expect(gus.locator("#upward")).to_contain_text("Old wording: “Ten a month.”")
+    expect(gus.locator("#upward")).to_contain_text("Rents have risen.")
     assert find_barriers(gus) == []
     gus.get_by_role("button", name="Take it up").click()
     expect(fay.locator("#upward")).to_contain_text("It is a suggestion there.")
     fay.get_by_role("link", name="Read the text of The Valley").click()
     expect(fay.locator("#debate")).to_contain_text("New wording: “Eight a month.”")
+    expect(fay.locator("#debate")).to_contain_text("Rents have risen.")

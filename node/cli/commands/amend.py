@@ -76,7 +76,11 @@ class _Amendment(NamedTuple):
 @click.argument("proposal")
 @text_options
 @click.option("--title", metavar="TITLE", help="A new title for the proposal.")
-@click.option("--note", metavar="TEXT", help="A note that says what you changed, and why.")
+@click.option(
+    "--note",
+    metavar="TEXT",
+    help="A note that says what you changed, and why. With a suggestion for a federation's text, it goes there without your name.",
+)
 @click.option(
     "--suggest",
     is_flag=True,

@@ -118,3 +118,5 @@ class UpwardPlanAnswer(Answer, frozen=True):
     """The subject that was asked for, as `matters` spells it; empty for none."""
     changes_title: bool = False
     """True if it is a suggestion whose title differs from that of the version that it would change."""
+    reason: str | None = None
+    """For a suggestion, the reason that goes up with it, without its author's name; null if there is none."""

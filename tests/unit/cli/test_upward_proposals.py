@@ -35,32 +35,32 @@ def test_a_members_change_to_the_federations_text_waits_for_the_delegate(tmp_pat
         change = ("amend", "Seeds", "--text", "We share peas.")
         assert "--suggest" in valley.no("ana", *change, "-c", "The valley")
         assert "changes nothing" in valley.no("ana", "amend", "Seeds", "--suggest", "--text", "We share beans.")
-        said = " ".join(valley.sign("ana", *change, "--suggest", "--note", "Ben, be quick.").out.split())
+        said = " ".join(valley.sign("ana", *change, "--suggest", "--note", "Sweeter.").out.split())
+        assert "Your note then goes with it" in said
         draft = said.partition("To follow it: moot show ")[2].split()[0]
-        assert "Ben, be quick." in valley.look("show", draft, "-c", "mill")
-        valley.sign("ana", *shlex.split(said.partition("of yours: moot ")[2].partition("TEXT")[0]), "Sweeter.")
-        valley.sign("ana", "amend", "Seeds", "--suggest", "--text", "We share figs.", "--note", "Between us.")
+        valley.sign("ana", "comment", draft, "--text", "Between us.", "-c", "mill")
         second = ("amend", "Seeds", "--suggest", "--text", "We share all.", "--title", "Grain", "-c", "The valley")
         other = valley.sign("cleo", *second, "--json").json["suggestion"]
 
         def list_suggested():
             shown = valley.mill.moot("show", "Seeds", "-c", "valley", "--json").json
-            return [(one["title"], one["text"]) for one in shown["suggestions"]]
+            return [(one["title"], one["text"], one["note"]) for one in shown["suggestions"]]
 
         assert list_suggested() == []
         shown = valley.look(
             "show", valley.mill.moot("show", "Seeds", "-c", "valley", "--json").json["proposal"], "-c", "mill"
         )
         assert "By ana. It has not been taken up yet." in shown
-        assert ("Sweeter." in shown, "Between us." in shown, "be quick" in shown) == (True, False, False)
+        assert "Sweeter." not in valley.look("show", "Seeds", "-c", "valley")
         assert valley.sign("cleo", "propose", "--up", draft, "-c", "mill", "--json").json["copy"] is None
-        walk = converse(real_time_moot, valley.mill, "vote --as ben -c mill", "y", "", "")
+        walk = converse(real_time_moot, valley.mill, "vote --as ben -c mill", "y", "")
         assert "ana suggests a change to this text of The valley" in walk.screen
-        assert list_suggested() == [(None, "We share peas.")]
+        assert "This reason goes with it" in walk.screen
+        assert list_suggested() == [(None, "We share peas.", "Sweeter.")]
         hint = valley.mill.moot("show", "Seeds", "-c", "valley").out.partition("To use it: moot ")[2].splitlines()[0]
         assert "We share peas." in valley.sign("ben", *shlex.split(hint)).out  # Mill has a text of that title too.
         assert "already been taken up" in valley.sign("ben", "propose", "--up", draft, "-c", "mill").out
         taken = valley.sign("ben", "propose", "--up", other, "-c", "mill").out
-        assert list_suggested() == [(None, "We share peas."), ("Grain", "We share all.")]
+        assert list_suggested() == [(None, "We share peas.", "Sweeter."), ("Grain", "We share all.", None)]
         valley.sign("ben", *shlex.split(taken.partition(": moot ")[2]), "--yes")
         assert "We share all." in valley.look("show", "Grain", "-c", "valley")

@@ -151,6 +151,11 @@ def _show_suggestion(delegate: Signer, plan: UpwardPlanAnswer, text: str) -> Non
     print_notes([*format_title_change(title, status.title), *format_text_changes(base.text, text)])
 
 
+def _show_reason(plan: UpwardPlanAnswer) -> None:
+    if plan.reason:
+        print_notes(["This reason goes with it, without its author's name:", indent(plan.reason)])
+
+
 def _confirm_earlier_copy(delegate: Signer, copy: str) -> None:
     """Show the riders that a copy has got since it was made, and ask. Raise `Refused` if they change meanwhile."""
     plan = plan_assent(delegate, copy, is_text=True)
@@ -169,11 +174,13 @@ def _carry(signer: Signer, plan: UpwardPlanAnswer, matter: str) -> tuple[str, st
     text = original[1].decode(errors="replace")
     if status.amends is not None and not goes_further(plan):
         _show_suggestion(delegate, plan, text)
+        _show_reason(plan)
         words = f"You took the change to '{title}' up to {one_line(status.parent_name)}, as a suggestion. The text stays as it is."
         suggestion = take_up(delegate, plan, original)
         label = f"{short_id(status.amends)} -c {council_argument(delegate.client, status.parent)}"
         return suggestion, f"{words} To propose it there: moot amend {label} --take {short_id(suggestion)}"
     _show_taking_up(delegate, title, text, matter, status.destination_name if goes_further(plan) else None)
+    _show_reason(plan)
     if status.copy is not None and status.state != "taken up" and not goes_further(plan):
         check_named(delegate, partial(fetch_terms, delegate, status.copy))
         if delegate.asks:

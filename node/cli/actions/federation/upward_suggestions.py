@@ -70,31 +70,16 @@ def suggest_above(
             confirm(changes, "Suggest this change?")
         draft = signer.sign("proposal.open", title=heading, text=written)
     signer.sign("talk.draft", on=draft, draft=True)
-    signer.sign("talk.about", council=parse_operation_id(base.version), on=draft)
-    if note:
+    if note:  # Only a comment from before the request goes up with it.
         signer.sign("comment.write", on=draft, text=note)
+    signer.sign("talk.about", council=parse_operation_id(base.version), on=draft)
     label = f"{short_id(draft)} -c {council_argument(signer.client, signer.council.council)}"
     caller.print_answer(
         {"proposal": draft, "suggestion": draft, "on": base.version},
         [
             f"You suggested a change to '{one_line(base.title)}' in {one_line(base.council_name)}. It waits for our delegate to take it up.",
-            *(_describe_note(signer, item) if note else []),
+            *(["Your note then goes with it, without your name."] if note else []),
             f"To follow it: moot show {label}",
             f"The delegate types: moot propose --up {label}",
         ],
     )
-
-
-def _describe_note(signer: Signer, item: AskedItem) -> list[str]:
-    """Say that a suggestion's note stays at home, and how to give a reason above.
-
-    It is not passed on unasked: it may be meant for the delegate, and would replace the member's earlier argument.
-    """
-    stays = f"Your note stays in {one_line(signer.council.name)}, as a comment."
-    if not item.can_pass:
-        return [stays]
-    label = f"{short_id(item.id)} -c {council_argument(signer.client, signer.council.council)}"
-    return [
-        stays,
-        f"To tell {one_line(item.council_name)} why, in place of any earlier argument of yours: moot comment {label} --pass --text TEXT",
-    ]

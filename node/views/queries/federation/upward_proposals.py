@@ -28,7 +28,12 @@ from node.views.queries.federation.destinations import (
 )
 from node.views.queries.federation.mandates import list_delegate_seats
 from node.views.queries.federation.matters import group_seats_by_matter
-from node.views.queries.federation.upward_suggestions import list_suggested_copies, map_amended_versions, read_wording
+from node.views.queries.federation.upward_suggestions import (
+    list_suggested_copies,
+    map_amended_versions,
+    read_reason,
+    read_wording,
+)
 from node.views.schemas.upward_proposals import LatestCopy, UpwardPlanAnswer, UpwardProposalAnswer
 from protocol.council.council import Council
 from protocol.council.discussion.anchors import Anchor
@@ -187,6 +192,7 @@ def build_upward_plan(
         matters=matters,
         matter=matter and select_matter(matter, matters, status.parent_name),
         changes_title=amended is not None and read_wording(service, amended, about.council)[0] != status.title,
+        reason=None if amended is None else read_reason(service, home, version),
     )
 
 

@@ -2,6 +2,7 @@
 
 A suggestion travels like any text (upward_proposals.py): it is a draft at home, with the whole wording that its author
 wants. Its anchor names the version above in place of a council, and the last delegate signs it as a `proposal.suggest`.
+Its reason travels with it, and becomes the note of that operation.
 """
 
 from collections.abc import Iterator
@@ -26,6 +27,23 @@ def map_amended_versions(service: CouncilSource, home: Council) -> dict[bytes, b
         if proposal is not None and is_own and find_amended_council(service, home, anchor.body.council):
             amended[proposal] = anchor.body.council
     return amended
+
+
+def read_reason(service: CouncilSource, council: Council, version: bytes) -> str | None:
+    """Return the reason that goes up with a suggestion, or None.
+
+    That is its author's comment from before she first asked the delegate. Later comments are written for home.
+    """
+    talk = council.talk
+    proposal = talk.proposals[talk.proposal_of[version]]
+    requests = (one for one in council.anchors.said.values() if one.body.on in proposal.versions)
+    asked_at = min((one.depth for one in requests if one.author == proposal.author), default=0)
+    comments = ((talk.remarks[id], id) for id in talk.thread.get(version, ()))
+    earlier = [(one.depth, id) for one, id in comments if one.author == proposal.author and one.depth < asked_at]
+    if not earlier:
+        return None
+    _, id = max(earlier)
+    return attachment_text(service, council, id, talk.remarks[id].text)
 
 
 def read_wording(service: CouncilSource, council: Council, id: bytes) -> tuple[str | None, str | None]:

@@ -55,15 +55,17 @@ export async function propose(context, { sources = "", talk, link, view, amends 
   if (amends && [form.elements.title, form.elements.text].every((field) => field.value.trim() === field.defaultValue.trim())) throw new Error("idle");
   if (isDraft && formData.get("matter")) throw new Error("subject");  // only a motion can name one
   if (!isDraft) checkSubjectChosen(form, formData);
-  return sendText(context, "publishProposal", written, { sources, talk, link, isDraft, parent: button.dataset.parent, rule: formData.get("rule"), matter: formData.get("matter") });
+  return sendText(context, "publishProposal", written, { sources, talk, link, isDraft, reason: formData.get("note")?.trim(), parent: button.dataset.parent, rule: formData.get("rule"), matter: formData.get("matter") });
 }
 
-export async function publishProposal(context, { written, sources, talk, link, isDraft, parent, rule, matter }) {
+export async function publishProposal(context, { written, sources, talk, link, isDraft, reason, parent, rule, matter }) {
   const proposal = await publishOpening(context, "proposal.open", written, { text: 0 }, sources.split(" ").filter(Boolean));
   const annotate = (kind, fields) => context.say(kind, { on: parseOperation(proposal), ...fields }, { needs: [proposal] });
   if (isDraft) await annotate("talk.draft", { draft: true });
   if (rule !== null) await annotate("talk.rule", { rule: rule === "yes" });
   await publishFileNames(context, proposal, written.files);
+  // Only a comment from before the request goes up with it.
+  if (reason) await context.say("comment.write", { on: parseOperation(proposal), text: 0 }, { needs: [proposal], texts: [reason] });
   if (parent) await annotate("talk.about", { council: parseOperation(parent) });  // this asks our delegate to take it up
   if (!isDraft) await agree(context, { what: proposal, matter });
   if (talk) await context.say("comment.write", { on: parseOperation(talk), text: 0 }, { needs: [talk], texts: [link.replace("{id}", proposal)] });

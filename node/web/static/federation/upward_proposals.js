@@ -37,12 +37,14 @@ async function insistRidersSeen(parent, copy) {
 // Copy the version to `parent`, and return the copy. In its destination, move its adoption or suggest it; on the way
 // there, ask the next delegate. After a broken connection, the next press finds the copy and goes on.
 // matter: the subject in the destination; empty for none, and null if the page did not ask.
-async function copyUp(device, council, version, parent, destination, matter) {
+// reason: that of a suggestion, as the page showed it.
+async function copyUp(device, council, version, parent, destination, matter, reason) {
   const { plan: { status, files, matters, changes_title: changesTitle }, salts } = await call(`/c/${council}/up/${destination}/${version}`, {});
   const original = await readWording(council, version, salts), above = voice(device, parent);
   if (status.amends && parent === destination) {
-    const body = { on: parseOperation(status.amends), text: 0, ...(changesTitle && { title: 1 }) };
-    return status.copy ?? above.say("proposal.suggest", body, { needs: [status.amends], files: changesTitle ? [original[1], original[0]] : [original[1]] });
+    const parts = Object.entries({ text: original[1], ...(changesTitle && { title: original[0] }), ...(reason && { note: new TextEncoder().encode(reason) }) });
+    const body = { on: parseOperation(status.amends), ...Object.fromEntries(parts.map(([name], index) => [name, index])) };
+    return status.copy ?? above.say("proposal.suggest", body, { needs: [status.amends], files: parts.map(([, data]) => data) });
   }
   if (status.copy) insistMatches(!compare(encode(original), encode(await readWording(parent, status.copy, salts))));
   if (status.state === "taken up") return status.copy;
@@ -56,18 +58,19 @@ async function copyUp(device, council, version, parent, destination, matter) {
     await above.say("motion.move", { effect: { kind: "adopt", proposal: on, version: on, ...(matter && { matter }) } }, after);
   } else {
     await above.say("talk.draft", { on, draft: true }, after);
+    if (reason) await above.say("comment.write", { on, text: 0 }, { ...after, texts: [reason] });
     await proposeUp(above, { parent: status.amends ?? destination, version: copy });
   }
   return copy;
 }
 
 // way: the councils through which this delegate takes the text, the nearest first.
-export async function takeUp({ council }, { parent: destination, way = destination, version }, formData) {
+export async function takeUp({ council }, { parent: destination, way = destination, version, reason }, formData) {
   let [from, text] = [council, version];
   for (const parent of way.split(" ")) {
     const device = await kept(`above ${parent}`);
     if (!device && from === council) throw new Error("keyless");
     if (!device) return;  // she is asked again there, and told how to get the key
-    [from, text] = [parent, await copyUp(device, from, text, parent, destination, formData.get("matter"))];
+    [from, text] = [parent, await copyUp(device, from, text, parent, destination, formData.get("matter"), reason)];
   }
 }
