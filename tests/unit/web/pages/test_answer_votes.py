@@ -12,6 +12,7 @@ from tests.support.councils.real_charters import HOUR
 from tests.support.federations.busy_communes import AskedCommunes
 from tests.support.federations.delegate_federations import read_part
 from tests.support.federations.leads import LEAD_RULES
+from tests.support.replication.log_writing import enrol_device
 from tests.unit.web.pages.test_asked import open_hall
 from tests.vectors.council_histories import cast_in_ballot
 
@@ -126,6 +127,9 @@ async def test_one_press_settles_votes_that_crossed(tmp_path):
         assert "Your devices voted differently." in await read_cards(hall, who)
         await press(hall, asked, [who])
         assert "Your devices voted differently." not in await read_cards(hall, who)
+        assert await plan(hall, asked) == NOTHING
+        enrol_device(world, who, 1)  # Its vote may not have arrived, so she has to be able to repeat hers.
+        assert (await plan(hall, asked))["ballots"] == [format_operation_id(ballot)]
 
 
 async def test_one_member_cannot_block_the_ballot_or_hide_another(tmp_path):
