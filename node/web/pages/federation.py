@@ -39,6 +39,7 @@ from node.web.components.federation.parent_council import (
     list_waiting_proposals,
 )
 from node.web.components.federation.parting import build_parting
+from node.web.components.federation.question_rounds import drop_earlier_rounds
 from node.web.components.federation.question_rows import build_question_row, list_record, merge_helper_ballots
 from node.web.components.tellers.tellers import describe_parent_silence
 from node.web.delegate_roles import find_represented_council, list_parent_visits
@@ -136,7 +137,7 @@ async def _show_upper_tier(visit: Visit, middle: Council, row: TierRow, skip: in
         seats=[] if top is None else list_seat_rows(visit, top, middle),
         questions=[build_question_row(visit, middle, one) for one in relays[skip:end]],
         debated=[] if skip else [one for one in await _fetch_other_debates(visit, middle.id) if one.council == row.id],
-        record=None if top is None else list(list_record(visit, top, middle, above[skip:end], row.delegate)),
+        record=None if top is None else list(list_record(visit, top, middle, above[skip:end], row.delegate, {})),
         older=end if max(len(relays), len(above)) > end else None,
     )
 
@@ -160,6 +161,7 @@ def _describe_questions(visit: Visit, parent: Council | None, skip: int, debated
     questions = list_federation_questions(visit.service, parent, None if parent is visit.council else visit.council)
     listed = {parse_operation_id(one.id) for one in debated}
     questions = merge_helper_ballots(visit, parent, drop_amended(questions), listed)
+    questions = drop_earlier_rounds(visit, parent, questions, listed)
     end = max(skip + _PAGE_LENGTH, min(sum(one.is_open for one in questions), _MAX_DEBATED))
     rows = visit.service.faults.build_each(
         "features", "a federation's question", questions[skip:end], lambda one: build_question_row(visit, parent, one)

@@ -41,6 +41,7 @@ from node.web.components.federation.parent_council import (
     list_waiting_proposals,
 )
 from node.web.components.federation.parent_membership import encode_delegates
+from node.web.components.federation.question_rounds import drop_repeated_votes, map_consents
 from node.web.components.federation.question_rows import add_unstarted_votes, list_record, merge_tier_answers
 from node.web.delegate_roles import find_represented_council
 from node.web.rendering import render_page
@@ -86,7 +87,10 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
     consents = list_delegates(visit.council, id)
     renewal = plan_renewal(visit.service, visit.council, id, visit.person)
     questions = [] if council is None else list_delegate_record(visit.service, council, visit.council)
-    questions = add_unstarted_votes(visit, id, merge_tier_answers(visit, questions))
+    questions = add_unstarted_votes(visit, id, drop_repeated_votes(visit, merge_tier_answers(visit, questions)))
+    relays = {} if council is None else map_consents(visit, council, questions)
+    merged = {one.id for one in relays.values()}
+    questions = [one for one in questions if one.asking is None or one.asking.id not in merged]
     end = max(skip, 0) + _PAGE_LENGTH
     shown = questions[end - _PAGE_LENGTH : end]
     name = delegate.name if delegate else ""
@@ -113,7 +117,7 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
         reading=reading,
         node_key=visit.service.node.hex(),
         standing=describe_missing_vote(visit, id, council, mandate.parent_name),
-        record=[] if council is None else list(list_record(visit, council, visit.council, shown, name)),
+        record=[] if council is None else list(list_record(visit, council, visit.council, shown, name, relays)),
         older=end if len(questions) > end else None,
         waiting=list_waiting_proposals(visit, parent),
         needed=visit.council.charter.thresholds["adoption"].needed(count_voters(visit.council)),

@@ -149,11 +149,10 @@ def _find_double_rows(facts: Facts, passages: Sequence[Passage]) -> Iterator[Fau
             is_table = container.closest("table") is not None or container.tag == "table"
             if is_table or list_stages(words):
                 rows[screen, container.closest("body"), is_table].append(words)
-    # A district asks its communes twice about a text on which the region votes, and lists each time.
-    story = facts.story
-    rounds = sum(one.tier is story.district is not story.origin for one in facts.counts)
+    # Without the region's log, only the report of the outcome links a vote to the request for consent.
+    is_unlinked = facts.story.on_laptop and facts.story.kind == "voted text" and facts.stage == "communes"
     for (screen, *_), listed in rows.items():
-        if len(listed) > (max(rounds, 1) if screen.startswith("member") else 1):
+        if len(listed) > (2 if is_unlinked and screen.endswith("/delegate") else 1):
             yield Fault("once", screen, f"it has these rows: {listed}")
 
 

@@ -40,6 +40,15 @@ STORIES = {
         ["vote", "no quorum"],
         {},
     ),
+    "a vote is repeated, and the communes then consent": (
+        Plot(
+            "Riverland",
+            "voted text",
+            "begin, put_to_vote, finish; put_to_vote, answer Mill yyyy, answer Barn yyy, answer Hill yyy, answer Dock yyy, count, count",
+        ),
+        ["no quorum", "communes"],
+        {},
+    ),
     "the first to agree is recalled": (
         Plot("North", "text", "begin, recall Mill; agree, answer Mill nnnn, answer Barn yyy, finish"),
         ["delegates", "refused"],
