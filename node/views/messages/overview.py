@@ -110,6 +110,9 @@ def _describe_outcome(answer: DecidedAnswer, reader: Reader) -> StatusText:
         return StatusText("adopted", language.gettext("This took effect %(day)s.", day=day))
     if answer.agreed is None:
         return StatusText("adopted", language.gettext("Our communes answered %(day)s.", day=day))
+    if answer.council_name and answer.federation is None:  # People decided there too, such as its founder.
+        text = language.gettext("Decided %(day)s, with %(agreed)s in favour.", day=day, agreed=answer.agreed)
+        return StatusText("adopted", text, (), (language.gettext(FINAL_NOTE),))
     text = language.ngettext(
         "Decided %(day)s: %(agreed)s of us agreed.",
         "Decided %(day)s: %(agreed)s of us agreed.",

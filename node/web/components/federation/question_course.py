@@ -176,7 +176,9 @@ def list_steps(visit: Visit, parent: Council, question: FederationQuestion) -> l
 
 
 def _build_delegates_step(language: Language, question: FederationQuestion) -> Step:
-    name = language.gettext("Delegates")
+    # In a vote, the members' answers can count instead of what their delegates chose.
+    is_voted = question.vote is not None and question.stage != "delegates" and "assents" not in (question.entry or {})
+    name = language.gettext("The vote") if is_voted else language.gettext("Delegates")
     number = len(question.assents)
     if question.stage == "delegates" or (question.stage == "voting" and question.takes_answers):
         return Step(name, language.gettext("answer now"), "current")
@@ -191,7 +193,7 @@ def _build_delegates_step(language: Language, question: FederationQuestion) -> S
             name, language.gettext("no") if question.stage == "refused" else language.gettext("no result"), "stopped"
         )
     if question.entry is None or "assents" not in question.entry:
-        return Step(name, language.gettext("by a vote"), "done")
+        return Step(name, language.gettext("counted"), "done")
     return Step(name, language.ngettext("%(number)s said yes", "%(number)s said yes", number, number=number), "done")
 
 

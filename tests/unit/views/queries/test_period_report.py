@@ -1,6 +1,7 @@
 """The report on a period says the same in a terminal, on the page and in the check of a log."""
 
 import io
+import re
 import zipfile
 from datetime import UTC, timedelta, timezone
 
@@ -74,6 +75,7 @@ def test_each_report_has_the_communes_that_came_and_went_during_its_membership(t
         assert not build_period_report(service, service.councils[valley.id], valley.world.clock + HOUR).entries
     counts = [[text.count(change) for change in changes] for text in reports]
     assert counts == [[1, 1, 1, 1], [1, 1, 1, 1], [1, 1, 0, 0], [0, 1, 1, 1]]
+    assert re.search(r"Let Barn join Valley\s+Valley: Decided on [^.]*, with 4 in favour", reports[1]), "not delegates"
 
 
 def test_a_tie_names_both_sides_and_whose_answers_the_delegates_gave(tmp_path):
