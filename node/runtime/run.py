@@ -39,14 +39,13 @@ from node.engine.p2p.port_mapping import PortMapper
 from node.engine.p2p.reachability import Reachability
 from node.engine.p2p.relay import Relay
 from node.engine.p2p.retry_interval import RetryIntervals
-from node.engine.p2p.steady_peers import SteadyPeers
 from node.engine.p2p.sync import Syncer
 from node.engine.p2p.teller_keys import TellerKeyExchange
 from node.engine.p2p.ways_in import WayTester
 from node.engine.storage.database import StoreGone
 from node.engine.storage.store import Store
 from node.engine.tellers.clock import Clock
-from node.engine.tellers.stalls import StallWatch
+from node.engine.tellers.last_minute import LastMinute
 from node.engine.tellers.teller import Teller
 from node.engine.transport import Host
 from node.engine.transport.public_dial import Connect
@@ -104,8 +103,7 @@ class Node:
     arrival_counts: ArrivalCounts
     started_at: int
     address_book: AddressBook
-    steady_peers: SteadyPeers
-    stalls: StallWatch
+    last_minute: LastMinute
 
     def build_context(self, port: int) -> NodeContext:
         """Return what an API on `port` needs of this node, without web pages or gateways."""
@@ -165,10 +163,8 @@ async def open_node(
             carriers = Carriers(state, host, connections, intervals, rests=rests)
             teller_keys = TellerKeyExchange(host, service, connections, intervals.every)
             orphans = OrphanSubmitter(service, config.home, intervals.every, faults)
-            protocols = PeerProtocols(state, host, connections, carriers.epochs, clock, chance, intervals)
+            protocols = PeerProtocols(state, host, connections, carriers.epochs, clock, chance, intervals, rests=rests)
             teller = state.teller
-            steady_peers = protocols.steady_peers
-            check_peers = steady_peers.check_hosted_connection if rests else steady_peers.check_connection
             node = Node(
                 config,
                 keys,
@@ -184,8 +180,7 @@ async def open_node(
                 state.arrival_counts,
                 clock(),
                 protocols.address_book,
-                steady_peers,
-                StallWatch(service.clock, check_peers, teller.received, teller.wake),
+                protocols.last_minute,
             )
             async with trio.open_nursery() as nursery:
                 # Start the parts that answer before those that ask.
@@ -197,28 +192,17 @@ async def open_node(
                 await nursery.start(connections.run)
                 protocols.pass_exchange.start(nursery)
                 teller_keys.start(nursery)
-                _start_connection_checks(nursery, node, rests=rests)
+                node.last_minute.start(nursery)
+                teller.check_connection = node.last_minute.check_connection
                 _start_council_tasks(nursery, node, carriers, orphans, clock)
                 try:
                     yield node
                 finally:
                     node.clock.save_time()
                     with contextlib.suppress(StoreFailed):  # This must not hide why the node stops.
-                        node.steady_peers.save()
+                        node.last_minute.save()
                     service.close()
                     nursery.cancel_scope.cancel()
-
-
-def _start_connection_checks(nursery: trio.Nursery, node: Node, *, rests: bool) -> None:
-    """Start the tasks from which the teller learns whether votes could reach it until a deadline.
-
-    rests: whether the node exits when idle. It then has no steady peers, but can stall like any other.
-    """
-    if not rests:
-        node.steady_peers.start(nursery)
-    node.stalls.note_running()
-    IsolatedNursery(nursery, "teller", node.arrival_counts.faults).keep_running(node.stalls.run)
-    node.teller.check_connection = node.stalls.check_connection
 
 
 def _start_council_tasks(
@@ -312,8 +296,8 @@ async def serve(
                 node.arrival_counts.faults,
                 node.service,
             )
-            node.steady_peers.list_gates = gate_client.list_lenders
-            node.steady_peers.list_phone_gates = gate_client.list_phone_gates
+            node.last_minute.list_gates = gate_client.list_lenders
+            node.last_minute.list_phone_gates = gate_client.list_phone_gates
             follow = partial(answer_server, node.service, node.peer_connections, node.keys.host_seed)
             node.host.handle(FOLLOW_PROTOCOL, follow, timeout=60)
             rooms = None if open_rooms is None else open_rooms(node)

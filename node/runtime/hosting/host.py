@@ -71,7 +71,7 @@ def prepare_hosting(config: Config) -> Callable[[Node], Rooms]:
             notice,
             settings.rooms,
             faults,
-            node.stalls.measure_listening,
+            node.last_minute.measure_listening,
         )
 
     return open_rooms

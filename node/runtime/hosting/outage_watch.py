@@ -1,7 +1,7 @@
 """Notice that a host has lost its connection, from the nodes that stay connected to it, such as halls at its gate.
 
 Silence alone shows nothing, since a small host can have no visitor for days. Nor does the loss of one node, or of one
-after another. `SteadyPeers.check_hosted_connection` decides what an outage means for a ballot.
+after another. `LastMinute` decides what an outage means for a ballot.
 """
 
 import math

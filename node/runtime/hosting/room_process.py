@@ -261,7 +261,7 @@ async def _run(
             phones.note_tick = partial(_note_tick, node)
             phones.note_tick(start.is_cut_off)
             if start.listening:
-                node.stalls.listen(start.listening)
+                node.last_minute.note_break()
             if outgoing is not None:
                 outgoing.attach(node)
             pages = RoomPages(node, start.about)
@@ -298,8 +298,9 @@ async def _run(
 
 
 def _note_tick(node: Node, is_cut_off: bool) -> None:
-    node.stalls.note_host_tick()
-    node.steady_peers.is_host_cut_off = is_cut_off
+    node.last_minute.note_host_tick()
+    if is_cut_off:
+        node.last_minute.note_break()
 
 
 def _accept_node(

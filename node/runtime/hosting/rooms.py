@@ -15,7 +15,7 @@ import trio
 
 from node.engine.context import HostInterface
 from node.engine.home.hosted_room import HostedRoom, HostNotice, hash_council
-from node.engine.tellers.stalls import TICK_SECONDS
+from node.engine.tellers.last_minute import TICK_SECONDS
 from node.errors import Refused
 from node.runtime.hosting.free_memory import measure_free_memory
 from node.runtime.hosting.health import FULL_DISK
@@ -122,7 +122,7 @@ class Rooms:
     launcher: the socket to the process that starts them.
     entrance: where the server's gateway accepts connections.
     max_rooms: the maximum number of councils.
-    measure_listening: that of this process's `StallWatch`.
+    measure_listening: that of this process's `LastMinute`.
     """
 
     def __init__(

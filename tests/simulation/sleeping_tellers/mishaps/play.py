@@ -21,6 +21,8 @@ from .story import COMMUNE, DAY, FEDERAL_KINDS, HOUR, MINUTE, SECOND, Act, Outag
 from .valley import Valley
 from .village import Village
 
+NAMES_STEADY_PEER = True
+"""Whether the administrator has named a computer elsewhere as a witness, if it is always on."""
 _MAX_REPETITIONS = 2
 _LAST_REPETITION = 20 * HOUR
 EARLY_CLOCK = 30 * SECOND
@@ -173,6 +175,8 @@ class _Run:
         net.skew_clocks(story.skews)
         if story.has_steady_peer:
             net.add_steady_peer(is_in_house=story.is_peer_in_house)
+            if NAMES_STEADY_PEER and story.laptop_off_at is None and not story.is_peer_in_house:
+                net.named_nodes = net.steady_nodes
         if story.is_hosted:
             net.host_tellers()
         if story.has_gate:

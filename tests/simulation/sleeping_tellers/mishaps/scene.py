@@ -80,8 +80,6 @@ class Scene(NodeNetwork):
 
     def change_tellers(self, *names: str) -> None:
         self.add_spares(*names)
-        for name in names:
-            self[name].duty.record_connections()
         chosen = [self.tellers[name] for name in names]
         self.enact(new_tellers(self.council, *chosen, profile=_PROFILES[len(names)]).data())
         assert {one.key for one in self.council.head.tellers} == {one.key for one in chosen}
@@ -125,12 +123,12 @@ class Scene(NodeNetwork):
             self.schedule(self.now + ADMINISTRATOR_DELAY, partial(self._resume_if_stopped, name))
         elif how == "stall":
             self.stalled.remove(name)
-            self[name].duty.stalls.tick()
+            self[name].duty.end_stall()
             self.delay_sync(name, sync_delay)
         elif how == "host stall":
             self.behind_stalled_host.remove(name)
             self[name].duty.skip_ticks()
-            self[name].duty.stalls.note_host_tick()
+            self[name].duty.last_minute.tick()
             self[name].duty.is_host_running = True
             self.delay_sync(name, sync_delay)
         elif how == "no line":
