@@ -3,29 +3,32 @@
 ends: the ballot has a result, or members are told that it has lapsed.
 prompt: it ends no later than `delays` allows.
 why: members are shown a reason for each extension, and for a lapse.
-late: no vote counts that was cast after the last deadline, beyond the allowed difference between clocks.
+late: no vote counts that was cast after the end (`Diary.end`), beyond the allowed difference between clocks.
+equal: a backdated vote fares like an honest one of the same moment.
 confirmed: a confirmed vote that counts in the calm run also counts here.
 same: the result and the counted votes are those of the calm run.
 told: so are the fate and the reason that each voter is shown.
 repeat: an assembly's vote lapses only if the missing voters could decide. If all vote again, one repetition is enough.
 undo: a repetition has the outcome that it would have with the confirmed votes of those who did not vote again.
 
-The calm run has no extension. What members did during one, they do there before the deadline.
+The calm run has no overtime and no extension. What members did during these, they do there before the deadline.
 """
 
 from collections import Counter
 from collections.abc import Collection, Mapping
+from dataclasses import replace
 from itertools import combinations
 from typing import NamedTuple
 
 from node.support.clock_limits import MAX_OFFSET_MS
 
-from .delays import find_allowed_delay, is_settled_by
+from .delays import describe_excess_delay
 from .limits import find_limit
 from .play import Diary, play
-from .story import MINUTE, SECOND, Act, Story
+from .story import COMMUNES, MINUTE, SECOND, Act, Outage, Story
 
-LAWS = ("ends", "prompt", "why", "late", "confirmed", "same", "told", "repeat", "undo")
+LAWS = ("ends", "prompt", "why", "late", "equal", "confirmed", "same", "told", "repeat", "undo")
+_CHANGE_PERIOD = 10 * MINUTE
 
 
 class Verdict(NamedTuple):
@@ -37,11 +40,11 @@ class Verdict(NamedTuple):
     details: str = ""
 
 
-def check(story: Story) -> Verdict:
+def check(story: Story, *, allows_exceptions: bool = True) -> Verdict:
     diary = play(story)
     if diary.outcome.result == "open" and not diary.has_failed:
         return Verdict("ends", diary)
-    if delay := _describe_excess_delay(diary):
+    if delay := describe_excess_delay(diary):
         return Verdict("prompt", diary, details=delay)
     if not all(diary.reasons):
         return Verdict("why", diary, details=str(diary.reasons))
@@ -49,10 +52,12 @@ def check(story: Story) -> Verdict:
         return _check_repetitions(diary)
     if diary.has_failed and diary.outcome.result != "declined" and story.has_mishap:
         return Verdict("lapsed openly", diary, details=diary.reasons[-1])
-    limits = {act: limit for act in diary.acts if (limit := find_limit(diary, act))}
-    late = [act for act in diary.counted - limits.keys() if diary.acts[act] > diary.deadlines[-1] + MAX_OFFSET_MS]
+    limits = {act: limit for act in diary.acts if allows_exceptions and (limit := find_limit(diary, act))}
+    late = [act for act in diary.counted - limits.keys() if diary.acts[act] > diary.end + MAX_OFFSET_MS]
     if late:
         return Verdict("late", diary, details=str(late))
+    if "backdated secret vote" not in limits.values() and (gain := _describe_gain_by_backdating(diary)):
+        return Verdict("equal", diary, details=gain)
     verdict = _compare(diary, ())
     if verdict.name not in LAWS:
         return verdict
@@ -68,7 +73,7 @@ def _check_repetitions(diary: Diary) -> Verdict:
     story = diary.story
     details = ", ".join(diary.repetitions)
     is_laptop_alone = story.laptop_off_at is not None and not story.has_gate
-    if not (story.has_mishap or is_laptop_alone) or is_settled_by(diary, diary.confirmed):
+    if not (story.has_mishap or is_laptop_alone) or diary.is_settled_by(diary.confirmed):
         return Verdict("repeat", diary, details="the vote lapsed without need")
     again = {name: choice for name, choice in diary.map_choices(diary.acts).items() if name not in story.walkouts}
     outcome = _get_outcome(diary.map_choices(diary.confirmed) | again)
@@ -86,14 +91,36 @@ def _get_outcome(choices: Mapping[str, str]) -> str:
     return "adopted" if tally["yes"] > tally["no"] else "rejected"
 
 
-def _describe_excess_delay(diary: Diary) -> str:
-    allowed = find_allowed_delay(diary)
-    delay = diary.ended_at - diary.story.length
-    return "" if allowed is None or delay <= allowed else f"ended after {delay} ms, instead of {allowed}"
+def _drop_backdating(outage: Outage) -> Outage:
+    acts = tuple((at, act.drop_backdating()) for at, act in outage.acts)
+    return replace(outage, acts=acts, then=outage.then and _drop_backdating(outage.then))
+
+
+def _describe_gain_by_backdating(diary: Diary) -> str:
+    """Return how the count differs from that of the same story with true times, or an empty string."""
+    if all(act.method != "vote_backdated" for act in diary.acts):
+        return ""
+    story = diary.story
+    acts = tuple((at, act.drop_backdating()) for at, act in story.acts)
+    honest = play(replace(story, acts=acts, outages=tuple(map(_drop_backdating, story.outages)))).outcome
+    actual = diary.outcome
+    if (honest.result, honest.counted) == (actual.result, actual.counted):
+        return ""
+    return f"{honest.result} became {actual.result}: {sorted(honest.counted ^ actual.counted)}"
 
 
 def _is_timely(diary: Diary, act: Act) -> bool:
-    return diary.acts[act] < diary.deadlines[-1] and act.method != "revoke_afterwards"
+    return diary.acts[act] < diary.end and act.method != "revoke_afterwards" and not _is_after_early_end(diary, act)
+
+
+def _is_after_early_end(diary: Diary, act: Act) -> bool:
+    """Return whether a commune changed its answer after tellers had rightly begun to close, since all had answered."""
+    time = diary.acts[act]
+    earlier = {one.arguments[0]: at for one, at in diary.acts.items() if one.method == "answer" and at < time}
+    is_after_close = diary.closed_early_at is not None and diary.closed_early_at <= time
+    if len(earlier) < COMMUNES or not is_after_close or act in diary.confirmed:
+        return False
+    return max(earlier.values()) + _CHANGE_PERIOD <= time
 
 
 def _is_plausible(diary: Diary, excepted: Collection[Act]) -> bool:
@@ -119,7 +146,7 @@ def _build_calm_story(diary: Diary, excepted: Collection[Act]) -> Story:
 
 def _compare(diary: Diary, excepted: Collection[Act]) -> Verdict:
     calm = play(_build_calm_story(diary, excepted))
-    if delay := _describe_excess_delay(calm):
+    if delay := describe_excess_delay(calm):
         return Verdict("prompt", diary, details=f"the calm run {delay}")
     expected = calm.outcome
     actual = diary.outcome

@@ -1,5 +1,6 @@
 """Play a story, and keep a diary by the simulation's own clock. Times count from the ballot's opening."""
 
+from collections import Counter
 from collections.abc import Collection
 from dataclasses import dataclass, field
 from functools import partial
@@ -19,11 +20,10 @@ from tests.support.assemblies.assembly_evenings import describe_result
 from .liar import OmittingLiar
 from .story import COMMUNE, DAY, FEDERAL_KINDS, HOUR, MINUTE, SECOND, Act, Outage, Story
 from .valley import Valley
-from .village import Village
+from .village import NAMES, Village
 
-NAMES_STEADY_PEER = True
-"""Whether the administrator has named a computer elsewhere as a witness, if it is always on."""
 _MAX_REPETITIONS = 2
+_FIRST_VISIT = 30 * SECOND
 _LAST_REPETITION = 20 * HOUR
 EARLY_CLOCK = 30 * SECOND
 """How far one honest teller's clock is ahead in a story with a liar."""
@@ -54,6 +54,7 @@ class Diary:
     """What happened in one run.
 
     deadlines: the first one, and those of the extensions, as members are shown them.
+    closes: when a sole teller signed its close for each of these.
     counted, confirmed: the votes and communes' answers that count, and those for which a quorum signed receipts.
     reasons: what members were shown as the reason for each extension, and for a lapse.
     clock_reports: when a phone reported its clock to a teller, and whose it is.
@@ -65,6 +66,7 @@ class Diary:
     acts: dict[Act, int] = field(default_factory=dict)
     absences: list[Absence] = field(default_factory=list)
     deadlines: list[int] = field(default_factory=list)
+    closes: list[int] = field(default_factory=list)
     counted: set[Act] = field(default_factory=set)
     confirmed: set[Act] = field(default_factory=set)
     has_failed: bool = False
@@ -74,6 +76,25 @@ class Diary:
     ended_at: int | None = None
     repetitions: list[str] = field(default_factory=list)
     outcome: Outcome = field(init=False)
+
+    @property
+    def latest_end(self) -> int:
+        return self.deadlines[-1] + self.story.overtime
+
+    @property
+    def end(self) -> int:
+        """When voting ended: with a sole teller's last close, if that came in overtime."""
+        close = self.closes[-1] if len(self.closes) == len(self.deadlines) else self.latest_end
+        return max(self.deadlines[-1], min(close, self.latest_end))
+
+    def is_settled_by(self, acts: Collection[Act]) -> bool:
+        """Return whether the members without a vote among these acts could not change the outcome visibly."""
+        choices = self.map_choices(acts)
+        tally = Counter(choices.values())
+        missing = len(set(NAMES) - choices.keys())
+        if "secret" in self.story.kind:
+            return not missing
+        return tally["yes"] > tally["no"] + missing or tally["no"] >= tally["yes"] + missing
 
     def map_choices(self, acts: Collection[Act]) -> dict[str, str]:
         """Return the last choice of each voter among these acts."""
@@ -175,12 +196,15 @@ class _Run:
         net.skew_clocks(story.skews)
         if story.has_steady_peer:
             net.add_steady_peer(is_in_house=story.is_peer_in_house)
-            if NAMES_STEADY_PEER and story.laptop_off_at is None and not story.is_peer_in_house:
-                net.named_nodes = net.steady_nodes
         if story.is_hosted:
             net.host_tellers()
         if story.has_gate:
             self._schedule(story.gate_since, net.add_gate)
+        if voters := [act.arguments[0] for act in story.list_acts() if act.method == "vote_by_phone"]:
+            # A phone can only hold a vote if it has loaded the page.
+            self._schedule(max(_FIRST_VISIT, story.gate_since + SECOND), net.visit, voters[0])
+        if story.uses_hall and isinstance(net, Village):
+            self._schedule(0, net.connect_hall)
         if story.laptop_off_at is not None:
             self._schedule(story.laptop_off_at, net.switch_off_laptop)
         if story.wrong_phone is not None:
@@ -255,6 +279,9 @@ class _Run:
         if diary.has_failed:
             diary.reasons.append(ballot_status.describe_ballot_status(self._read_ballot(), Reader(net.now)).words)
         diary.deadlines = [attempt.deadline - net.opens_at for attempt in ballot.instances]
+        if self._story.has_sole_teller:
+            signed = [min(map(net.signed_at.get, one.closes)) for one in ballot.instances if one.closes]
+            diary.closes = [at - net.opens_at for at in signed]
         if isinstance(net, Village):
             diary.clock_reports = net.clock_reports
             diary.counted = {act for act, id in self._votes.items() if id in (facts.counted or ())}

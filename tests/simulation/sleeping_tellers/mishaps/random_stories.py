@@ -6,7 +6,6 @@ from random import Random
 from .sole_teller_stories import draw_sole_tellers_story
 from .story import (
     ASSEMBLY_START,
-    BEGINNING,
     COMMUNE,
     FEDERAL_KINDS,
     HOUR,
@@ -47,7 +46,19 @@ def draw_story(seed: int) -> Story:
         backups=chance.choice(((), (30 * SECOND,))),
         has_gate=chance.random() < 0.5,
     )
-    return _keep_computers_on(chance, story) if chance.random() < 0.45 else story
+    if chance.random() < 0.45:
+        story = _keep_computers_on(chance, story)
+    return _backdate(story) if chance.random() < 0.3 else story
+
+
+def _backdate(story: Story) -> Story:
+    """Let those who vote after the first deadline claim an earlier time."""
+
+    def convert(outage: Outage) -> Outage:
+        acts = [(at, act._replace(method="vote_backdated") if act.method == "vote" else act) for at, act in outage.acts]
+        return replace(outage, acts=tuple(acts), then=outage.then and convert(outage.then))
+
+    return replace(story, outages=tuple(map(convert, story.outages)))
 
 
 def _keep_computers_on(chance: Random, story: Story) -> Story:
@@ -83,7 +94,7 @@ def _draw_village_acts(chance: Random, kind: str, times: list[int]) -> list[tupl
         return Act(method, (name, chance.choice(_CHOICES)))
 
     def draw_early_time() -> int:
-        return chance.randrange(BEGINNING + MINUTE, ASSEMBLY_START)
+        return chance.randrange(-3 * HOUR + MINUTE, ASSEMBLY_START)
 
     early = [(draw_early_time(), Act("move_removal", ("Eve",))), (2 * MINUTE, vote("Dov")), (2 * MINUTE, vote("Eve"))]
     acts = [vote("Ada", "vote_by_phone"), vote("Cyd", "vote_by_phone")]

@@ -19,7 +19,7 @@ _CLOCK_STEPS = {"clock ahead": 400 * DAY, "clock behind": -5 * DAY}
 
 
 class Scene(NodeNetwork):
-    """Members act at the computer `hall`, which is always on. Like a phone, it is never a steady peer."""
+    """Members act at the computer `hall`, which is always on, and outside the tellers' houses."""
 
     def prepare(self) -> None:
         self.add("hall", like="t0")

@@ -2,16 +2,17 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from itertools import pairwise
 from typing import Literal, NamedTuple
 
 SECOND = 1_000
 MINUTE = 60 * SECOND
 HOUR = 60 * MINUTE
 DAY = 24 * HOUR
-BEGINNING = -3 * HOUR
+BEGINNING = -27 * HOUR
+"""When the council's computers first meet."""
 ASSEMBLY_START = -10 * MINUTE
 FEDERAL_KINDS = ("delegates", "endorsement")
+COMMUNES = 4
 COMMUNE = "commune"
 """The name of the third commune's own teller, in an `Outage`."""
 
@@ -43,6 +44,10 @@ class Act(NamedTuple):
     def __repr__(self) -> str:
         return " ".join(map(str, (self.method, *self.arguments)))
 
+    def drop_backdating(self) -> "Act":
+        """Return the same act by a member whose device shows the true time."""
+        return Act("vote", self.arguments) if self.method == "vote_backdated" else self
+
 
 @dataclass(frozen=True)
 class Outage:
@@ -70,6 +75,10 @@ class Outage:
     step: int = 0
     restarts: tuple[int, ...] = ()
 
+    def list_acts(self) -> list[Act]:
+        """Return what members may do around this outage, and those that follow it."""
+        return [*(act for _, act in self.acts), *(self.then.list_acts() if self.then else ())]
+
 
 @dataclass(frozen=True)
 class Story:
@@ -82,7 +91,8 @@ class Story:
     wrong_clock: a teller whose clock is ahead by minutes from `settled_at` on, and by how much.
     phones_at: the teller's computer to which phones send their votes.
     has_gate: whether they reach it through a gate.
-    is_peer_in_house: whether the steady peer stays connected to a teller without a line.
+    has_steady_peer: whether a member has a node that is always on.
+    is_peer_in_house: whether that peer stays connected to a teller without a line.
     backups: when all tellers are backed up, other than at their first start.
     has_liar: whether the first proposer of four leaves out all that it can.
     loses_confirmer: whether the teller whose close the liar avoids goes off just before the deadline.
@@ -122,7 +132,27 @@ class Story:
     @property
     def can_be_repeated(self) -> bool:
         """Whether a sole teller may let the vote lapse, so that the chair repeats it."""
-        return "assembly" in self.kind and len(self.counting_team) == 1
+        return "assembly" in self.kind and self.has_sole_teller
+
+    @property
+    def has_sole_teller(self) -> bool:
+        return len(self.counting_team) == 1
+
+    @property
+    def overtime(self) -> int:
+        """For how long after a deadline voting can go on."""
+        if not self.has_sole_teller:
+            return 0
+        return 15 * MINUTE if "assembly" in self.kind else 3 * DAY
+
+    @property
+    def uses_hall(self) -> bool:
+        """Whether members act at a node of their own, rather than only on phones."""
+        return any(act.method != "vote_by_phone" for _, act in self.acts)
+
+    def list_acts(self) -> list[Act]:
+        """Return all that members may do."""
+        return [*(act for _, act in self.acts), *(act for outage in self.outages for act in outage.list_acts())]
 
     @property
     def length(self) -> int:
@@ -145,11 +175,6 @@ class Story:
     @property
     def last_team(self) -> tuple[str, ...]:
         return self.get_team(self.length)
-
-    def measure_time_in_office(self, name: str) -> int:
-        """Return for how long a computer has been a teller by the first deadline, if it counts the ballot."""
-        times = [BEGINNING, *(at for at, _ in self.changes if at < 0), self.length]
-        return sum(end - begin for begin, end in pairwise(times) if name in self.get_team(begin + 1))
 
     def get_team(self, time: int) -> tuple[str, ...]:
         chosen = [team for at, team in self.changes if at < time]

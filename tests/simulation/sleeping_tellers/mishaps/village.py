@@ -78,6 +78,11 @@ class Village(Scene, Vote):
         self.run(5)
         self._noticed = sorted(self.council.assemblies[self._call].confirmed)
 
+    def connect_hall(self) -> None:
+        """Let the tellers see `hall` as a member's node from now on."""
+        self["hall"].node = Person("Ben").node
+        assert self["hall"].node in self.council.head.members[self._ids["Ben"]].nodes
+
     def cancel(self) -> None:
         self.say("hall", Person("Ada"), "ballot.withdraw", {"ballot": self._call}, self._call)
 
