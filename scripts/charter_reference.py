@@ -26,6 +26,7 @@ from protocol.council.charter import (
     Threshold,
     parse_charter,
 )
+from protocol.council.voting.overtime import compute_overtime
 from protocol.ids import format_operation_id
 from protocol.time_units import DAY_SECONDS
 from scripts.links import ROOT
@@ -256,6 +257,8 @@ def _describe_tellers() -> dict[str, object]:
         "tellers": _format_table(["counting computers", "have to sign", "may be off", "may be dishonest"], signing),
         "extensions": _format_table(["counting computers", "extensions", "then the vote"], extensions),
         "extension": _format_time(_USUAL.durations.extension),
+        "overtime": _format_time(compute_overtime(_USUAL, at_assembly=False) // 1000),
+        "room_overtime": _format_time(compute_overtime(_USUAL, at_assembly=True) // 1000),
         "most_extensions": _USUAL.durations.extensions,
     }
 
@@ -293,7 +296,9 @@ def _describe_sizes() -> dict[str, object]:
 def _tabulate_rules(charter: Charter, base: Charter | None = None) -> str:
     """List a charter's rules in the words of the pages, without those that `base` has too."""
     known = word_charter(base, _ENGLISH).values() if base else ()
-    notes = {"durations.extensions": " With one counting computer, it is [only once](#how-often-a-vote-is-extended)."}
+    notes = {
+        "durations.extensions": " With one counting computer, it is [only once](#how-often-a-vote-is-extended), and 0 also switches off [overtime](#overtime)."
+    }
     rows = [
         (sentence + notes.get(field, ""), f"`{_OPTIONS[field]}`" if field in _OPTIONS else "only on the pages")
         for (field, _), sentence in word_charter(charter, _ENGLISH, lambda _: "NAME").items()

@@ -23,6 +23,7 @@ from node.formats.i18n.languages import Language
 from node.formats.parsing.dates import today
 from node.formats.parsing.elections import is_election
 from node.formats.parsing.opened_ballots import opens_election
+from node.views.messages.ballots.ballot_outcomes import describe_late_end
 from node.views.messages.ballots.ballot_status import describe_ballot_status
 from node.views.messages.ballots.count_rounds import describe_count
 from node.views.messages.ballots.shown_question import build_shown_question
@@ -35,6 +36,7 @@ from node.views.queries.ballots.ballot_results import build_result_line, find_co
 from node.views.queries.ballots.ballot_texts import build_pinned_text
 from node.views.queries.ballots.ballots import build_ballot_line, build_question
 from node.views.queries.ballots.turnout import count_share_turnout
+from node.views.queries.outcomes.late_ends import find_late_end
 from node.views.queries.tellers.seals import compute_ballot_seal, compute_council_seal
 from node.views.schemas.ballots import PinnedText
 from protocol.council.assembly.assemblies import Assembly
@@ -343,7 +345,9 @@ def _describe_opening(source: MinutesSource, assembly: Assembly, ballot: ItemBal
         sentences.append(language.gettext("That was after the day of the assembly."))
     if ballot.current.number:
         sentences.append(language.gettext("Voting was extended, because counting computers were off, busy or cut off."))
-    if end is not None and today(end, language.zone) == today(start, language.zone):
+    if late_end := describe_late_end(find_late_end(ballot), language):
+        sentences += late_end
+    elif end is not None and today(end, language.zone) == today(start, language.zone):
         sentences.append(language.gettext("It ended at %(hour)s.", hour=language.hour(end)))
     elif end is not None:
         sentences.append(language.gettext("It ended on %(time)s.", time=format_time(end, reader)))

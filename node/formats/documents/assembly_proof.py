@@ -5,6 +5,7 @@ from typing import NamedTuple
 
 from node.formats.documents.assembly_notice import add_clock_change
 from node.formats.documents.minutes import format_long_time
+from node.formats.documents.voting_period import describe_period
 from protocol.council.assembly.assembly_file import AssemblyVote
 from protocol.council.assembly.charter_rules import AssemblyRules
 from protocol.council.assembly.rounds import ItemProgress, get_turnout_share, read_count
@@ -100,5 +101,4 @@ def describe_conditions(certificate: Certificate, votes: Sequence[AssemblyVote] 
         yield "A second vote, because too few took part in the first."
     if body.secret:
         yield "The vote was secret."
-    extended = " It was extended." if record["instance"] else ""
-    yield f"Voting was to end on {format_long_time(body.deadline)}.{extended}"
+    yield from describe_period(certificate)

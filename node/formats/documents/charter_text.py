@@ -6,7 +6,9 @@ from typing import Any
 from node.formats.documents.assembly_notice import add_clock_change
 from node.formats.parsing.ballot_question import format_threshold
 from node.formats.parsing.durations import format_duration
+from protocol.council.charter import Charter
 from protocol.council.rules import get_rules
+from protocol.council.voting.overtime import compute_overtime
 from protocol.tellers.teller_profiles import TELLER_PROFILES
 
 
@@ -42,6 +44,21 @@ def describe_extensions(charter: Mapping[str, Any]) -> str:
     is_different = most > 1 and charter.get("endorsement")
     exception = f", and a question to the member councils at most {most} times" if is_different else ""
     return f"a vote is extended by {span}, at most once{exception}"
+
+
+def describe_overtime(charter: Charter) -> list[str]:
+    """Say for how long voting can stay open after a deadline, and how to prevent that. Empty if it cannot."""
+    overtime = compute_overtime(charter, at_assembly=False)
+    if not overtime:
+        return []
+    limit = f"{format_duration(overtime // 1000)} longer at most"
+    if charter.assembly is not None:
+        limit += f", and {format_duration(compute_overtime(charter, at_assembly=True) // 1000)} at an assembly"
+    return [
+        "If the counting computer cannot be reached around a deadline, voting stays open until it has been reachable "
+        f"for a few minutes: {limit}.",
+        "If your statutes require a fixed end, switch this and extensions off: moot motion charter --extensions 0",
+    ]
 
 
 def describe_mandate_limits(mandates: Mapping[str, Any] | None) -> list[str]:

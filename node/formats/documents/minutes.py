@@ -117,6 +117,13 @@ class Minutes:
     """True if the sheet also has keys, signatures and ids."""
     changes: tuple[list[str], ...] = ()
     """The title of the effect that was asked for, and then the lines of each of its rows."""
+    late_end: int | None = None
+    """Until when voting may have stayed open after `closed`, or None if the vote was closed on time."""
+
+    @property
+    def overtime(self) -> str:
+        """The sentence about `late_end`, or an empty text."""
+        return "" if self.late_end is None else describe_late_end(self.late_end)
 
     @property
     def voters(self) -> str:
@@ -168,6 +175,12 @@ def format_long_time(milliseconds: int) -> str:
 def format_long_date(milliseconds: int) -> str:
     """Format the day of a time (ms since 1970) in the local time zone, such as `24 December 2027`."""
     return format_local_time(milliseconds, "%d %B %Y")
+
+
+def describe_late_end(late_end: int) -> str:
+    """Say until when a vote may have taken answers after its deadline (ms since 1970)."""
+    until = format_long_time(late_end)
+    return f"The counting computer closed this vote late, so voting may have stayed open until {until}."
 
 
 def format_heading(text: str) -> str:
@@ -235,6 +248,7 @@ def format_minutes_text(minutes: Minutes) -> str:
             f"Asked by {minutes.opener}, {format_long_time(minutes.opened)}; votes until {format_long_time(minutes.closed)}."
         )
     )
+    lines += [wrap_text(minutes.overtime)] if minutes.overtime else []
     lines += ["", format_heading("Who could vote")]
     hidden = " The votes were hidden until the end." if minutes.hidden else ""
     if minutes.secret:

@@ -7,6 +7,7 @@ from typing import Final
 
 from node.errors import Refused
 from node.formats.documents.certificate_file import get_title_and_text
+from node.formats.documents.voting_period import END_NOT_SHOWN, allows_overtime
 from node.formats.parsing.opened_ballots import list_candidates
 from node.support.unicode_forms import normalize
 from node.support.white_space import collapse_spaces
@@ -154,6 +155,7 @@ def complete_findings(
         ALL_VOTES_SHOWN: in_assembly_file,
         "The title of the vote, because it is not in the file.": title is None,
         "The text of the question, because it is not in the file.": text is None and body.text is not None,
+        END_NOT_SHOWN: NO_VOTES in findings.unproved and allows_overtime(certificate),
         sole_teller: TELLER_PROFILES[certificate.charter["tellers"]].f == 0,
         EFFECT_LIMIT: True,
     }

@@ -8,7 +8,7 @@ from node.formats.documents.report_sheet import ReportLine, ReportSheet, SheetEn
 from node.formats.i18n.languages import Language, gettext_noop
 from node.formats.parsing.dates import day_start, today
 from node.support.white_space import collapse_spaces
-from node.views.messages.ballots.ballot_outcomes import describe_lot, describe_result
+from node.views.messages.ballots.ballot_outcomes import describe_late_end, describe_lot, describe_result
 from node.views.messages.ballots.elections import describe_candidates
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS
 from node.views.messages.federation.answer_totals import describe_later_answer, describe_option_totals
@@ -101,6 +101,7 @@ def word_entry(entry: ReportEntry, language: Language) -> SheetEntry:
     lines = [ReportLine(outcome, "outcome"), *_list_wording(entry, language), *_list_heads(entry, outcome, language)]
     if decision.brief is not None and entry.heads is None and not decision.is_from_above:
         lines += map(ReportLine, _list_counts(decision.brief, language))
+    lines += map(ReportLine, describe_late_end(entry.late_end, language))
     for part in entry.ours:
         lines += _list_own_part(part, language, is_one_of_two=len(entry.ours) > 1)
     for step in entry.delegates:
@@ -188,7 +189,7 @@ def _list_own_part(part: OwnPart, language: Language, *, is_one_of_two: bool) ->
             words = describe_result(vote.brief, language).words
             counts = _list_counts(vote.brief, language)
             text = language.gettext("Our vote on “%(title)s”: %(result)s", title=vote.title or "", result=words)
-            sentences.append(" ".join([text, *counts]))
+            sentences.append(" ".join([text, *counts, *describe_late_end(vote.brief.late_end, language)]))
     answered = sum(one.count for one in part.answers)
     if part.measure is not None:
         text = language.gettext("%(number)s of our %(people)s members answered.", number=answered, people=part.people)

@@ -12,6 +12,7 @@ from node.formats.parsing.pledges import read_pledge_question
 from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.discussion.attachments import proposal_title
+from node.views.messages.federation.binding_decisions import get_late_end
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_epoch_effect
 from node.views.queries.federation.councils_above import find_item_above, has_logs_above
@@ -25,6 +26,7 @@ from node.views.queries.federation.seat_changes import list_seat_changes
 from node.views.queries.federation.wordings import list_ballot_wording, read_version_text
 from node.views.queries.motions.ballot_decisions import ENDORSEMENT_EFFECTS
 from node.views.queries.motions.decisions import list_decisions
+from node.views.queries.outcomes.late_ends import find_late_end
 from node.views.queries.tellers.seals import compute_ballot_seal, compute_council_seal
 from node.views.schemas.news import DecidedAnswer
 from node.views.schemas.period_report import PeriodReport, ReportEntry
@@ -86,7 +88,7 @@ class _EntryBuilder:
         service = self._service
         home = self._home
         council, ballot, question = self._find_source(row, self._find_council(row))
-        entry = ReportEntry(row)
+        entry = ReportEntry(row, late_end=get_late_end(row))
         if row.is_from_above and row.sort == "ballot":
             earlier = question.vote if question is not None and question.vote is not ballot else None
             entry = replace(entry, ours=[build_own_part(service, home, parse_operation_id(row.id), ballot, row.time)])
@@ -161,6 +163,7 @@ def _add_ballot(service: CouncilSource, council: Council, ballot: Ballot, entry:
         ballot=format_operation_id(ballot.id),
         asked=council.time_of(ballot.id),
         seal=compute_ballot_seal(council, ballot),
+        late_end=entry.late_end or find_late_end(ballot),
     )
     if get_rule(question).takes is not BudgetElection:
         return entry

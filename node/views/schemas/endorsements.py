@@ -149,6 +149,8 @@ class EndorsementAnswer(Answer, frozen=True):
     """Why no one can say yes on this node: a proposed teller has reported another key. Do not offer a yes then."""
     heads: HeadCounts | None = None
     """The answers that `ballot` counted, and the people behind them; null until it is counted."""
+    late_end: int | None = None
+    """As in `ResultLine`, for `ballot`."""
 
     @property
     def choices(self) -> str:

@@ -53,6 +53,8 @@ class QuestionProgress(Answer, frozen=True):
     """True if everyone has answered, so that the ballot ends ten minutes after the last answer."""
     setback: Setback | None = None
     """Why the last attempt to decide it failed; null if none has."""
+    late_end: int | None = None
+    """As in `ResultLine`, for the ballot that has the last word."""
 
     @property
     def end(self) -> int | None:

@@ -34,6 +34,8 @@ class TextOutcome(Answer, frozen=True):
     """As in `BindingAnswer`."""
     heads: HeadLine | None = None
     """The councils and people behind the outcome, if a teller's report has them; otherwise null."""
+    late_end: int | None = None
+    """As in `ResultLine`, for the ballot that asked the member councils."""
 
 
 class DecidedAnswer(Answer, frozen=True):

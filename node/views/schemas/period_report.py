@@ -82,6 +82,8 @@ class ReportEntry(Answer, frozen=True):
     """What this council's delegates signed, the oldest first. For a federation's own question, all delegates."""
     seal: str | None = None
     """The seal with which to check the decision; null if the deciding council's log is not here."""
+    late_end: int | None = None
+    """As in `ResultLine`, for the ballot that decided."""
 
 
 class PeriodReport(Answer, frozen=True):

@@ -247,7 +247,7 @@ def verify_certificate(certificate: Certificate, known: frozenset[bytes] | None 
         )
     left_out = _describe_left_out_votes(doubts, names_voters=certificate.voters is not None)
     if not left_out:
-        proved.append("These are exactly the votes that the counting computers listed as having arrived in time.")
+        proved.append("These are exactly the votes that the counting computers listed when they closed the vote.")
     unproved += [ALL_VOTES_LISTED, VOTERS_ARE_MEMBERS, *left_out]
     if certificate.voters is not None:
         asked = f"{fields['people']} of the {len(certificate.roll or ())} members"

@@ -129,6 +129,7 @@ def _build_minutes(
         opener=answer.opener.name,
         opened=answer.time,
         closed=answer.deadline,
+        late_end=None if answer.brief is None else answer.brief.late_end,
         pinned=tuple(
             (f"“{one_line(text.title)}”, by {one_line(text.author.name)}", text.version, format_version_text(text))
             for text in answer.texts

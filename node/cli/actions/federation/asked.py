@@ -25,6 +25,8 @@ from node.cli.terminal.titles import check_one_title
 from node.client import Client
 from node.errors import Refused
 from node.support.name_matching import is_copied_id
+from node.views.messages.ballots.ballot_outcomes import describe_late_end
+from node.views.messages.federation.binding_decisions import get_late_end
 from node.views.messages.federation.head_counts import HEAD_NOTICE
 from node.views.messages.overview import describe_decision
 from node.views.schemas import Resolved
@@ -87,6 +89,8 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         print_lines("")
     elif answer.answer_time is not None and is_read_at_terminal():
         print_lines(f"  You can answer {format_end(answer.answer_time)}")
+    elif answer.result is not None:
+        print_lines(f"  {one}" for one in describe_late_end(get_late_end(answer.result), terminal_reader().language))
     print_lines([f"  {one_line(answer.extension, 600)}"] if answer.extension else [])
     print_lines([indent(part) for part in (*answer.changes, answer.text) if part], hang=0)
     print_lines([f"    - {one_line(option, 200)}" for option in answer.options])

@@ -123,7 +123,7 @@ def ballot_terms_options(function: _F) -> _F:
         "--extensions",
         type=click.IntRange(0, 10),
         metavar="N",
-        help="A vote is extended if the counting computer is not running when the vote should end. N is the maximum number of extensions. With one counting computer, or three of which one may be off, an ordinary vote is extended at most once, and then counted.",
+        help="A vote is extended if the counting computer is not running when the vote should end. N is the maximum number of extensions. With one counting computer, or three of which one may be off, an ordinary vote is extended at most once, and then counted. With one, voting can also stay open after a deadline while it cannot be reached, for up to N times --extension. With 0, votes end at a fixed time.",
     )(function)
     function = click.option(
         "--supporters",
@@ -351,10 +351,12 @@ def describe_charter_terms(
         describe_endorsement,
         describe_extensions,
         describe_mandate_limits,
+        describe_overtime,
         describe_review,
     )
     from node.formats.parsing.ballot_question import format_threshold
     from node.formats.parsing.member_classes import describe_classes
+    from protocol.council.charter import parse_charter
 
     ballots = charter["ballots"]
     durations = charter["durations"]
@@ -367,6 +369,7 @@ def describe_charter_terms(
         f"A vote can start once {members} for it, and {format_threshold(ballots['quorum'])} of the {name_voter(federation)}s have to vote.",
         f"Minimum time for voting: {format_duration(durations['notice'])}. Minimum time to discuss a proposal before that: {format_duration(durations['discussion'])}.",
         f"Counting computers wait {format_duration(durations['grace'])} for each other; {describe_extensions(charter)}.",
+        *describe_overtime(parse_charter(charter)),
         *_describe_secret_votes(charter),
         *map(_format_sentence, describe_assemblies(charter.get("assembly"))),
     ]

@@ -11,9 +11,11 @@ from node.formats.documents.proof_limits import (
     format_sole_teller_limit,
 )
 from node.formats.documents.trace_text import COMMON_TRACE_LIMITS
+from node.formats.documents.voting_period import END_NOT_SHOWN
 from protocol.council.voting.certificate import ALL_VOTES_LISTED, NO_VOTES, VOTERS_ARE_MEMBERS, WHOSE_TELLERS
 
 _LEFT_OUT: Final = "One computer alone could have left votes out"
+_HIDDEN_END: Final = "The file cannot show whether voting ended late."
 _MADE_UP: Final = ShortCaveat("One computer alone could have made this up.", f"{_LEFT_OUT}.")
 _INVENTED_VOTERS: Final = ShortCaveat(f"{_LEFT_OUT}, or invented voters.", f"{_LEFT_OUT}.")
 
@@ -23,6 +25,7 @@ VOTE_CAVEATS: Final = {
     VOTERS_ARE_MEMBERS: ShortCaveat(),
     INVITATION_READ: ShortCaveat(),
     NO_VOTES: ShortCaveat("There are no votes to recount.", "There are no votes to recount."),
+    END_NOT_SHOWN: ShortCaveat(_HIDDEN_END, _HIDDEN_END),
     ALL_VOTES_LISTED: ShortCaveat(),
     ALL_VOTES_SHOWN: ShortCaveat(),
     **{format_sole_teller_limit(is_only=is_only, has_votes=False): _MADE_UP for is_only in (True, False)},

@@ -33,7 +33,7 @@ from node.formats.documents.certificate_file import (
     list_agenda_titles,
     read_certificate_file,
 )
-from node.formats.documents.minutes import format_long_date, format_long_time
+from node.formats.documents.minutes import format_long_date
 from node.formats.documents.proof_limits import (
     EFFECT_UNPROVED,
     complete_findings,
@@ -41,6 +41,7 @@ from node.formats.documents.proof_limits import (
     list_unseated_winners,
 )
 from node.formats.documents.result_explanation import format_approval
+from node.formats.documents.voting_period import describe_late_close, describe_period, find_proved_end
 from node.support.library_check import check_libsodium
 from protocol.council.assembly.assembly_file import AssemblyVote, is_assembly_file, read_assembly_file, verify_assembly
 from protocol.council.charter import UnknownRules
@@ -81,7 +82,7 @@ def _refuse(refusal: Refused, findings: CertificateFindings = _NO_FINDINGS) -> P
     reason = {"rule": refusal.rule, "message": refusal.message}
     return ProofReport(
         "certificate",
-        {"ok": False, "refusal": reason, "reads": None},
+        {"ok": False, "refusal": reason, "reads": None, "late_end": None},
         proved=findings.proved,
         unproved=findings.unproved,
         refusal=Refused(refusal.rule, clean_text(refusal.message)),
@@ -104,7 +105,7 @@ def _check_certificate(
     except UnknownRules as rules:
         return _refuse(refuse_unknown_rules(str(rules)), findings)
     if certificate.assembly is None:
-        conditions = [f"Voting was to end on {format_long_time(summary['deadline'])}."]
+        conditions = describe_period(certificate)
     else:
         conditions = list(describe_conditions(certificate))
     quoted = _correct_words(certificate, describe_certificate(certificate, format_label=quote_name))
@@ -137,7 +138,7 @@ def _summarize_vote(certificate: Certificate, summary: dict[str, Any]) -> list[s
         lines.append(f"The committee {committee} decided this, not the council.")
     if summary["equal"]:
         lines.append(f"With one vote per person: {summary['equal']}.")
-    return [*lines, *(f"  {sentence}" for sentence in summary["ties"])]
+    return [*lines, *(f"  {sentence}" for sentence in (*summary["ties"], *describe_late_close(certificate)))]
 
 
 def _summarize_assembly(
@@ -371,4 +372,5 @@ def _to_json(findings: CertificateFindings, summary: dict[str, Any] | None) -> d
         "proved": list(findings.proved),
         "unproved": list(findings.unproved),
         "reads": summary,
+        "late_end": None if summary is None or findings.verified is None else find_proved_end(findings.verified),
     }

@@ -83,7 +83,14 @@ def get_text_outcome(answer: BindingAnswer) -> TextOutcome:
         answer.has_left,
         answer.sent_back,
         answer.reviewed,
+        late_end=endorsement.late_end,
     )
+
+
+def get_late_end(decision: DecidedAnswer) -> int | None:
+    """Return `ResultLine.late_end` for a decision, also for a text about which a council above asked."""
+    source = get_decision_outcome(decision) or decision.brief
+    return None if source is None else source.late_end
 
 
 def get_decision_outcome(decision: DecidedAnswer) -> TextOutcome | None:

@@ -7,7 +7,7 @@ from node.formats.documents.charter_text import are_extensions_capped
 from node.formats.i18n.english import Language
 from node.views.messages.federation.majorities import count_majorities, list_voting_communes
 from node.views.messages.motions.charter_prices import list_charter_warnings
-from node.views.messages.motions.charter_sentences import RuleChange, word_changes
+from node.views.messages.motions.charter_sentences import RuleChange, format_amount, word_changes
 from node.views.messages.motions.rule_changes import describe_vote_observers, list_new_behaviours
 from node.views.messages.motions.rule_upgrade import list_upgrade_costs
 from node.views.messages.people import PeopleNames
@@ -15,6 +15,7 @@ from protocol.council.charter import Charter
 from protocol.council.council import Council
 from protocol.council.epoch.motions import compute_threshold
 from protocol.council.operations.ballots import MAX_SUPPORTERS
+from protocol.council.voting.overtime import compute_overtime
 from protocol.errors import Malformed
 from protocol.ids import parse_operation_id
 
@@ -57,11 +58,22 @@ def count_needed(council: Council, charter: Charter, field: str) -> Needed | Non
     return None
 
 
-def describe_extension_cap(charter: Charter, language: Language) -> str:
-    """Say that ballots get fewer extensions than the charter's number, or return an empty text if they get them all."""
-    if not are_extensions_capped(charter.data()):
-        return ""
-    return language.gettext("With our counting computers, an ordinary vote is extended only once.")
+def explain_extensions(charter: Charter, language: Language) -> str:
+    """Say what the charter's number of extensions means with its tellers: a cap, and overtime. Empty if neither."""
+    sentences = []
+    if are_extensions_capped(charter.data()):
+        sentences.append(language.gettext("With our counting computers, an ordinary vote is extended only once."))
+    if overtime := compute_overtime(charter, at_assembly=False):
+        text = language.gettext(
+            "If the counting computer cannot be reached around a deadline, voting stays open until it has been reachable for a few minutes: %(time)s longer at most.",
+            time=format_amount(overtime // 1000, "time", language),
+        )
+        sentences.append(text)
+        if charter.assembly is not None:
+            room = format_amount(compute_overtime(charter, at_assembly=True) // 1000, "time", language)
+            sentences.append(language.gettext("At an assembly, it is %(time)s at most.", time=room))
+        sentences.append(language.gettext("If our statutes require a fixed end, set the number of extensions to 0."))
+    return " ".join(sentences)
 
 
 def describe_changes(
@@ -81,7 +93,7 @@ def _describe_figures(
     council: Council, names: PeopleNames, old: Charter, new: Charter, field: str, language: Language
 ) -> str:
     if field == "durations.extensions":
-        return describe_extension_cap(new, language)
+        return explain_extensions(new, language)
     if field == "endorsement.threshold":
         both = count_majorities(new, list_voting_communes(council, names), language)
         return "" if both is None else f"{both.describe(language)}. {both.blockers}".strip()

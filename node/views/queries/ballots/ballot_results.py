@@ -59,6 +59,7 @@ from node.views.queries.motions.decision_status import (
     has_failed_endorsement,
 )
 from node.views.queries.motions.obsolete_motions import predict_lapse_reason
+from node.views.queries.outcomes.late_ends import find_late_end
 from node.views.schemas.ballots import CandidateLine, ClassResult, GivenLine, HereLine, ResultAnswer, ResultLine
 from node.views.schemas.people import PersonAnswer
 from protocol.codec import decode
@@ -441,6 +442,7 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         unwanted=count_unwanted(question, data, _read_counted_choices(ballot, certified)) or UNSET,
         heads=build_head_line(names.service, council, ballot) or UNSET,
         by_weight=is_weighted_by_council(ballot),
+        late_end=find_late_end(ballot),
     )
 
 

@@ -46,6 +46,7 @@ from node.views.queries.federation.late_instructions import find_referral_failur
 from node.views.queries.federation.recorded_outcomes import TERMS, Outcome, find_void_cause, is_refused
 from node.views.queries.federation.repeated_endorsements import list_answers
 from node.views.queries.federation.reviews import find_review
+from node.views.queries.outcomes.late_ends import find_late_end
 from node.views.schemas.endorsements import AskedAnswer, EndorsementAnswer, EndorsementsAnswer, EndorserAnswer
 from node.views.schemas.reviews import ReviewAnswer
 from protocol.council.charter import Endorsement, Threshold
@@ -272,6 +273,7 @@ def _build_answer(
         deadline=None if ballot is None else ballot.current.deadline,
         end=standing.end if standing and standing.takes_votes else None,
         all_answered=standing is not None and standing.all_answered,
+        late_end=find_late_end(ballot),
         notice=compute_notice(council, subject.id, rule),
         threshold=rule.threshold.words(),
         endorsed=len(yes),

@@ -80,6 +80,7 @@ def _build_progress(
         endorsement=get_endorsement(service, parent, question.asking.id) if question.asking else None,
         all_answered=ending is not None and ending.all_answered,
         setback=question.setback,
+        late_end=question.late_end,
     )
 
 

@@ -24,6 +24,7 @@ from node.views.queries.federation.late_instructions import comes_too_late, find
 from node.views.queries.federation.recorded_outcomes import TERMS, Stage
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from node.views.queries.motions.twins import group_twins
+from node.views.queries.outcomes.late_ends import find_late_end
 from node.views.queries.outcomes.setbacks import find_motion_setback, find_vote_setback
 from node.views.schemas.outcomes import Setback
 from protocol.council.council import Council
@@ -64,6 +65,11 @@ class QuestionOutcome:
     def is_amended(self) -> bool:
         """Whether it is a version that gave way to another before it could apply or be refused."""
         return self.stage == "lapsed" and self.successor is not None
+
+    @property
+    def late_end(self) -> int | None:
+        """`ResultLine.late_end` of the ballot that has the last word."""
+        return find_late_end(self.asking or self.vote)
 
 
 class QuestionOutcomes:

@@ -5,6 +5,7 @@ from typing import Any, Literal, NamedTuple
 
 from node.engine.councils.passed_questions import shares_debate
 from node.formats.i18n.languages import Language
+from node.views.messages.ballots.ballot_outcomes import describe_late_end
 from node.views.messages.federation.delegate_wording import adapt_language
 from node.views.messages.federation.parent_council import describe_seat_vote
 from node.views.messages.federation.relay_notes import build_relay_notes
@@ -72,6 +73,7 @@ def describe_course(visit: Visit, parent: Council, question: FederationQuestion)
         "consequences": None if endorsement is None else endorsement.text,
         "effect": view_asked_effect(visit, _find_effect(visit, parent, question)),
         "setback": setback and describe_setback(setback, adapt_language(language, parent.charter.name)),
+        "late_end": describe_late_end(question.late_end, language),
         "successor": _find_successor(visit, parent, question),
         "delegate_marks": _list_delegate_marks(visit, parent, question) if is_readable else [],
         "assent": find_delegate_assent(service, parent, visit.council, question),

@@ -11,7 +11,7 @@ from markupsafe import Markup, escape
 from node.formats.i18n.english import Language
 from node.formats.texts.text_diff import diff_texts
 from node.views.messages.motions import charter_sentences as sentences
-from node.views.messages.motions.charter_notes import Needed, count_needed, describe_extension_cap, get_name
+from node.views.messages.motions.charter_notes import Needed, count_needed, explain_extensions, get_name
 from node.views.messages.motions.effect_sentences import EffectWording
 from node.views.messages.motions.rule_upgrade import describe_upgrade
 from node.views.messages.people import PeopleNames
@@ -123,6 +123,6 @@ def _emphasize(names: PeopleNames, charter: Charter, rule: sentences.Rule, value
     elif sentences.get_value_kind(rule[0]) == "count":
         text = _MARKED_COUNT.sub("\\1\x03", text)
     sentence = Markup(_MARKED.sub(r"<b>\1</b>", str(escape(text))))
-    if rule[0] == "durations.extensions" and (cap := describe_extension_cap(charter, language)):
-        return sentence + Markup(" <small>{}</small>").format(cap)
+    if rule[0] == "durations.extensions" and (note := explain_extensions(charter, language)):
+        return sentence + Markup(" <small>{}</small>").format(note)
     return sentence

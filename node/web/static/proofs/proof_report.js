@@ -2,6 +2,7 @@
 import { hex, operationText, personText } from "../base/ids.js";
 import { countApproval, isAdopted } from "./proof_certificate.js";
 import { ITEM_DECIDED, listTicks, listUnchosen, listUnseated, NO_WINNER_BACKED, TOO_FEW, TOO_FEW_AGREED, TOO_FEW_ASKED, winsOnlyByChosenWeights } from "./proof_elections.js";
+import { computeOvertime, findProvedEnd } from "./proof_overtime.js";
 import { isTickedElection } from "./ticked_elections.js";
 import { meets } from "./proof_results.js";
 import { readText } from "./proof_signatures.js";
@@ -179,8 +180,11 @@ export class Report {
     ];
   }
 
-  describeDeadline({ opening }) {
-    return ["plain", this.say("deadline", { time: this.formatDate(opening.body.deadline, { timeStyle: "short" }) })];
+  *describePeriod(vote) {
+    const sayTime = (name, time) => ["plain", this.say(name, { time: this.formatDate(time, { timeStyle: "short" }) })];
+    const end = findProvedEnd(vote);
+    yield sayTime("deadline", vote.opening.body.deadline);
+    if (end !== null) yield sayTime(vote.record.instance ? "reclosed" : "overtime", end);
   }
 
   describeBallot(vote) {
@@ -188,7 +192,7 @@ export class Report {
     return [
       ["title", vote.title ?? this.say("missing")],
       ...(text ? [["text", text]] : []),
-      this.describeDeadline(vote),
+      ...this.describePeriod(vote),
       ...this.describeVote(vote),
     ];
   }
@@ -219,7 +223,7 @@ export class Report {
         if (hasOthers && (!vote.record.result || (vote.lapsed && step === undefined))) yield ["result", this.say("attempt")];
         else if (vote.item.hasRounds && (step || (step === 0 && hasOthers))) yield ["result", this.say("round", { number: step + 1 })];
         else if (vote !== itemVotes[0]) yield ["result", this.say("next")];
-        yield* [this.describeDeadline(vote), ...this.describeVote(vote)];
+        yield* [...this.describePeriod(vote), ...this.describeVote(vote)];
       }
     }
   }
@@ -270,6 +274,7 @@ export class Report {
     const limits = {
       founded: !isOwn,
       absent: true,
+      untimed: true,
       honest: true,
       alone: steps.some(({ hadSoleTeller }) => hadSoleTeller),
       names: body.effect?.candidates,
@@ -286,6 +291,7 @@ export class Report {
     const limits = {
       whose: !isSealed && !isOwn,
       absent: any(({ hasVotes, record }) => !hasVotes && record.voted),
+      untimed: any((vote) => !vote.hasVotes && computeOvertime(vote)),
       shuffled: any(({ record }) => record.votes),
       rule: any(({ hasVotes, record }) => hasVotes && (record.voted || record.outcome === "lapsed")),
       lot: any(({ record, opening }) => record.result && (record.result.ties?.lots.length || opening.body.question.rule === "sortition/1")),

@@ -105,12 +105,15 @@ async def test_impossible_rules_are_refused_in_words(tmp_path):
 async def test_a_single_extension_is_noted_until_there_are_four_tellers(tmp_path):
     us = Street(build_setup_charter(), 3)
     async with open_pages(tmp_path, us.world) as hall:
-        assert "extended only once" in await hall.page(us.people[0], "/rules?section=rare")
+        page = await hall.page(us.people[0], "/rules?section=rare")
+        assert "extended only once" in page
+        assert "3 days longer at most. If our statutes require a fixed end, set the number of extensions to 0." in page
         us.choose_four_tellers()
         await hall.hears()
         page = read(await hall.page(us.people[0], "/rules?section=rare"))
         assert "extended at most 3 times" in page
         assert "extended only once" not in page
+        assert "voting stays open" not in page
 
 
 async def test_terms_of_delegates_are_added_and_dropped(tmp_path):
