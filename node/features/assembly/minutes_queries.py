@@ -151,6 +151,8 @@ def _find_end(source: MinutesSource, ballot: ItemBallot) -> int | None:
     """Return when a vote ended, in ms, or None if it has not. One that was withdrawn ends before its deadline."""
     if ballot.final is None and not ballot.withdrawn():
         return None
+    if (late_end := find_late_end(ballot)) is not None:
+        return late_end
     deadline = ballot.get_end(ballot.current, source.service.clock())
     closes = [close.at for close in ballot.current.closes.values()] if ballot.withdrawn() else []
     return min(deadline, max(closes, default=deadline))

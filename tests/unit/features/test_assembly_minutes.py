@@ -1,6 +1,7 @@
 """Tests that an assembly's minutes, the page "Decided" and both checks of its proof say what really happened."""
 
 import re
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import NamedTuple
 
@@ -172,3 +173,20 @@ async def test_papers_say_that_no_one_chose_the_winner_of_a_secret_vote(tmp_path
     for words in papers:
         assert "No one chose" in words
         assert "Chosen:" not in words
+
+
+async def test_all_papers_end_a_late_vote_after_a_quarter_of_an_hour(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    call = us.call(ROOF)
+    us.reach(call)
+    vote = us.open(call, 0)
+    for who in EVERYONE:
+        cast_in_ballot(us.world, vote, who, "yes")
+    deadline = us.world.council.box.ballots[vote].body.deadline
+    us.world.clock = deadline + 40 * MINUTE
+    us.wait(MINUTE)
+    async with open_pages(tmp_path / "hall", us.world) as hall:
+        papers = await read_papers(hall, tmp_path, call)
+    end = datetime.fromtimestamp((deadline + 15 * MINUTE) / 1000, UTC)
+    for paper in papers:
+        assert re.search(rf"may have stayed open until [^.]*{end:%M}\b", " ".join(paper.split())), paper

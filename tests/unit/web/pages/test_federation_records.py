@@ -7,6 +7,9 @@ import pytest
 
 from node.cli.actions.proofs.votes import check_votes
 from node.formats.documents.certificate_file import read_certificate_file
+from node.formats.i18n.languages import Language
+from node.views.messages.period_report import word_entry
+from node.views.queries.period_report import build_period_report
 from protocol.council.voting.seal import compute_seal
 from protocol.ids import format_operation_id
 from tests.support.federations.answering_towers import FERRY, AnsweringTower
@@ -157,3 +160,26 @@ async def test_the_page_for_joining_asks_for_each_missing_yes_and_says_which_one
         world.assent(cleo, joining)
         await pages.hears()
         assert [waits in await pages.page(who, path) for who in (ana, cleo, dan)] == [False, True, False]
+
+
+async def test_a_communes_pages_and_report_say_that_a_vote_above_was_closed_late(tmp_path):
+    home, district = tiers = build_tower(2)
+    _, version = district.adopt()
+    endorsement = district.ask(version)
+    district.answer(0, endorsement, "yes")
+    district.world.clock = district.world.council.box.ballots[endorsement].body.deadline + DAY
+    district.count(endorsement)
+    vote = open_ballot(district.world, district.tellers, MAJORITY)
+    for who in district.people:
+        cast_in_ballot(district.world, vote, who, "yes")
+    district.world.clock = district.world.council.box.ballots[vote].body.deadline + DAY
+    district.count(vote)
+    async with open_hall(tmp_path, tiers) as pages:
+        for ballot in endorsement, vote:
+            page = await pages.page(home.people[1], f"/question/{format_operation_id(ballot)}")
+            assert page.count("closed this vote late") == 1
+        service = pages.node.service
+        for tier in tiers:
+            entries = build_period_report(service, service.councils[tier.id]).entries
+            lines = [line.text for entry in entries for line in word_entry(entry, Language()).lines]
+            assert sum("closed this vote late" in line for line in lines) == 2, lines
