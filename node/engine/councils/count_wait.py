@@ -1,10 +1,17 @@
 """Why this node's teller holds back the close of a ballot, for the pages and commands."""
 
-from typing import Literal, NamedTuple
+from typing import Literal, NamedTuple, TypeAlias
+
+WaitReason: TypeAlias = Literal["gate", "connection", "successors", "listening"]
 
 
 class CountWait(NamedTuple):
-    """What a sole teller that is cut off waits for, and until when at the latest, in ms since 1970."""
+    """What a sole teller waits for after a ballot's deadline.
 
-    reason: Literal["gate", "communes"]
+    reason: `gate` for the phones' gateway, `connection` for anyone outside the local network, and `successors` for the
+        tellers that have replaced it. With `listening`, it can be reached, and stays open for a few more minutes.
+    until: when the wait ends at the latest, in ms since 1970. With `listening`, when it ends if nothing breaks again.
+    """
+
+    reason: WaitReason
     until: int

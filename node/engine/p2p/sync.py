@@ -251,6 +251,13 @@ class Syncer:
         """Whether a council is being synced with any peer."""
         return bool(self._slots) or any(peer.outgoing_syncs for peer in self._peers.values())
 
+    def is_syncing(self, council: bytes) -> bool:
+        """Return whether this council is being synced with a peer that is not a stranger."""
+        return any(
+            (council in state.incoming_syncs or council in state.outgoing_syncs) and self._is_known(peer)
+            for peer, state in self._peers.items()
+        )
+
     def sync_soon(self, council: bytes, peer: bytes) -> None:
         """Schedule an immediate sync of a council with a connected peer."""
         if peer in self._peers:

@@ -300,7 +300,7 @@ async def _run(
 def _note_tick(node: Node, is_cut_off: bool) -> None:
     node.last_minute.note_host_tick()
     if is_cut_off:
-        node.last_minute.note_break()
+        node.last_minute.note_break(is_long=True)
 
 
 def _accept_node(

@@ -7,15 +7,16 @@ import shutil
 from collections.abc import Awaitable, Callable
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import trio
 import trio.testing
 
 from node.engine.councils.council_service import CouncilService
-from node.engine.p2p.steady_peers import SteadyPeers
 from node.engine.storage.database import copy_database
 from node.engine.storage.store import Store
 from node.engine.tellers.clock import Clock
+from node.engine.tellers.last_minute import LastMinute
 from node.engine.tellers.teller import Teller as NodeTeller
 from node.engine.transport.errors import HostError
 from node.support.isolated_tasks import FaultCounter
@@ -39,7 +40,6 @@ class StandInHost:
     def __init__(self, peers: set[bytes]) -> None:
         self.peers = peers
         self.silent_peers: set[bytes] = set()
-        self.peers_changed = trio.Event()
 
     def list_connected_peers(self) -> set[bytes]:
         return self.peers
@@ -51,10 +51,8 @@ class StandInHost:
             raise HostError("The peer did not answer.")
 
     async def switch(self, peer: bytes, *, on: bool) -> None:
-        """Connect or disconnect a peer, and let the node notice."""
+        """Connect or disconnect a peer."""
         self.peers = self.peers | {peer} if on else self.peers - {peer}
-        self.peers_changed.set()
-        self.peers_changed = trio.Event()
         await trio.testing.wait_all_tasks_blocked()
 
 
@@ -85,30 +83,25 @@ class Computer:
         self.teller = NodeTeller(self.service, self.store, self.who.seed, clock=clock, **how)
         self.service.observe(self.teller)
         self.host = StandInHost(self.peers)
-        self.steady = SteadyPeers(
-            self.host,
-            self.service,
-            self.store,
-            self.read_run_clock,
-            lambda peer: False,
-            self.teller.received,
-            self.teller.wake,
-            FaultCounter(),
+        self.last_minute = LastMinute(
+            self.host, self.service, self.store, self.read_run_clock, lambda _: False, self.teller.wake, FaultCounter()
         )
-        self.teller.check_connection = self.steady.check_connection
-        self.service.find_count_wait = self.steady.find_wait
+        self.teller.check_connection = self.last_minute.check_connection
+        self.service.find_count_wait = self.last_minute.find_wait
         self.scope = await self.room.nursery.start(self._watch)
         if self.room.id not in self.service.councils:
             await self.service.submit([wire(self.room.world.said[0])])
 
     async def _watch(self, task_status: Any) -> None:
         async with trio.open_nursery() as nursery:
-            self.steady.start(nursery)
+            with mock.patch.object(LastMinute, "_run", lambda _: trio.sleep_forever()):  # `Room.run` ticks instead.
+                self.last_minute.start(nursery)
             task_status.started(nursery.cancel_scope)
 
     async def stop(self) -> None:
         self.scope.cancel()
         await trio.testing.wait_all_tasks_blocked()
+        self.last_minute.save()
         self.close_lid()
         self.store.close()
 
@@ -189,8 +182,13 @@ class Room:
             if self.world.clock >= end:
                 return
             passing = min(int(1000 * step), end - self.world.clock)
+            running = [computer for computer in self.computers if computer.is_on]
+            for computer in running:
+                computer.last_minute.tick()
             self.world.clock += passing
-            if any(computer.is_on for computer in self.computers):
+            for computer in running:
+                computer.last_minute.tick(has_run=True)
+            if running:
                 trio.lowlevel.current_clock().jump(passing / 1000)
                 await trio.testing.wait_all_tasks_blocked()
 

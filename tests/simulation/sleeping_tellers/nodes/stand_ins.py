@@ -81,8 +81,7 @@ class Host:
         return self.peers
 
     async def fetch_addresses(self, peer: bytes) -> None:
-        assert peer in self.peers
-        if peer in self.stalled_peers:
+        if peer in self.stalled_peers or peer not in self.peers:
             await trio.sleep_forever()
 
 

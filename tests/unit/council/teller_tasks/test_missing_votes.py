@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from protocol.council.teller_tasks.missing_votes import can_missing_votes_decide, can_missing_votes_decide_extension
+from protocol.council.teller_tasks.missing_votes import can_missing_votes_decide
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.federations.lead_questions import Commune, Question
@@ -31,7 +31,7 @@ class Vote:
 
     def is_undecided(self, late: bytes = b"") -> bool:
         deadline = self.ballot.body.deadline
-        return can_missing_votes_decide(self.world.council, self.ballot, lambda id: deadline - (id != late))
+        return can_missing_votes_decide(self.world.council, self.ballot, lambda id: deadline - (id != late), deadline)
 
 
 @pytest.mark.parametrize(
@@ -64,7 +64,6 @@ def test_one_missing_voter_is_enough_in_an_election(voted: int) -> None:
 def test_late_vote_is_missing() -> None:
     vote = Vote(SIMPLE, ["yes"] * 3)
     assert vote.is_undecided(late=vote.casts[0])
-    assert not can_missing_votes_decide_extension(vote.world.council, vote.ballot)
 
 
 @pytest.mark.parametrize("voted", [3, 4])
@@ -73,7 +72,7 @@ def test_secret_vote_waits_for_its_last_voter(voted: int) -> None:
     ballot = us.open(SIMPLE)
     for who in us.people[:voted]:
         us.vote(ballot, who, "yes")
-    assert can_missing_votes_decide(us.council, ballot, lambda _: 1) == (voted < 4)
+    assert can_missing_votes_decide(us.council, ballot, lambda _: 1, 2) == (voted < 4)
 
 
 def test_no_one_is_missing_when_lots_are_drawn() -> None:
@@ -87,5 +86,5 @@ def test_a_lead_can_still_change(is_approval: bool, answers: int, is_undecided: 
     question.answer(range(answers), "yes")
     question.report()
     council = question.top.world.council
-    assert can_missing_votes_decide(council, council.box.ballots[question.id], lambda _: 1) == is_undecided
+    assert can_missing_votes_decide(council, council.box.ballots[question.id], lambda _: 1, 2) == is_undecided
     assert question.count() in ("yes", True)

@@ -1,0 +1,117 @@
+"""Determine the ways by which a ballot's votes reach its teller, and whose presence shows that each is open.
+
+    gate        The phones' gateway, if a member's page has come through it.
+    connection  Anyone outside the local network, if a member's node has come from there, and if someone's absence
+                would mean something: that of a gateway, or of a node that stays on.
+    successors  A quorum of the present tellers, for a former sole teller. They record removals and answers.
+
+So members' devices can end a wait, but only one that stays on can start it. The first two ways apply if they were in
+use during the ballot, or for as long before it as it lasts. Times are in ms since 1970.
+"""
+
+from collections.abc import Callable, Set
+from typing import Final, NamedTuple
+
+from node.engine.councils.count_wait import WaitReason
+from node.engine.tellers.presence import Presences
+from protocol.council.council import Council
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+
+CALLERS: Final = b"callers"
+"""The key under which members' pages are a witness, if they call from outside without a gateway."""
+
+
+class Way(NamedTuple):
+    """A way by which votes arrive. It is open while `needed` of its witnesses are there.
+
+    is_awaited: False if the teller does not wait for it. If it is broken, the teller then gives up.
+    """
+
+    name: WaitReason
+    witnesses: Set[bytes]
+    needed: int = 1
+    is_awaited: bool = True
+
+    def passes(self, test: Callable[[bytes], bool]) -> bool:
+        """Return whether enough of the witnesses pass a test."""
+        return sum(map(test, self.witnesses)) >= self.needed
+
+
+class Surroundings(NamedTuple):
+    """What a node knows about its network.
+
+    node: its own key.
+    gates: the gateways and meeting points in its settings.
+    phone_gates: those of them through which phones send their votes.
+    local_peers: the peers that are connected from the local network.
+    phone_at: when a member's page last came through a gateway.
+    is_resting: returns whether a peer exits when idle. It is no witness, since a question would start it.
+    """
+
+    node: bytes
+    gates: Set[bytes]
+    phone_gates: Set[bytes]
+    local_peers: Set[bytes]
+    phone_at: int
+    is_resting: Callable[[bytes], bool]
+
+
+def list_nodes(council: Council) -> set[bytes]:
+    """Return the nodes that can send a council's votes: those of its members, tellers and member councils."""
+    return council.head.listed() | council.head.carriers()
+
+
+def get_accepted_time(council: Council, ballot: Ballot) -> int:
+    """Return when the first teller accepted a ballot."""
+    return min(map(council.time_of, ballot.accepts))
+
+
+def list_ways(
+    council: Council, ballot: Ballot, around: Surroundings, presences: Presences, earlier: Set[WaitReason]
+) -> list[Way]:
+    """Return the ways of a ballot that its tellers have accepted.
+
+    earlier: the ways that have applied to it before. One that no longer does is not awaited, so removing a gateway from
+        the settings ends a wait like giving up.
+    """
+    opened = get_accepted_time(council, ballot)
+    since = opened - (ballot.body.deadline - opened)
+    nodes = {node for node in list_nodes(council) - {around.node} if not around.is_resting(node)}
+    has_phones = bool(around.phone_gates) and around.phone_at >= since and not ballot.endorsing
+    has_remote_nodes = any(presences.get(node).outside_at >= since for node in nodes)
+    has_gate = any(presences.get(gate).outside_at >= since for gate in around.gates)
+    has_lasting_node = any(presences.get(node).lasting_at >= since for node in nodes)
+    outsiders = {*nodes, *around.gates, CALLERS} - around.local_peers
+    candidates = [
+        Way("gate", around.phone_gates, is_awaited=has_phones),
+        Way("connection", outsiders, is_awaited=has_remote_nodes and (has_gate or has_lasting_node)),
+    ]
+    ways = [way for way in candidates if way.is_awaited or way.name in earlier]
+    successors = {teller.node for teller in council.head.tellers}
+    if ballot.profile.n == 1 and around.node not in successors:
+        ways.append(_leave_out_resting(Way("successors", successors, council.head.charter.profile().q), around))
+    return ways
+
+
+def find_fellows(council: Council, ballot: Ballot, around: Surroundings) -> Way:
+    """Return the way to the other tellers of a ballot, of which more than f have to be there."""
+    fellows = set(council.head.map_teller_nodes(ballot.tellers).values()) - {around.node}
+    return _leave_out_resting(Way("connection", fellows, min(ballot.profile.f + 1, len(fellows))), around)
+
+
+def _leave_out_resting(way: Way, around: Surroundings) -> Way:
+    """Return a way in which the hosted tellers count as present."""
+    resting = set(filter(around.is_resting, way.witnesses))
+    return way._replace(witnesses=way.witnesses - resting, needed=way.needed - len(resting))
+
+
+def is_due_above(council: Council, ballot: Ballot) -> bool:
+    """Return whether a parent council waits for a ballot's result, so that the ballot cannot wait for witnesses.
+
+    That is so if it instructs a seat, which includes a relay, or endorses such an instruction.
+    """
+    referred = council.head.pending.get(ballot.body.endorses or b"")
+    if referred is not None and isinstance(referred.effect, Instruct):
+        return True
+    return (ballot.body.effect or {}).get("kind") == "instruct"
