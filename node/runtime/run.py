@@ -50,6 +50,7 @@ from node.engine.tellers.teller import Teller
 from node.engine.transport import Host
 from node.engine.transport.public_dial import Connect
 from node.errors import Refused, StoreFailed
+from node.runtime.overtime_signal import signal_overtime
 from node.runtime.startup.carriers import Carriers
 from node.runtime.startup.home_lock import lock_home
 from node.runtime.startup.network import PeerProtocols, open_network
@@ -215,6 +216,7 @@ def _start_council_tasks(
     for observer in (node.teller, node.gossip, node.syncer, node.peer_connections, carriers.follower, counts):
         service.observe(observer)
     IsolatedNursery(nursery, "arrivals", faults).keep_running(log_decisions, service)
+    IsolatedNursery(nursery, "arrivals", faults).keep_running(signal_overtime, service)
     node.teller.orphans = orphans
     IsolatedNursery(nursery, "teller", faults).keep_running(node.teller.run)
     carriers.start(nursery)

@@ -107,6 +107,7 @@ class OpenVote(NamedTuple):
     missing: list[str]
     text: PinnedText | None
     extension: str
+    is_overtime: bool
     notes: list[str]
     effective_turnout: str
     replaced: list[tuple[str, OwnLine]]
@@ -184,7 +185,8 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
         secrecy=describe_ballot_secrecy(visit, ballot),
         missing=_list_non_voters(visit, ballot),
         text=None if ballot.adopts is None else build_pinned_text(visit.service, council, visit.names, ballot.adopts),
-        extension=describe_extension(line, get_reader(visit)) if ballot.current.number else "",
+        extension=describe_extension(line, get_reader(visit)),
+        is_overtime=line.overtime,
         notes=[note for note in list_ballot_notes(visit, ballot) if note != turnout],
         effective_turnout=turnout,
         replaced=[(one.who.name, one.line) for one in former if one.who and one.line],

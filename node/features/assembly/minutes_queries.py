@@ -179,7 +179,7 @@ def describe_vote(source: MinutesSource, ballot: ItemBallot) -> ResultText:
             return result
     ballot_line = build_ballot_line(source.service, source.council, source.names, ballot)
     status = describe_ballot_status(ballot_line, source.reader, off=source.off, held=source.held)
-    if ballot_line.awaits_gate:  # The big screen has room for only a few words in its headline.
+    if ballot_line.overtime:  # The big screen has little room in its headline.
         return ResultText(status.words, " ".join(status.more))
     return result._replace(headline=str(status))
 

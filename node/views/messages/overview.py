@@ -37,13 +37,16 @@ def describe_pending_item(answer: TurnAnswer, reader: Reader) -> StatusText:
     Callers show the title separately.
     """
     language = reader.language
+    until = "" if answer.until is None else language.until(answer.until, reader.now)
+    notes = (language.gettext(ONE_MORE_YES),) if answer.idle else ()
+    if answer.is_past_deadline(reader.now):
+        until = language.gettext("until the count")
     text = language.gettext(
         PAGE_TEXTS.get(answer.says, answer.says),
         name="" if answer.who is None else answer.who.name,
-        until="" if answer.until is None else language.until(answer.until, reader.now),
+        until=until,
         words=answer.words,
     )
-    notes = (language.gettext(ONE_MORE_YES),) if answer.idle else ()
     lead = "" if answer.lead is None else describe_lead(answer.lead.answer, answer.lead.sides, language)
     return StatusText(answer.kind, " ".join(filter(None, (answer.warning, text, lead, *notes))), tuple(answer.can))
 

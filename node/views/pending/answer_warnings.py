@@ -51,4 +51,4 @@ def _expire_at_deadlines(snapshot: CouncilSnapshot, tier: TierQuestion) -> None:
     """Keep a cached note from outlasting its remedy."""
     snapshot.has_passed(tier.last_opening)
     for standing in (tier.standing, *(one.standing for one in tier.instructing)):
-        snapshot.has_vote_ended(standing.end)
+        snapshot.has_voting_ended(standing)

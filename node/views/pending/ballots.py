@@ -194,9 +194,9 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             continue
         if lacks_keys(ballot) and standing.void != BALLOT_WITHDRAWN and not snapshot.has_passed(until + KEY_RETENTION):
             yield _build_lost_item(snapshot, ballot)._replace(title=title)
-        if snapshot.has_vote_ended(until) or standing.phase != "open":
+        if snapshot.has_voting_ended(standing) or standing.phase != "open":
             continue
-        yield _build_open_item(snapshot, ballot, title, until)
+        yield _build_open_item(snapshot, ballot, title, until)._replace(latest_end=standing.latest_end)
 
 
 def _build_open_item(snapshot: CouncilSnapshot, ballot: Ballot, title: str | None, until: int) -> PendingItem:

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.support.white_space import collapse_spaces
+from node.views.messages.ballots.ballot_ends import describe_deadline
 from node.views.messages.federation.parent_council import describe_vote_so_far
 from node.views.messages.federation.seat_status import translate_choice
 from node.views.pending.feature import AnswerNote, CouncilSnapshot
@@ -42,14 +43,16 @@ def list_votes_above(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
     yield from list_passed_notes(snapshot)
     for origin, answering in list_tiers_above(service, home):
         for ballot, standing in list_running(service, origin):
-            if ballot.drawn or ballot.endorsing or standing.phase != "open" or snapshot.has_vote_ended(standing.end):
+            if ballot.drawn or ballot.endorsing or standing.phase != "open" or snapshot.has_voting_ended(standing):
                 continue
             if own_seats & ballot.roll.keys() or is_helper_ballot(service, origin, ballot):
                 continue
             if (passed := find_passed_question(service, home, ballot.id)) and (passed.has_vote or passed.running):
                 continue  # See `list_passed_notes`.
             if _is_unasked(snapshot, origin, ballot, answering) and find_item_above(service, home, ballot.id):
-                yield _build_note(snapshot, origin, ballot, answering, standing.end)
+                yield _build_note(snapshot, origin, ballot, answering, standing.end)._replace(
+                    latest_end=standing.latest_end
+                )
 
 
 def _is_unasked(snapshot: CouncilSnapshot, origin: Council, ballot: Ballot, answering: Council) -> bool:
@@ -80,7 +83,7 @@ def _build_note(snapshot: CouncilSnapshot, origin: Council, ballot: Ballot, answ
         language.gettext(
             "The delegates of %(council)s are voting on this %(until)s.",
             council=snapshot.names.council(origin.id),
-            until=language.until(end, snapshot.now),
+            until=describe_deadline(end, language, snapshot.now),
         )
     ]
     if (seat := find_voting_seat(answering, ballot)) is not None and not ballot.body.hidden:
@@ -95,7 +98,7 @@ def _build_note(snapshot: CouncilSnapshot, origin: Council, ballot: Ballot, answ
         sentences += filter(None, [describe_lack_of_force(service, home, ballot.id)])
     how = None
     window = find_answer_window(service, home, ballot)
-    if window is not None and snapshot.me in window.members and not snapshot.has_vote_ended(window.end):
+    if window is not None and snapshot.me in window.members and not snapshot.has_voting_ended(window):
         how = describe_possible_answers(service, origin, ballot)
     id = format_operation_id(ballot.id)
     return AnswerNote(

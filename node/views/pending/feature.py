@@ -8,10 +8,11 @@ Actions are named like the kind of operation that a member signs: `motion.assent
 from collections.abc import Callable, Collection, Iterator, Mapping
 from datetime import date, tzinfo
 from functools import cached_property
-from typing import Final, NamedTuple
+from typing import Final, NamedTuple, Protocol
 
 from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.formats.parsing.dates import next_day_start, today
+from node.views.messages.ballots.ballot_ends import CLOSING_TIME_MS
 from node.views.messages.people import PeopleNames
 from node.views.schemas.leads import LeadNotice
 from node.views.schemas.pending import Section
@@ -22,6 +23,16 @@ from protocol.ids import Membership
 MemberSet = frozenset[bytes]
 """A set of members, given by the ids of their memberships."""
 NO_MEMBERS: Final[MemberSet] = frozenset()
+
+
+class _Voting(Protocol):
+    """A vote's deadline and the end of its overtime, ms."""
+
+    @property
+    def end(self) -> int: ...
+
+    @property
+    def latest_end(self) -> int: ...
 
 
 class CouncilSnapshot:
@@ -61,6 +72,12 @@ class CouncilSnapshot:
         If most peers' clocks are behind ours, their time counts.
         """
         return self.has_passed(end + self._lag)
+
+    def has_voting_ended(self, voting: _Voting) -> bool:
+        """Return whether even the overtime of a vote has ended. The snapshot also expires when that begins."""
+        self.has_vote_ended(voting.end)
+        self.has_vote_ended(min(voting.end + CLOSING_TIME_MS, voting.latest_end))
+        return self.has_vote_ended(voting.latest_end)
 
     @cached_property
     def members(self) -> MemberSet:
@@ -153,6 +170,7 @@ class PendingItem(NamedTuple):
     A page has buttons for exactly the actions in `can` and `undoable`.
 
     until: when the item ends by itself (ms).
+    latest_end: for a vote, when the overtime after `until` is over (ms).
     can: each action that answers or ends it -> the members who can take that action now.
     undoable: each action that can be undone -> the members who can undo it now. `Feature.undo_operations` says how.
     answered: the members who have answered it in its current state. If a new text or a lost phone voids an answer, the
@@ -195,6 +213,7 @@ class PendingItem(NamedTuple):
     """For a question from above, its leading answer. Those who are asked are notified of it at once, and only once."""
     has_own_command: bool = False
     """True if the commands of the other items on its `page` do not answer it, so that a terminal has to list it too."""
+    latest_end: int | None = None
 
     @property
     def lacks_shares(self) -> bool:

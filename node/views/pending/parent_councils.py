@@ -117,7 +117,7 @@ def _ask_for_endorsement(snapshot: CouncilSnapshot, asked: AskedAnswer) -> Itera
     parent = snapshot.service.councils[parse_operation_id(text.council)]
     above = parent.box.ballots[parse_operation_id(text.ballot)]
     window = find_answer_window(snapshot.service, council, above)
-    if window is None or snapshot.has_vote_ended(window.end):
+    if window is None or snapshot.has_voting_ended(window):
         return
     waiting = parent.head.pending.get(above.body.endorses or b"")
     if waiting is not None and isinstance(waiting.effect, Mandated) and find_obsolete_reason(parent, waiting.effect):
@@ -151,7 +151,7 @@ def _ask_for_votes(snapshot: CouncilSnapshot, above: Ballot, item: PendingItem) 
     council = snapshot.council
     (request,) = item.requests
     running = answer_ballots.list_answer_ballots(service, council, above)
-    running = [one for one in running if not snapshot.has_vote_ended(find_standing(service, council, one).end)]
+    running = [one for one in running if not snapshot.has_voting_ended(find_standing(service, council, one))]
     if not running:
         return item
     standard = [one for one in running if answer_ballots.is_part_of_question(service, council, one)]
@@ -260,13 +260,15 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
         seat = find_voting_seat(council, ballot)
         if seat is None or ballot.drawn or ballot.endorsing:
             continue
-        if snapshot.has_vote_ended(standing.end) or standing.phase != "open":
+        if snapshot.has_voting_ended(standing) or standing.phase != "open":
             continue
         if is_left_to_delegates(service, council, parent, ballot, seat):
             continue  # See `list_votes_above`.
         if ballot.body.hidden:
             vote = build_seat_vote(service, parent, ballot, seat)
-            yield _build_hidden_vote_item(snapshot, parent, ballot, vote)._replace(until=standing.end)
+            yield _build_hidden_vote_item(snapshot, parent, ballot, vote)._replace(
+                until=standing.end, latest_end=standing.latest_end
+            )
             continue
         window = find_answer_window(service, council, ballot)
         if window is None or window.tier is not None:
@@ -366,6 +368,7 @@ def _build_instruction_item(
         format_operation_id(window.ballot.id),
         (request._replace(members=awaited),),
         until=window.end,
+        latest_end=window.latest_end,
         can={"motion.assent": window.members},
         answered=snapshot.members if is_decided and not proposed else answered,
         agree=0 if best is None else len(best.yes),

@@ -16,14 +16,16 @@ from protocol.ids import format_operation_id
 def list_passed_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     """Yield one item for each such vote while an answer to it can count."""
     for question in list_passed_questions(snapshot.service, snapshot.council):
-        if not question.is_open or question.middle.head.forming or snapshot.has_vote_ended(question.deadline):
+        if not question.is_open or question.middle.head.forming or snapshot.has_voting_ended(question):
             continue
+        snapshot.has_vote_ended(question.deadline)  # Latecomers then get a later one.
         request = _ask_delegates(question) if question.is_by_vote else _ask_members(question)
         yield PendingItem(
             format_operation_id(question.id),
             (request._replace(time=question.time, words=question.asker),),
             question.title,
             question.deadline,
+            latest_end=question.latest_end,
             is_optional=True,
             how=" | ".join(question.key_check.list_allowed(question.choices)),
         )
@@ -48,7 +50,7 @@ def list_passed_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
     """Yield a line that needs no answer for each such vote about which a commune's members are not asked."""
     language = snapshot.names.language
     for question in list_passed_questions(snapshot.service, snapshot.council):
-        if not question.running or snapshot.has_vote_ended(question.end):
+        if not question.running or snapshot.has_voting_ended(question):
             continue
         if question.has_vote and not is_left_until_endorsement(question):
             continue

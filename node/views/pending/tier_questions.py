@@ -31,7 +31,7 @@ def list_tier_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     service = snapshot.service
     for question in list_tier_questions(service, snapshot.council):
         window = find_tier_window(snapshot.council, question)
-        if window is None or snapshot.has_vote_ended(window.end):
+        if window is None or snapshot.has_voting_ended(window):
             continue
         origin = question.origin
         above = question.above
@@ -43,6 +43,7 @@ def list_tier_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             tuple(one._replace(time=time, words=snapshot.names.council(origin.id)) for one in requests),
             find_ballot_title(service, origin, above),
             window.end,
+            latest_end=window.latest_end,
             is_optional=True,
             how=describe_possible_answers(service, origin, above),
         )

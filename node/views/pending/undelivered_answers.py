@@ -5,6 +5,7 @@ from typing import Final
 
 from node.engine.councils.history_index import get_epoch_time, list_entries
 from node.formats.i18n.languages import gettext_noop
+from node.views.messages.ballots.ballot_ends import describe_deadline
 from node.views.pending.feature import AnswerNote, CouncilSnapshot, Feature
 from node.views.pending.notice_expiry import NoticeExpiry
 from node.views.queries.ballots.ballot_states import find_standing
@@ -85,13 +86,14 @@ def _describe_delivery(
         return language.gettext(_LOSSES[delivery.state], council=name)
     if delivery.state != "sent" or not has_current_log(snapshot.service, parent.id):
         return ""  # A log that gets no news would never show the arrival.
-    end = find_standing(snapshot.service, parent, delivery.ballot).end
-    if snapshot.has_vote_ended(end):
+    standing = find_standing(snapshot.service, parent, delivery.ballot)
+    end = standing.end
+    if snapshot.has_voting_ended(standing):
         return language.gettext(_OVERDUE, council=name)
     if delivery.has_arrived or not snapshot.has_passed(decided + _DELIVERY_MS):
         return ""
     return language.gettext(
-        _LEAD_WAITING if is_lead else _WAITING, council=name, until=language.until(end, snapshot.now)
+        _LEAD_WAITING if is_lead else _WAITING, council=name, until=describe_deadline(end, language, snapshot.now)
     )
 
 

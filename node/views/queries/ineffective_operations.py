@@ -87,7 +87,9 @@ def _describe_former_delegate(service: CouncilSource, council: Council, device: 
 def _describe_uncounted_vote(service: CouncilSource, council: Council, ballot: Ballot, cast: bytes) -> str | None:
     counted = find_counted_votes(ballot)
     if counted is None:
-        is_late = service.earliest_clock() >= find_standing(service, council, ballot).end and not ballot.seen.get(cast)
+        is_late = service.earliest_clock() >= find_standing(
+            service, council, ballot
+        ).latest_end and not ballot.seen.get(cast)
         return (
             "The ballot is over. This vote only counts if a teller received it before the deadline."
             if is_late

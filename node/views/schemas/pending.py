@@ -66,3 +66,9 @@ class TurnAnswer(Answer, frozen=True):
     """For a vote that would undo a decision, the sentence that says so."""
     lead: LeadNotice | None = None
     """For a question from above, the answer that is the commune's vote unless others object."""
+    latest_end: int | None = None
+    """For a vote, when answers stop counting even if its only teller has not closed it at `until`."""
+
+    def is_past_deadline(self, now: int) -> bool:
+        """Return whether it is a vote in overtime. Members can still answer, but get no reminders."""
+        return self.latest_end is not None and self.until is not None and self.until <= now

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from node.errors import Refused
 from node.support.white_space import collapse_spaces
-from node.views.messages.ballots.ballot_status import describe_ballot_status
+from node.views.messages.ballots.ballot_status import describe_extension
 from node.views.messages.federation.leads import describe_lead
 from node.views.messages.reader_context import StatusText
 from node.views.pending.overtaken_rules import STILL_AGREE
@@ -73,6 +73,7 @@ class HomeCard(NamedTuple):
     is_read_first: whether the link to its page is labelled "Read and answer".
     effect: the first rows of what its motion or vote would change.
     lead: which answer leads, for the closed card, if only its form says so otherwise.
+    latest_end: for a vote, when the overtime after `until` is over, ms.
     """
 
     item: str
@@ -87,6 +88,7 @@ class HomeCard(NamedTuple):
     is_read_first: bool = False
     effect: EffectView | None = None
     lead: str = ""
+    latest_end: int | None = None
 
     @property
     def place(self) -> str:
@@ -204,6 +206,7 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
         title=title or text,
         words=text if title else "",
         until=item.until,
+        latest_end=item.latest_end,
         address=get_answer_path(item_visit, item),
         form=form,
         is_vote=item.kind in _VOTES,
@@ -231,7 +234,7 @@ def _choose_title(item: TurnAnswer, form: AnswerForm | None) -> str | None:
 
 
 def _describe_extended_vote(visit: Visit, item: TurnAnswer) -> StatusText | None:
-    """Say until when a vote was extended, and why. None unless the pending item `item` is an extended vote.
+    """Say why a vote is open after a deadline, and until when. None for other pending items.
 
     visit: the reader's `Visit` to the council that the item belongs to.
     """
@@ -239,8 +242,8 @@ def _describe_extended_vote(visit: Visit, item: TurnAnswer) -> StatusText | None
         return None
     ballot = ballots.get_ballot(visit.council, parse_operation_id(item.id))
     line = ballots.build_ballot_line(visit.service, visit.council, visit.names, ballot)
-    state = describe_ballot_status(line, get_reader(visit))
-    return state._replace(words=f"{item.warning} {state.words}".lstrip()) if state.name == "extended" else None
+    words = describe_extension(line, get_reader(visit))
+    return StatusText("extended", f"{item.warning} {words}".lstrip()) if words else None
 
 
 def _build_form(visit: Visit, id: str, item: TurnAnswer | None = None) -> AnswerForm | None:

@@ -181,7 +181,7 @@ def _describe_period(answer: BallotAnswer) -> str:
     """Say until when a ballot takes or took votes, as the start of a line. Empty if it stopped before its deadline."""
     if answer.takes_votes:
         return f"{'Open: ' if answer.phase == 'open' else ''}{format_end(answer)}; "
-    return f"{format_end(answer)}; " if answer.end <= now_ms() else ""
+    return f"until {format_deadline(answer.end)} (over); " if answer.end <= now_ms() else ""
 
 
 def show_ballot_comments(client: Client, answer: BallotAnswer) -> None:

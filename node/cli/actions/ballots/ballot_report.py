@@ -24,7 +24,7 @@ def show_ballot_report(caller: CommandContext, client: Client, answer: BallotAns
         get_voter_reader(caller, client, answer),
         _build_hints(caller, client, answer),
         details,
-        off=answer.state == "closed" and is_counting_stopped(client, path),
+        off=answer.is_due and is_counting_stopped(client, path),
         changes=fetch_ballot_changes(client, answer),
     )
     if answer.takes_votes:
@@ -32,7 +32,7 @@ def show_ballot_report(caller: CommandContext, client: Client, answer: BallotAns
             if voter.voter.membership is not None:
                 remind_proxy(client, answer, voter.voter.membership)
     show_ballot_comments(client, answer)
-    if answer.state in ("waiting", "closed") and (hint := describe_offline_tellers(client, path)):
+    if (answer.state == "waiting" or answer.is_due) and (hint := describe_offline_tellers(client, path)):
         print_lines(hint)
 
 

@@ -3,10 +3,15 @@
 The stages are: enough tellers have agreed to count it, the result is certified, and the result is final.
 """
 
+from functools import cache
+
 from node.cli.actions.ballots.ballot_phrases import format_status, quoted_title
 from node.cli.actions.wait_for_effect import announce_wait, describe_offline_tellers, wait_until
+from node.cli.terminal.formatting import clean_text, print_notes
+from node.cli.terminal.reader_language import terminal_reader
 from node.client import Client
 from node.errors import Refused
+from node.views.messages.ballots.overtime import describe_overtime
 from node.views.schemas.ballots import BallotAnswer
 
 
@@ -19,6 +24,10 @@ def wait_for_ballot(client: Client, path: str, ballot: str, until: str | None, s
     until: `accepted`, `certified`, `final`, or None to return the ballot at once.
     """
 
+    @cache  # Each text is printed once.
+    def announce_overtime(text: str) -> None:
+        print_notes([clean_text(text)])
+
     def poll() -> BallotAnswer | None:
         answer = client.get(f"{path}/ballots/{ballot}", BallotAnswer)
         reached = {
@@ -29,6 +38,8 @@ def wait_for_ballot(client: Client, path: str, ballot: str, until: str | None, s
         if reached.get(until or "", True):
             return answer
         check_result_possible(answer)
+        if answer.overtime:
+            announce_overtime(str(describe_overtime(answer, terminal_reader())))
         return None
 
     has_many_tellers = len(client.get(f"{path}/ballots/{ballot}", BallotAnswer).tellers) > 1

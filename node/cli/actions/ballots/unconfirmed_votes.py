@@ -114,6 +114,8 @@ def _describe_receipts(ballot: BallotAnswer, cast: CastAnswer) -> str:
 def _describe_time_to_arrive(ballot: BallotAnswer) -> str:
     if ballot.all_answered:
         return "It has to arrive soon: everyone has voted, so voting ends ten minutes after the last vote."
+    if ballot.overtime:
+        return "The deadline has passed. It has to arrive before the count."
     if ballot.takes_votes or (ballot.delayed and now_ms() < ballot.deadline):
         format_end = format_moment if is_read_at_terminal() else format_deadline
         return f"It has to arrive by {format_end(ballot.deadline)}."

@@ -1,8 +1,11 @@
 """Word when a ballot ends. Once everyone has answered, no sentence states a time, since the log does not have one."""
 
-from typing import Protocol
+from typing import Final, Protocol
 
 from node.formats.i18n.languages import Language
+
+CLOSING_TIME_MS: Final = 5_000
+"""How long an undisturbed close may take to arrive. No one is told of overtime before that."""
 
 
 class Ending(Protocol):
@@ -10,7 +13,7 @@ class Ending(Protocol):
 
     @property
     def end(self) -> int | None:
-        """When answers stop counting at the latest, ms. None if they no longer count."""
+        """The deadline for answers, ms. None if they no longer count."""
 
     @property
     def all_answered(self) -> bool:
@@ -24,7 +27,12 @@ def describe_until(it: Ending, language: Language, now: int) -> str:
     """
     if it.all_answered:
         return language.gettext("until ten minutes after the last answer")
-    return "" if it.end is None else language.until(it.end, now)
+    return "" if it.end is None else describe_deadline(it.end, language, now)
+
+
+def describe_deadline(deadline: int, language: Language, now: int) -> str:
+    """Say how long an open ballot takes answers: `until 2 pm on Thursday`, or `until the count` in overtime."""
+    return language.until(deadline, now) if now < deadline else language.gettext("until the count")
 
 
 def describe_early_end(language: Language, *, endorsing: bool = False) -> str:

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import Any, Final, NamedTuple
 
 from node.formats.i18n.languages import Language, gettext_noop
-from node.views.messages.ballots.ballot_ends import describe_early_end
+from node.views.messages.ballots.ballot_ends import describe_deadline, describe_early_end
 from node.views.messages.ballots.vote_counts import format_choice
 from node.views.messages.federation.seat_status import LEAD_NOTE, translate_choice
 from node.views.messages.reader_context import Reader, StatusText
@@ -142,7 +142,7 @@ def _list_next_steps(last: LastAnswer, setting: FateSetting, reader: Reader) -> 
         yield language.ngettext(
             "Waiting for the counting computer.", "Waiting for the counting computers.", setting.tellers
         )
-        if setting.is_extended and not setting.is_over:
+        if setting.is_extended and not setting.is_over and reader.now < deadline:
             yield language.ngettext(
                 "It may not count unless that computer is on before %(hour)s %(day)s.",
                 "It may not count unless they are on before %(hour)s %(day)s.",
@@ -153,6 +153,6 @@ def _list_next_steps(last: LastAnswer, setting: FateSetting, reader: Reader) -> 
     if setting.all_answered:
         yield describe_early_end(language)
     elif last.fate == "confirmed" and last.can_change:
-        yield language.gettext("You can change it %(until)s.", until=language.until(deadline, reader.now))
+        yield language.gettext("You can change it %(until)s.", until=describe_deadline(deadline, language, reader.now))
     elif (last.fate == "crossed" or last.why == "device") and not (last.can_change or setting.is_over):
         yield language.gettext("You cannot vote again: your answer was changed too often.")

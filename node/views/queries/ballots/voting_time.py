@@ -1,5 +1,8 @@
 """Work out from deadlines and closes whether the tellers still take votes. Views ask `find_standing` instead."""
 
+from collections.abc import Iterable
+from typing import NamedTuple
+
 from node.engine.councils.attendance import is_count_delayed
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.endorsement_ballots import list_answer_chain
@@ -7,8 +10,32 @@ from node.views.queries.ballots.revoked_devices import list_revoked_devices
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
 from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD, has_every_answer, may_end_early
+from protocol.council.teller_tasks.proposed_closes import get_latest_end
 from protocol.council.voting.ballot import Ballot
 from protocol.time_units import DAY_MS
+
+
+class VotingEnd(NamedTuple):
+    """When voting is meant to end, and when it ends even if a sole teller has not closed it, ms.
+
+    The time between the two is the overtime.
+    """
+
+    deadline: int
+    latest: int
+
+
+def get_voting_end(ballot: Ballot, now: int) -> VotingEnd:
+    """Return the end of a ballot's current attempt. Lots take no votes, so they have no overtime."""
+    deadline = ballot.get_end(ballot.current, now)
+    overtime = 0 if ballot.drawn else get_latest_end(ballot) - ballot.current.deadline
+    return VotingEnd(deadline, deadline + overtime)
+
+
+def combine_ends(ends: Iterable[VotingEnd]) -> VotingEnd:
+    """Return the end for an answer that has to count in several ballots, of which there is at least one."""
+    deadlines, latest_ends = zip(*ends, strict=True)
+    return VotingEnd(min(deadlines), min(latest_ends))
 
 
 def has_stopped(ballot: Ballot) -> bool:
@@ -83,14 +110,14 @@ def is_stuck(council: Council, ballot: Ballot, now: int) -> bool:
     return now >= ballot.get_end(ballot.current, now) + DAY_MS and not present.issuperset(ballot.counting)
 
 
-def find_answer_limit(service: CouncilSource, ballot: Ballot) -> int | None:
-    """Return until when an answer in an endorsement counts, ms. None if it or a vote that it leads to has stopped."""
+def find_answer_limit(service: CouncilSource, ballot: Ballot) -> VotingEnd | None:
+    """Return until when an answer in an endorsement counts. None if it or a vote that it leads to has stopped."""
     chain = list_answer_chain(service.councils, ballot)
     now = service.earliest_clock()
     if not chain or any(map(has_stopped, chain)):
         return None
-    limit = min(one.get_end(one.current, now) for one in chain)
-    return limit if now < limit else None
+    limit = combine_ends(get_voting_end(one, now) for one in chain)
+    return limit if now < limit.latest else None
 
 
 def is_ending_early(council: Council, ballot: Ballot) -> bool:

@@ -25,6 +25,7 @@ class AnswerWindow(NamedTuple):
     ballot: the one that its members answer.
     members: those whose answers count, whether or not they have given one.
     end: their deadline, ms.
+    latest_end: when the overtime after it is over, ms.
     all_answered: whether it ends early, because all councils have answered.
     tier: the question, if the answers pass through a middle tier's ballots.
     """
@@ -32,6 +33,7 @@ class AnswerWindow(NamedTuple):
     ballot: Ballot
     members: frozenset[bytes]
     end: int
+    latest_end: int
     all_answered: bool
     tier: TierQuestion | None = None
 
@@ -66,14 +68,14 @@ def find_tier_window(home: Council, tier: TierQuestion) -> AnswerWindow | None:
         return None
     seats = _list_voting_seats(tier)
     if home is tier.middle:
-        return AnswerWindow(tier.above, seats, tier.deadline, tier.standing.all_answered, tier)
+        return AnswerWindow(tier.above, seats, tier.deadline, tier.latest_end, tier.standing.all_answered, tier)
     if find_seat(tier.middle, home.id) not in seats:
         return None
     # Members normally leave their delegate time to follow them. Latecomers and those who insist have as long
     # as she has.
     is_late = tier.service.clock() >= tier.communes_deadline
     end = tier.deadline if is_late or tier.list_contrary(home) else tier.communes_deadline
-    return AnswerWindow(tier.above, _list_voters(home), end, tier.standing.all_answered, tier)
+    return AnswerWindow(tier.above, _list_voters(home), end, tier.latest_end, tier.standing.all_answered, tier)
 
 
 def list_own_relays(service: CouncilSource, home: Council, ballot: Ballot) -> list[Ballot]:
@@ -101,13 +103,16 @@ def _find_direct_window(service: CouncilSource, home: Council, ballot: Ballot) -
     if not standing.takes_votes:
         return None
     end = standing.end
+    latest_end = standing.latest_end
     if does_lead_count(service, home, ballot):
         end = compute_lead_deadline(end, service.clock())
     elif ballot.endorsing and own_instruction(home, parent.id, ballot.id) is None:
         own_vote = find_deciding_ballot(service, home, ballot, list_answer_ballots(service, home, ballot))
         if own_vote is not None:
-            end = min(end, find_standing(service, home, own_vote).end)
-    return AnswerWindow(ballot, _list_voters(home), end, standing.all_answered)
+            own_standing = find_standing(service, home, own_vote)
+            end = min(end, own_standing.end)
+            latest_end = min(latest_end, own_standing.latest_end)
+    return AnswerWindow(ballot, _list_voters(home), end, latest_end, standing.all_answered)
 
 
 def _list_voting_seats(tier: TierQuestion) -> frozenset[bytes]:

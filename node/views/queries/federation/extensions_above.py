@@ -14,13 +14,14 @@ from protocol.council.voting.ballot import Ballot
 
 
 def describe_extension_above(service: CouncilSource, home: Council, id: bytes) -> str | None:
-    """Say why the ballot `id` above `home`, or one that passes it down, was extended. None unless it is still running.
+    """Say why the ballot `id` above `home`, or one that passes it down, is still open after a deadline.
 
     The sentence names the members' own deadline while they can answer.
     """
     for ballot, end in _list_ballots(service, home, id):
         council = service.councils[ballot.council]
-        if ballot.current.number and takes_votes(service, council, ballot):
+        is_late = ballot.current.number or service.clock() >= ballot.current.deadline
+        if is_late and takes_votes(service, council, ballot):
             names = PeopleNames(service, council)
             line = build_ballot_line(service, council, names, ballot)
             if words := describe_extension(line, Reader(service.clock(), None, names.language), end):

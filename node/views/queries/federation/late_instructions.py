@@ -5,36 +5,37 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.failure_reasons import VOTE_ABOVE_ENDED
 from node.views.messages.federation.passed_words import follow_question
 from node.views.messages.federation.referrals import Referral
-from node.views.queries.ballots.voting_time import has_stopped
+from node.views.queries.ballots.voting_time import VotingEnd, combine_ends, get_voting_end, has_stopped
 from protocol.council.council import Council
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 
 
-def find_vote_end(service: CouncilSource, effect: object) -> int | None:
-    """Return when the vote that an instruction answers ends (ms), or 0 if it has stopped. None for other effects.
+def find_vote_end(service: CouncilSource, effect: object) -> VotingEnd | None:
+    """Return when the vote that an instruction answers ends: at 0 if it has stopped. None for other effects.
 
     A vote that tellers pass down ends, for those below, with the first tier above them that takes no more answers.
     """
+    now = service.earliest_clock()
     if (above := find_instructed_ballot(service.councils, effect)) is not None:
-        return _get_end(above)
+        return _get_end(above, now)
     if not isinstance(effect, Instruct) or effect.parent not in service.councils:
         return None
     way = follow_question(service.councils, service.councils[effect.parent], effect.ballot)
-    ends = [max(map(_get_end, tier.ballots)) for tier in way.tiers]
+    ends = [max(_get_end(one, now) for one in tier.ballots) for tier in way.tiers]
     if way.origin is not None:
-        ends.append(_get_end(way.origin.box.ballots[effect.ballot]))
-    return min(ends, default=None)
+        ends.append(_get_end(way.origin.box.ballots[effect.ballot], now))
+    return combine_ends(ends) if ends else None
 
 
-def _get_end(ballot: Ballot) -> int:
-    return 0 if has_stopped(ballot) else ballot.current.deadline
+def _get_end(ballot: Ballot, now: int) -> VotingEnd:
+    return VotingEnd(0, 0) if has_stopped(ballot) else get_voting_end(ballot, now)
 
 
 def comes_too_late(service: CouncilSource, effect: object) -> bool:
     """Return whether an effect is an instruction for a vote that has ended."""
     end = find_vote_end(service, effect)
-    return end is not None and service.earliest_clock() >= end
+    return end is not None and service.earliest_clock() >= end.latest
 
 
 def find_referral_failure(service: CouncilSource, council: Council, referral: Referral) -> str | None:
@@ -50,5 +51,7 @@ def find_referral_failure(service: CouncilSource, council: Council, referral: Re
         told = (one.point.instruction for seat, one in above.obedience().items() if seat in seats)
         is_late = not any(one is not None and one.number >= referral.end[0] for one in told)
     else:
-        is_late = council.time_of(council.branch.links[referral.end[0]].operation) >= above.current.deadline
+        endorsed = council.time_of(council.branch.links[referral.end[0]].operation)
+        end = get_voting_end(above, service.earliest_clock())
+        is_late = endorsed >= (end.deadline if has_stopped(above) else end.latest)
     return VOTE_ABOVE_ENDED if is_late else None

@@ -89,6 +89,11 @@ class TierQuestion:
         return min((one.standing.end for one in self.running), default=self.last_opening)
 
     @property
+    def latest_end(self) -> int:
+        """When the overtime after `deadline` is over."""
+        return min((one.standing.latest_end for one in self.running), default=self.last_opening)
+
+    @property
     def communes_deadline(self) -> int:
         """Until when members are asked, so that their delegate has time to follow them."""
         return min(self.deadline, self._last_third) if self.running else self.warning_time

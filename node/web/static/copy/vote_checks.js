@@ -15,6 +15,7 @@ import { describeChoice, describeResult } from "../words/result_words.js";
 const FINAL_OUTCOMES = ["decided", "no quorum", "lapsed"];
 const PATIENCE_MS = 600000;  // for a certificate, which a busy server may fail to send
 const OVERDUE_MS = 86400000, EXTENSION_MS = 7 * 86400000;
+const OVERTIME_MS = 3 * 86400000;  // for which a sole teller can keep a vote open under the default charter, which a copy lacks
 const MAX_OLD_CERTIFICATES = 5;  // a new copy may have years of this phone's votes
 const UNCHECKED = { alarm: null, isChecked: false, isAddedUp: false, own: null };
 const SEEN = /^#seen=(\d{1,10})\.([0-9a-f]{32})/, SEEN_DIGITS = 32;
@@ -275,7 +276,7 @@ export async function isConfirmed(copy, ballot, device, sent = null) {
 
 // Check the ballots about which the copy has news, and return [ballot, finding] for each alarm, and then for each notice.
 // Those are checked again each time, until they are dismissed. So are results whose certificate is still needed, and
-// votes of this phone without a result, which get the notice `overdue` a day after their deadline (a week if extended).
+// votes of this phone without a result, which get the notice `overdue` a day after their latest end (a week if extended).
 // dismissed: a ballot whose finding the owner has seen.
 // loadSent: returns `sent` for a ballot.
 // loadCertificate: returns the certificate of a ballot in which this phone has voted, or null. Pass null while the server
@@ -289,7 +290,8 @@ export async function listFindings(copy, device, { dismissed = null, loadSent, l
     if (notice === "listed" && !sent && allowance-- <= 0) continue;
     // A server may keep the end of a vote from this phone's copy.
     const records = sent && (await BallotRecords.load(copy, ballot, device, sent)), delay = records ? await records.findDelay(now) : null;
-    const isOverdue = delay > OVERDUE_MS && (delay > EXTENSION_MS || !records.list("teller.close").length);
+    const overtime = state.epoch?.tellers.length === 1 ? OVERTIME_MS : 0;
+    const isOverdue = delay > overtime + OVERDUE_MS && (delay > overtime + EXTENSION_MS || !records.list("teller.close").length);
     // Such a vote usually just runs longer, and each update would ask again.
     if (!notice && Math.abs(now - state.refused?.[ballot]) < PATIENCE_MS) refused[ballot] = state.refused[ballot];
     const isDue = delay > PATIENCE_MS && !(ballot in refused) && (isOverdue || !records.isExtended);

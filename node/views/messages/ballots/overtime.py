@@ -1,0 +1,34 @@
+"""Tell members that a ballot's deadline has passed, while its sole teller has not closed it."""
+
+from typing import Final
+
+from node.formats.i18n.languages import gettext_noop
+from node.views.messages.reader_context import Reader, StatusText
+from node.views.schemas.ballots import BallotHead, WaitReason
+
+_WAITS: Final[dict[WaitReason | None, str]] = {
+    "gate": gettext_noop("The count is waiting for the gate, through which phones reach the counting computer."),
+    "communes": gettext_noop("The count is waiting until other computers can reach the counting computer."),
+    None: gettext_noop("The count is waiting for the counting computer."),
+}
+
+
+def describe_overtime(ballot: BallotHead, reader: Reader, *, off: bool = False, held: bool = False) -> StatusText:
+    """Say that the deadline has passed, what the count waits for, and until when.
+
+    off, held: as for `describe_ballot_status`.
+    """
+    language = reader.language
+    words = language.gettext("The deadline has passed. A vote still counts, but only if it arrives before the count.")
+    if held:
+        reason = language.gettext("The server is waiting for its administrator.")
+    elif off:
+        reason = language.gettext("The counting computer cannot be reached from here. It may be off.")
+    else:
+        reason = language.gettext(_WAITS[ballot.waits_for])
+    until = language.until(ballot.last_moment, reader.now)
+    if ballot.missed is None:
+        limit = language.gettext("Voting stays open %(until)s at the latest, unless it is extended.", until=until)
+    else:
+        limit = language.gettext("Voting stays open %(until)s at the latest.", until=until)
+    return StatusText("overtime", words, more=(reason, limit))
