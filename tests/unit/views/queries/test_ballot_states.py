@@ -42,10 +42,16 @@ def withdraw(lane, ballot, *people):
         lane.world.say(who, "ballot.withdraw", {"ballot": ballot.id}, (ballot.id,))
 
 
-def test_voting_stops_at_the_deadline_although_the_teller_is_off():
+def test_voting_stops_after_overtime_although_the_teller_is_off():
     lane, ballot = open_secret_ballot()
-    lane.world.clock = ballot.body.deadline - 1
-    check_phase(lane, ballot, "open")
+    deadline = ballot.body.deadline
+    latest_end = deadline + 3 * 86_400_000
+    # An undisturbed close takes a round trip, and must cause no warning.
+    for now, is_overtime in ((deadline - 1, False), (deadline + 2000, False), (latest_end - 1, True)):
+        lane.world.clock = now
+        check_phase(lane, ballot, "open")
+        standing = find_standing(MemoryService(lane.world), lane.council, ballot)
+        assert (standing.end, standing.latest_end, standing.is_overtime) == (deadline, latest_end, is_overtime)
     lane.world.clock += 1
     check_phase(lane, ballot, "counting")
     lane.world.clock = compute_latest_end(ballot) + KEY_RETENTION
