@@ -8,7 +8,9 @@ from node.views.schemas.ballots import BallotHead, WaitReason
 
 _WAITS: Final[dict[WaitReason | None, str]] = {
     "gate": gettext_noop("The count is waiting for the gate, through which phones reach the counting computer."),
-    "communes": gettext_noop("The count is waiting until other computers can reach the counting computer."),
+    "connection": gettext_noop("The count is waiting until the counting computer can be reached from outside."),
+    "successors": gettext_noop("The count is waiting for a connection to our new counting computers."),
+    "listening": gettext_noop("The counting computer can be reached again, and is waiting a few minutes for votes."),
     None: gettext_noop("The count is waiting for the counting computer."),
 }
 
