@@ -98,7 +98,7 @@ def test_the_search_finds_a_report_of_unchecked_votes(judge):
 
 
 def test_the_search_finds_a_lost_caveat(judge):
-    with patch.object(traces, "list_trace_limits", lambda _: []):
+    with patch.object(traces, "list_trace_limits", lambda *_: []):
         start_search(judge, "trace of one council").check_unedited()
     assert "lost caveat" in describe(judge)
 

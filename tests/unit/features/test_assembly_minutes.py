@@ -183,6 +183,7 @@ async def test_all_papers_end_a_late_vote_after_a_quarter_of_an_hour(tmp_path: P
     for who in EVERYONE:
         cast_in_ballot(us.world, vote, who, "yes")
     deadline = us.world.council.box.ballots[vote].body.deadline
+    us.tellers[0]._ballots.check_connection = lambda _: True  # It has listened, so it counts without an extension.
     us.world.clock = deadline + 40 * MINUTE
     us.wait(MINUTE)
     async with open_pages(tmp_path / "hall", us.world) as hall:

@@ -167,6 +167,9 @@ async def test_a_communes_pages_and_report_say_that_a_vote_above_was_closed_late
     _, version = district.adopt()
     endorsement = district.ask(version)
     district.answer(0, endorsement, "yes")
+    district.tellers[0]._ballots.check_connection = lambda _: (
+        True
+    )  # It has listened, so it counts without an extension.
     district.world.clock = district.world.council.box.ballots[endorsement].body.deadline + DAY
     district.count(endorsement)
     vote = open_ballot(district.world, district.tellers, MAJORITY)
