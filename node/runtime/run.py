@@ -119,6 +119,7 @@ class Node:
             self.started_at,
             self.clock,
             self.arrival_counts,
+            note_phone=self.last_minute.note_phone,
         )
 
 
