@@ -67,6 +67,12 @@ def get_accepted_time(council: Council, ballot: Ballot) -> int:
     return min(map(council.time_of, ballot.accepts))
 
 
+def get_start_of_use(council: Council, ballot: Ballot) -> int:
+    """Return from when the use of a way makes it apply to a ballot."""
+    opened = get_accepted_time(council, ballot)
+    return opened - (ballot.body.deadline - opened)
+
+
 def list_ways(
     council: Council, ballot: Ballot, around: Surroundings, presences: Presences, earlier: Set[WaitReason]
 ) -> list[Way]:
@@ -75,8 +81,7 @@ def list_ways(
     earlier: the ways that have applied to it before. One that no longer does is not awaited, so removing a gateway from
         the settings ends a wait like giving up.
     """
-    opened = get_accepted_time(council, ballot)
-    since = opened - (ballot.body.deadline - opened)
+    since = get_start_of_use(council, ballot)
     nodes = {node for node in list_nodes(council) - {around.node} if not around.is_resting(node)}
     has_phones = bool(around.phone_gates) and around.phone_at >= since and not ballot.endorsing
     has_remote_nodes = any(presences.get(node).outside_at >= since for node in nodes)

@@ -50,6 +50,10 @@ class WitnessQuestions:
         """Return whether a peer has answered a question that was sent at the time `since` or later."""
         return peer in self._questions and since <= self._questions[peer].proven_at <= self._clock()
 
+    def find_latest_proof(self, peers: Set[bytes]) -> int:
+        """Return when the latest question was sent that one of these peers has answered, or 0."""
+        return max((one.proven_at for peer, one in self._questions.items() if peer in peers), default=0)
+
     def ask(self, peers: Set[bytes], since: int) -> None:
         """Send a question to each of these peers that is connected, and has not been asked since that time."""
         now = self._clock()

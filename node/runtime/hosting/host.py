@@ -45,10 +45,13 @@ def prepare_hosting(config: Config) -> Callable[[Node], Rooms]:
         domain = settings.gate.lower()
 
         entrance = parse_address(settings.gate_listen[0])
+        # Anyone can connect to a host, so only the nodes that it knows may make votes wait by leaving.
+        node.last_minute.list_hosts_witnesses = lambda: set(
+            filter(node.host.is_known, node.host.list_connected_peers())
+        )
 
         def build_start_page(rooms: Rooms) -> StartPage:
             rooms.rescue_megabytes = settings.rescue_megabytes
-            rooms.outages.list_peers = node.host.list_connected_peers
             certificate = RoomCertificate(config.home / CERTIFICATE_FOLDER)
             administration = HostAdministration(node, rooms, certificate)
             application = build_host_application(
@@ -71,7 +74,7 @@ def prepare_hosting(config: Config) -> Callable[[Node], Rooms]:
             notice,
             settings.rooms,
             faults,
-            node.last_minute.measure_listening,
+            node.last_minute,
         )
 
     return open_rooms

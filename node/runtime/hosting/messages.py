@@ -10,11 +10,10 @@ CreateRoom, RemoveRoom ...  ->
 
 gateway                         room
 a connection                ->  with the client token and the bytes that were read already
-`TICK`                      ->  every second, so that the room notices a stall of the gateway
-`CUT_OFF_TICK`              ->  in its place, while the server seems to have no connection
+`HostListening`             ->  every second, so that the room also notices a stall of the gateway
 `REST`                      ->  end if there is nothing to do
 `GIVE_WAY`                  ->  ask to be deleted if there is at most one member
-                            <-  RoomState, RestRequest, RemovalRequest
+                            <-  RoomState, WitnessRequest, RestRequest, RemovalRequest
 closes its side             ->  ends
 """
 
@@ -24,18 +23,13 @@ from typing import Final
 import msgspec
 
 from node.engine.home.hosted_room import HostedRoom
+from node.engine.tellers.host_listening import HostListening
 from node.runtime.hosting.outgoing_connections import LocalHostAddress
 from node.runtime.hosting.wake_record import WakeRecord
 
 MAX_MESSAGE_BYTES: Final = 1 << 16
 REST: Final = b"rest"
 """The message that asks the process of a hosted council to end if it has nothing to do, since memory is short."""
-
-
-TICK: Final = b"tick"
-"""The message which shows that the process that accepts the phones' connections is running."""
-CUT_OFF_TICK: Final = b"tick, cut off"
-"""Like `TICK`, while `OutageWatch` finds that phones cannot reach the server."""
 GIVE_WAY: Final = b"give way"
 """The message that asks a hosted council to request its own deletion if it has at most one member."""
 
@@ -57,8 +51,7 @@ class StartRoom(Message, frozen=True):
     time_without_jump: what the clock would show without an unconfirmed jump ahead (ms since 1970), if there is one.
     was_founded, council: as in the host's list, with which the process finds out whether the council is lost.
     is_clock_confirmed: whether the administrator has recently confirmed the clock, which overrules members' clocks.
-    listening: for how many more seconds the host may hand over connections that a stall has held up.
-    is_cut_off: whether the host's ticks are `CUT_OFF_TICK` at present.
+    listening: how the host has listened for the council so far.
     """
 
     label: str
@@ -71,8 +64,7 @@ class StartRoom(Message, frozen=True):
     was_founded: bool = False
     council: str = ""
     is_clock_confirmed: bool = False
-    listening: float = 0.0
-    is_cut_off: bool = False
+    listening: HostListening | None = None
 
 
 class CreateRoom(Message, frozen=True):
@@ -178,6 +170,15 @@ class RoomState(Message, frozen=True):
     is_clock_disputed: bool = False
 
 
+class WitnessRequest(Message, frozen=True):
+    """Request that the host ask its witnesses whether they answer, since a vote is ending.
+
+    since: the time from which an earlier question is good enough (ms since 1970).
+    """
+
+    since: int
+
+
 class RestRequest(Message, frozen=True):
     """A hosted council's request to the host for permission to exit its process, because it is idle.
 
@@ -198,7 +199,7 @@ class RemovalRequest(Message, frozen=True):
 
 LauncherRequest = StartRoom | CreateRoom | RemoveRoom | KillRoom | ListRooms
 LauncherReport = RoomFound | AllFound | RoomCreated | RoomRemoved | RoomEnded
-RoomReport = RoomState | RestRequest | RemovalRequest
+RoomReport = RoomState | WitnessRequest | RestRequest | RemovalRequest
 
 
 def create_socket_pair() -> tuple[socket.socket, socket.socket]:

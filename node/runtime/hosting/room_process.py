@@ -4,6 +4,7 @@ The process is an ordinary node, except that it opens no port: the server's main
 connections of members' phones and hands them over. The process exits when idle, and the host starts it again as needed.
 """
 
+import contextlib
 import logging
 import math
 import signal
@@ -23,6 +24,7 @@ from node.engine.home.hosted_room import HostedRoom, save_hosted_room
 from node.engine.home.log_file import logging_to
 from node.engine.p2p.retry_interval import RetryIntervals
 from node.engine.storage.database import is_blank
+from node.engine.tellers.host_listening import HostListening
 from node.engine.transport.gateway_dial import NODE_PROTOCOL
 from node.runtime.gateway.client_tokens import TOKEN_LENGTH
 from node.runtime.gateway.phone_connection import PhoneConnection
@@ -30,22 +32,21 @@ from node.runtime.gateway.tls_client_hello import ClientHelloParser
 from node.runtime.hosting.counting_duty import CountingDuty
 from node.runtime.hosting.lost_rooms import LOST_EXIT_CODE
 from node.runtime.hosting.messages import (
-    CUT_OFF_TICK,
     GIVE_WAY,
     MAX_MESSAGE_BYTES,
     REST,
-    TICK,
     RemovalRequest,
     RestRequest,
     RoomReport,
     RoomState,
     StartRoom,
+    WitnessRequest,
 )
 from node.runtime.hosting.outgoing_connections import OutgoingConnections
 from node.runtime.hosting.peer_exchange import PeerExchange
 from node.runtime.hosting.room_pages import RoomPages
 from node.runtime.hosting.room_tasks import RoomTasks
-from node.runtime.hosting.wake_record import WakeRecord, save_wake_record
+from node.runtime.hosting.wake_record import WakeRecord, load_wake_record, save_wake_record
 from node.runtime.hosting.wake_schedule import MAX_LEAD_SECONDS
 from node.runtime.run import Node, open_node
 from node.support.isolated_tasks import IsolatedNursery
@@ -92,8 +93,8 @@ class HostChannel(trio.abc.Listener[PhoneConnection]):
         self._channel = channel
         self.accept_node: Callable[[trio.SocketStream, str], None] = lambda stream, _: stream.socket.close()
         """Takes over the connection of another node, with its client token."""
-        self.note_tick: Callable[[bool], None] = lambda _: None
-        """Called for each tick, with whether the host is cut off."""
+        self.note_tick: Callable[[HostListening], None] = lambda _: None
+        """Called with each of the host's ticks."""
         self.phones = 0
         """The number of connections that the host has passed on so far."""
         self.last_connection = -math.inf
@@ -122,12 +123,8 @@ class HostChannel(trio.abc.Listener[PhoneConnection]):
             if not data:
                 self.end()
                 await trio.sleep_forever()
-            if data in (TICK, CUT_OFF_TICK):
-                self.note_tick(data == CUT_OFF_TICK)
-            elif not files:
-                self.is_memory_short |= data == REST
-                self.gives_way |= data == GIVE_WAY
-                self._notify()
+            if not files:
+                self._handle_message(data)
             else:
                 self.phones += 1
                 self.last_connection = trio.current_time()
@@ -137,6 +134,19 @@ class HostChannel(trio.abc.Listener[PhoneConnection]):
                     self.accept_node(phone, data[:TOKEN_LENGTH].decode())
                     continue
                 return PhoneConnection(phone, data[:TOKEN_LENGTH].decode(), data[TOKEN_LENGTH:])
+
+    def _handle_message(self, data: bytes) -> None:
+        if data.startswith(b"{"):
+            self.note_tick(msgspec.json.decode(data, type=HostListening))
+            return
+        self.is_memory_short |= data == REST
+        self.gives_way |= data == GIVE_WAY
+        self._notify()
+
+    def ask_witnesses(self, since: int) -> None:
+        """Send a `WitnessRequest` without waiting."""
+        with contextlib.suppress(OSError):  # The host has ended or is stalled, which its missing ticks show.
+            self._channel.send(msgspec.json.encode(WitnessRequest(since)))
 
     def end(self) -> None:
         """Tell this hosted council's process to exit, even if it still has work to do."""
@@ -230,12 +240,13 @@ def run_room(home: Path, start: StartRoom, certificate: ssl.SSLContext | None, c
     """
     if start.was_founded and is_blank(Config(home).database_path):
         return LOST_EXIT_CODE  # A node would create new keys here, which its backup does not match.
+    previous = load_wake_record(home)
     save_wake_record(home, WakeRecord(running=True))  # This comes early, since everything else may fail.
     save_hosted_room(home, start.about)
     config = load_room_config(home, start.about)
     with logging_to(config, crashes=True):
         try:
-            record: WakeRecord | None = trio.run(_run, config, start, certificate, channel)
+            record: WakeRecord | None = trio.run(_run, config, start, certificate, channel, previous)
             if record is None:
                 return LOST_EXIT_CODE
             save_wake_record(home, record)
@@ -246,9 +257,16 @@ def run_room(home: Path, start: StartRoom, certificate: ssl.SSLContext | None, c
 
 
 async def _run(
-    config: Config, start: StartRoom, certificate: ssl.SSLContext | None, channel: socket.socket
+    config: Config,
+    start: StartRoom,
+    certificate: ssl.SSLContext | None,
+    channel: socket.socket,
+    previous: WakeRecord | None,
 ) -> WakeRecord | None:
-    """Run the node, and return when it has to run next, or None if its council is lost."""
+    """Run the node, and return when it has to run next, or None if its council is lost.
+
+    previous: the record that its last process has left.
+    """
     phones = HostChannel(channel)
     outgoing = None if start.entrance is None else OutgoingConnections(start.entrance)
     connect = _refuse_connection if outgoing is None else outgoing.connect
@@ -258,10 +276,7 @@ async def _run(
             trio.open_nursery() as nursery,
         ):
             _confirm_home(node, start)
-            phones.note_tick = partial(_note_tick, node)
-            phones.note_tick(start.is_cut_off)
-            if start.listening:
-                node.last_minute.note_break()
+            _listen_through_host(node, phones, start, previous)
             if outgoing is not None:
                 outgoing.attach(node)
             pages = RoomPages(node, start.about)
@@ -297,10 +312,19 @@ async def _run(
     return record
 
 
-def _note_tick(node: Node, is_cut_off: bool) -> None:
-    node.last_minute.note_host_tick()
-    if is_cut_off:
-        node.last_minute.note_break(is_long=True)
+def _listen_through_host(node: Node, phones: HostChannel, start: StartRoom, previous: WakeRecord | None) -> None:
+    """Let the teller go by the host's listening. Call this before it first runs.
+
+    A rest is no break, since each connection ends it. A crash is one, and so is a start that comes later than planned.
+    """
+    if previous is None or previous.running:
+        node.last_minute.note_rest(until=0)
+    elif previous.count is not None:
+        node.last_minute.note_rest(until=previous.count)
+    node.last_minute.ask_host = phones.ask_witnesses
+    phones.note_tick = node.last_minute.note_host
+    if start.listening is not None:
+        node.last_minute.note_host(start.listening)
 
 
 def _accept_node(

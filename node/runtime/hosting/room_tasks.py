@@ -19,7 +19,6 @@ from node.web.notifications.chat_messages import find_next_chat_time
 from node.web.notifications.push_messages import find_next_message_time
 from node.web.open_rescue import RESCUE_MS, RescueLimits
 from node.web.visits import Hall
-from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
 from protocol.council.voting.lost_keys import lacks_keys
 from protocol.time_units import DAY_SECONDS
 
@@ -117,11 +116,9 @@ class RoomTasks:
         return self.find_removal_time() <= self._node.clock.get_certain_time()
 
     def is_counting(self, within_ms: int) -> bool:
-        """Return whether a vote is being counted now, or ends within `within_ms`."""
+        """Return whether the teller listens in overtime or counts a vote now, or a vote ends within `within_ms`."""
         now = self._node.service.clock()
-        if any(now - end <= ATTENDANCE_PERIOD for end in self._list_missed_ends(now)):
-            return True  # The teller may be listening for votes that a stall has held up.
-        return any(at <= now + within_ms for at in self._list_count_times())
+        return self._node.last_minute.is_timing or any(at <= now + within_ms for at in self._list_count_times())
 
     def has_errands(self) -> bool:
         """Return whether a task other than counting votes is due now, such as a notification."""
@@ -147,7 +144,15 @@ class RoomTasks:
             count=min((at for at in counts if at > now), default=None),
             later=min(at if at > now else now + _RETRY_MS for at in others),
             planned=now,
+            is_cut_off=self._is_cut_off(),
         )
+
+    def _is_cut_off(self) -> bool:
+        """Return whether a vote in overtime waits until the host can be reached."""
+        service = self._node.service
+        ballots = ((council, one) for council in service.councils.values() for one in council.box.running.values())
+        waits = (service.find_count_wait(council, ballot) for council, ballot in ballots)
+        return any(wait is not None and wait.reason == "connection" for wait in waits)
 
     def is_clock_disputed(self) -> bool:
         """Return whether the members' clocks contradict the server's, or the teller waits to hear the date."""

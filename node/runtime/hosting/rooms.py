@@ -15,16 +15,14 @@ import trio
 
 from node.engine.context import HostInterface
 from node.engine.home.hosted_room import HostedRoom, HostNotice, hash_council
-from node.engine.tellers.last_minute import TICK_SECONDS
+from node.engine.tellers.last_minute import TICK_SECONDS, LastMinute
 from node.errors import Refused
 from node.runtime.hosting.free_memory import measure_free_memory
 from node.runtime.hosting.health import FULL_DISK
 from node.runtime.hosting.messages import (
-    CUT_OFF_TICK,
     GIVE_WAY,
     MAX_MESSAGE_BYTES,
     REST,
-    TICK,
     AllFound,
     CreateRoom,
     KillRoom,
@@ -41,9 +39,9 @@ from node.runtime.hosting.messages import (
     RoomReport,
     RoomState,
     StartRoom,
+    WitnessRequest,
     create_socket_pair,
 )
-from node.runtime.hosting.outage_watch import OutageWatch
 from node.runtime.hosting.outgoing_connections import LocalHostAddress
 from node.runtime.hosting.room_registry import RegisteredRoom, RoomRegistry
 from node.runtime.hosting.start_page import StartPage
@@ -51,6 +49,7 @@ from node.runtime.hosting.wake_record import WakeRecord
 from node.runtime.hosting.wake_schedule import WakeSchedule
 from node.support.disk_space import measure_disk_use
 from node.support.isolated_tasks import FaultCounter, IsolatedNursery
+from node.support.peer_addresses import is_public_ip
 
 if TYPE_CHECKING:
     from trio_typing import TaskStatus
@@ -64,7 +63,7 @@ _MEMORY_CHECK_SECONDS: Final = 1.0
 _MAX_MEMORY_WAIT: Final = 45.0
 """The longest time, in seconds, that a hosted council waits for free memory before its process starts anyway.
 
-A vote is extended if its count begins more than a minute late.
+A vote is extended if that process starts more than a minute late.
 """
 _START_SECONDS: Final = 10.0
 """The longest time, in seconds, that the host waits for a new process to answer before it starts others."""
@@ -122,7 +121,7 @@ class Rooms:
     launcher: the socket to the process that starts them.
     entrance: where the server's gateway accepts connections.
     max_rooms: the maximum number of councils.
-    measure_listening: that of this process's `LastMinute`.
+    last_minute: that of the server's own node, which listens for all of them.
     """
 
     def __init__(
@@ -135,7 +134,7 @@ class Rooms:
         notice: HostNotice,
         max_rooms: int,
         faults: FaultCounter,
-        measure_listening: Callable[[], float],
+        last_minute: LastMinute,
         now: Callable[[], float] = time.time,
     ) -> None:
         self.registry: Final = registry
@@ -150,7 +149,6 @@ class Rooms:
 
         If a council is deleted without having moved, it is called with no nodes.
         """
-        self.outages: Final = OutageWatch()
         launcher.setblocking(False)
         self._launcher = launcher
         self._home = home
@@ -161,9 +159,11 @@ class Rooms:
         self._port = "" if entrance.port == 443 else f":{entrance.port}"
         self._entrance = entrance
         self._faults = faults
-        self._measure_listening = measure_listening
+        self._last_minute = last_minute
         self._awake: dict[str, RoomProcessHandle] = {}
         self._schedule = WakeSchedule()
+        self._cut_off: set[str] = set()
+        """The labels of the resting councils with a vote that waits until the server can be reached."""
         self._existing_labels: set[str] = set()
         """The labels of the hosted councils whose homes existed when the host started."""
         self._lost: set[str] = set()
@@ -271,7 +271,8 @@ class Rooms:
         token: the phone's client token (a text that stands for its IP address).
         received: the bytes that were already read from its connection.
         """
-        self.outages.note_contact()
+        if _is_from_outside(phone):
+            self._last_minute.note_phone(is_through_gate=False)
         label = self._find_label(name)
         for _ in range(_MAX_ATTEMPTS):
             room = None if label in self._lost else await self._wake(label)
@@ -441,8 +442,7 @@ class Rooms:
                 record.was_founded,
                 record.council,
                 self._start_page.administration.is_clock_confirmed(),
-                self._measure_listening(),
-                self.outages.is_cut_off(),
+                self._last_minute.measure_for_rooms(),
             )
             await self._send(start, theirs)
         self._tasks.start_isolated(self._follow_room, label, room)
@@ -476,10 +476,14 @@ class Rooms:
         return bool(self._awake) and measure_free_memory() < _ROOM_BYTES * (1 + starting)
 
     async def _send_ticks(self) -> None:
+        """Keep telling the running councils how the server has listened, and wake those that have waited for that."""
         while True:
             await trio.sleep(TICK_SECONDS)
-            self.outages.tick()
-            tick = CUT_OFF_TICK if self.outages.is_cut_off() else TICK
+            listening = self._last_minute.measure_for_rooms()
+            if listening.is_reached:
+                for label in list(self._cut_off):
+                    self.wake_soon(label)
+            tick = msgspec.json.encode(listening)
             for room in self._awake.values():
                 with contextlib.suppress(OSError):  # The process has just ended, or is stalled itself.
                     room.line.send(tick)
@@ -537,6 +541,8 @@ class Rooms:
                                 self.on_move(label, tellers)
                                 self.registry.record_move(label)
                                 room.end()
+                    case WitnessRequest(since):
+                        self._last_minute.ask_for_rooms(since)
                     case RestRequest(phones) if phones == room.phones:
                         room.end()
                     case RemovalRequest() if not room.is_ending:
@@ -601,8 +607,11 @@ class Rooms:
         label: the council's subdomain.
         wake: when it has something to do next, or None if that is unknown.
         """
+        self._cut_off.discard(label)
         if label in self.registry.by_label and label not in self._awake:
             self._schedule.add_room(label, wake, self._now())
+            if wake is not None and wake.is_cut_off:
+                self._cut_off.add(label)
             self._changed.set()
             self._changed = trio.Event()
 
@@ -631,6 +640,15 @@ class Rooms:
                 await self._handle_launcher_report()
         for label in self._awake:
             await self._send(KillRoom(label))
+
+
+def _is_from_outside(phone: trio.SocketStream) -> bool:
+    """Return whether a connection comes from the internet, and not from this server or its local network."""
+    try:
+        ip = phone.socket.getpeername()[0]
+    except OSError:  # It has been reset already.
+        return False
+    return is_public_ip(ip) and ip != phone.socket.getsockname()[0]
 
 
 async def _receive(channel: socket.socket) -> bytes:

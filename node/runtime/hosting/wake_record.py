@@ -23,17 +23,19 @@ class WakeRecord(msgspec.Struct, frozen=True):
 
     running: true from the start of its process until it has ended by itself. If it was killed, the times may be out of
         date, and the host starts it again at once.
-    count: when the next vote ends. The process has to run by then, since a count that begins more than a minute late
-        extends the vote.
+    count: when the next vote ends. The process has to run by then, since a later start is a break in its teller's
+        listening.
     later: when something else is due, such as a notification, which can wait a little.
     planned: when the process made this plan. If the clock goes back before that, the plan lacks the votes that seemed
         to be over.
+    is_cut_off: whether a vote in overtime waits until the host can be reached. The process has to run from then on.
     """
 
     running: bool
     count: int | None = None
     later: int | None = None
     planned: int | None = None
+    is_cut_off: bool = False
 
 
 def find_next_end(councils: Iterable[Council], now: int) -> int | None:

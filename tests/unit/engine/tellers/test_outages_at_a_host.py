@@ -1,87 +1,157 @@
-"""Tests: a hosted council extends a vote if its host has evidence of an outage, and not because the host is quiet."""
+"""Tests: a hosted council goes by its host's listening, and does not wait because the host is quiet."""
 
 from pathlib import Path
 
+import msgspec
 import pytest
+import trio
 
-from node.runtime.hosting.outage_watch import OutageWatch
-from tests.support.nodes.teller_rooms import DAY, HALL, HOUR, MINUTE, Room, play
+from node.engine.councils.council_service import CouncilService
+from node.engine.storage.store import Store
+from node.engine.tellers.host_listening import HostListening
+from node.engine.tellers.last_minute import LastMinute
+from node.support.isolated_tasks import FaultCounter
+from protocol.council.voting.ballot import Ballot
+from tests.support.nodes.teller_rooms import DAY, HALL, HOUR, MINUTE, Room, StandInHost, play
 
-OUTAGE = {-DAY: "ab", -HOUR: ""}
-
-
-def is_cut_off_at_zero(events: dict[int, str | None]) -> bool:
-    """events: second -> the peers from then on, one letter each, or None for a phone's visit."""
-    now = 0
-    peers: set[bytes] = set()
-    watch = OutageWatch(lambda: now)
-    watch.list_peers = lambda: peers
-    for now in sorted({*events, 0}):
-        event = events.get(now, "same")
-        if event is None:
-            watch.note_contact()
-        elif event != "same":
-            peers = {letter.encode() for letter in event}
-        watch.tick()
-    return watch.is_cut_off()
+WITNESS = b"w" * 32
 
 
-@pytest.mark.parametrize(
-    ("events", "is_cut_off"),
-    [
-        pytest.param(OUTAGE, True, id="two lasting peers are lost at once"),
-        pytest.param({**OUTAGE, -HOUR - 40: "a"}, True, id="or within moments"),
-        pytest.param({**OUTAGE, -10: "a"}, True, id="phones have not tried since the return"),
-        pytest.param({**OUTAGE, -40: "a"}, False, id="a peer is back"),
-        pytest.param({**OUTAGE, -HOUR + 5: None}, False, id="a phone gets through"),
-        pytest.param({**OUTAGE, -2 * HOUR: "a"}, False, id="one leaves after the other"),
-        pytest.param({-DAY: "abc", -HOUR: "c"}, False, id="a third stays"),
-        pytest.param({-DAY: "a", -HOUR: ""}, False, id="the only peer leaves"),
-        pytest.param({-9 * HOUR: "ab", -HOUR: ""}, False, id="two laptops are closed"),
-        pytest.param({-DAY: None}, False, id="a quiet host"),
-    ],
-)
-def test_host_needs_evidence_of_an_outage(events: dict[int, str | None], is_cut_off: bool) -> None:
-    assert is_cut_off_at_zero(events) == is_cut_off
+class Server:
+    """A host, with a hall at its gateway, and the process of the council that it hosts."""
 
+    def __init__(self, room: Room) -> None:
+        self.room = room
+        self.network = StandInHost({WITNESS})
+        self.local_peers: set[bytes] = set()
+        self.store = Store(room.folder / "host.db")
 
-@pytest.mark.parametrize(
-    ("is_cut_off", "answers", "result"),
-    [(True, "yes yes no", "rejected 2:3"), (True, "yes yes yes", "adopted 3:0"), (False, "yes yes no", "adopted 2:1")],
-)
-def test_outage_extends_a_vote_if_that_can_matter(tmp_path: Path, is_cut_off: bool, answers: str, result: str) -> None:
-    async def story(room: Room) -> str:
-        hall = await room.add_computer(HALL)
-        await hall.stop()
-        await hall.start()  # The test can only be replaced before the teller first works.
-        hall.teller.check_connection = hall.steady.check_hosted_connection
-        ballot = await room.open_ballot(2 * HOUR)
-        for person, answer in zip(room.people, answers.split(), strict=False):
-            room.vote(ballot, answer, person)
-        hall.steady.is_host_cut_off = is_cut_off
-        await room.run_until(ballot.body.deadline, HOUR)
-        await room.run(MINUTE, MINUTE)
-        room.vote(ballot, "no", *room.people[3:])
-        await room.run(DAY, 6 * HOUR)
-        return room.result(ballot)
+    async def start(self) -> None:
+        self.hall = await self.room.add_computer(HALL)
+        self.restart()
+        await self.wake_council()
 
-    assert play(tmp_path, story) == result
+    def restart(self) -> None:
+        service = CouncilService(self.store, self.hall.now, b"s" * 32)
+        self.listener = self._listen(self.network, service, self.store)
+        self.listener.list_hosts_witnesses = self.network.list_connected_peers
+        self.listener.list_local_peers = lambda: self.local_peers
 
-
-@pytest.mark.parametrize(("is_back", "result"), [(False, "lapsed"), (True, "adopted 2:0")])
-def test_assemblys_vote_lapses_if_the_outage_outlasts_its_extension(tmp_path: Path, is_back: bool, result: str) -> None:
-    async def story(room: Room) -> str:
-        hall = await room.add_computer(HALL)
+    async def wake_council(self) -> None:
+        """Replace the council's process by a new one, which gets the host's report before each of its ticks."""
+        hall = self.hall
         await hall.stop()
         await hall.start()
-        hall.teller.check_connection = hall.steady.check_hosted_connection
+        hosted = hall.last_minute = self._listen(hall.host, hall.service, hall.store, rests=True)
+        hall.teller.check_connection = hosted.check_connection
+        hosted.ask_host = lambda since: self.listener.ask_for_rooms(since)
+
+        def tick(*, has_run: bool = False) -> None:
+            self.listener.tick(has_run=has_run)
+            message = msgspec.json.encode(self.listener.measure_for_rooms())
+            hosted.note_host(msgspec.json.decode(message, type=HostListening))
+            LastMinute.tick(hosted, has_run=has_run)
+
+        hosted.tick = tick
+
+    def _listen(
+        self, network: StandInHost, service: CouncilService, store: Store, *, rests: bool = False
+    ) -> LastMinute:
+        listener = LastMinute(
+            network, service, store, self.hall.now, lambda _: False, self.hall.teller.wake, FaultCounter(), rests=rests
+        )
+        listener._run = trio.sleep_forever  # `Room.run` ticks instead.
+        listener.start(self.room.nursery)
+        return listener
+
+    async def apply(self, event: str) -> None:
+        match event:
+            case "witness leaves" | "witness returns":
+                await self.network.switch(WITNESS, on=event == "witness returns")
+            case "witness is silent":
+                self.network.silent_peers.add(WITNESS)
+            case "witness is local":
+                self.local_peers.add(WITNESS)
+            case "call":
+                self.listener.note_phone(is_through_gate=False)
+            case "host restarts":
+                self.listener.save()
+                self.restart()
+                await self.wake_council()
+            case "council has crashed" | "council wakes":
+                await self.wake_council()
+                if event == "council has crashed":
+                    self.hall.last_minute.note_rest(until=0)
+            case _:
+                raise ValueError(event)
+
+    async def measure_overtime(self, ballot: Ballot, events: dict[int, str]) -> int:
+        """Play events (second after the deadline -> what happens). Return the minutes until the first close."""
+        deadline = ballot.body.deadline
+        for second, event in sorted(events.items()):
+            await self.room.run_until(deadline + 1000 * (second - MINUTE), HOUR)
+            await self.room.run_until(deadline + 1000 * second)
+            await self.apply(event)
+        await self.room.run_until(deadline - 1000 * MINUTE, HOUR)
+        await self.room.run(10 * MINUTE, 10)
+        if not ballot.instances[0].closes:
+            await self.room.run_until(deadline + 3000 * DAY, 12 * HOUR)
+        (close,) = ballot.instances[0].closes.values()
+        return round((close.at - deadline) / 60_000)
+
+
+LEAVES = {-HOUR: "witness leaves"}
+CALLS = dict.fromkeys(range(-8 * MINUTE, -10, 40), "call")
+STORIES = {
+    "calm": ({-20: "council wakes"}, 0, False),
+    "the witness is a laptop": ({-20 * HOUR: "witness leaves"}, 0, False),
+    "the witness is in the same house": ({-23 * HOUR: "witness is local", **LEAVES}, 0, False),
+    "phones call throughout": ({**LEAVES, **CALLS, 5: "call"}, 0, False),
+    "the connection returns": ({**LEAVES, -20: "council wakes", HOUR: "witness returns"}, 61, True),
+    "a call ends the wait": ({**LEAVES, HOUR: "call"}, 61, True),
+    "it has returned recently": ({**LEAVES, -3 * MINUTE: "witness returns", -20: "council wakes"}, 6, False),
+    "it stays away": (LEAVES, 3 * 24 * 60, True),
+    "it breaks after the last call": ({**LEAVES, **CALLS}, 3 * 24 * 60, True),
+    "it dies unnoticed": ({-3: "witness is silent"}, 3 * 24 * 60, True),
+    "the host restarts": ({-30: "host restarts"}, 1, True),
+    "the host restarts during an outage": ({**LEAVES, -10 * MINUTE: "host restarts"}, 3 * 24 * 60, True),
+    "the council has crashed": ({-30: "council has crashed"}, 1, True),
+}
+
+
+@pytest.mark.parametrize(("events", "minutes", "is_extended"), STORIES.values(), ids=STORIES)
+def test_hosted_vote_stays_open_until_its_host_has_listened(
+    tmp_path: Path, events: dict[int, str], minutes: int, is_extended: bool
+) -> None:
+    async def story(room: Room) -> tuple[int, bool]:
+        server = Server(room)
+        await server.start()
+        ballot = await room.open_ballot(DAY)
+        room.vote(ballot, "yes", *room.people[:2])
+        overtime = await server.measure_overtime(ballot, events)
+        server.store.close()
+        return overtime, len(ballot.instances) > 1
+
+    assert play(tmp_path, story) == (minutes, is_extended)
+
+
+@pytest.mark.parametrize(("is_back", "result"), [(False, "lapsed"), (True, "rejected 2:3")])
+def test_assemblys_vote_lapses_if_the_outage_outlasts_its_extension(tmp_path: Path, is_back: bool, result: str) -> None:
+    async def story(room: Room) -> str:
+        server = Server(room)
+        await server.start()
+        await room.run(13 * HOUR, HOUR)
         await room.call_assembly()
         ballot = await room.open_item(2 * MINUTE)
         room.vote(ballot, "yes", *room.people[:2])
-        hall.steady.is_host_cut_off = True
-        await room.run(2 * MINUTE + 20, 10)
-        hall.steady.is_host_cut_off = not is_back
-        await room.run(2 * MINUTE, 10)
+        await room.run(MINUTE, 10)
+        await server.apply("witness leaves")
+        await room.run(10 * MINUTE, 10)
+        if is_back:
+            await server.apply("witness returns")
+            room.vote(ballot, "no", *room.people[2:])
+        await room.run(30 * MINUTE, 30)
+        server.store.close()
         return room.result(ballot)
 
     assert play(tmp_path, story, rules="folkmoot/9") == result
