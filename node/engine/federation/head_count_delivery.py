@@ -30,6 +30,7 @@ from protocol.council.epoch_entry import InstructEntry, LeadEntry
 from protocol.council.federation.seat_votes import Standpoint
 from protocol.council.operation_outcomes import EpochEntered
 from protocol.council.operations.talks import Pass
+from protocol.council.teller_tasks.proposed_closes import get_latest_end
 from protocol.council.voting.ballot import Ballot
 from protocol.errors import Refusal
 from protocol.ids import Membership
@@ -139,7 +140,7 @@ class HeadCountCarrier(TellerTask[_Report]):
             return None
         assert above.final is not None
         # The parent's clock may be behind, which must not leave out those whose answers it has counted.
-        end = max(min(above.current.deadline, above.final.time), get_epoch_time(council, point.number))
+        end = max(min(get_latest_end(above), above.final.time), get_epoch_time(council, point.number))
         answers = self._map_answers(council, question, end)
         whole = _list_whole_choices(entry)
         people = {who for who, choice in answers.items() if choice in whole}

@@ -16,10 +16,14 @@ from node.engine.councils.count_wait import WaitReason
 from node.engine.tellers.presence import Presences
 from protocol.council.council import Council
 from protocol.council.operations.seats import Instruct
+from protocol.council.teller_tasks.proposed_closes import is_last_chance
 from protocol.council.voting.ballot import Ballot
+from protocol.time_units import HOUR_MS
 
 CALLERS: Final = b"callers"
 """The key under which members' pages are a witness, if they call from outside without a gateway."""
+_SHORT_VOTE_MS: Final = HOUR_MS
+"""The length up to which an assembly can repeat a vote while people are there."""
 
 
 class Way(NamedTuple):
@@ -92,6 +96,9 @@ def list_ways(
         Way("gate", around.phone_gates, is_awaited=has_phones),
         Way("connection", outsiders, is_awaited=has_remote_nodes and (has_gate or has_lasting_node)),
     ]
+    is_long = ballot.body.deadline - get_accepted_time(council, ballot) > _SHORT_VOTE_MS
+    if is_last_chance(ballot, ballot.current) and is_long and not has_gate:
+        candidates.pop()  # A member could otherwise void each repetition too, by switching off her computer.
     ways = [way for way in candidates if way.is_awaited or way.name in earlier]
     successors = {teller.node for teller in council.head.tellers}
     if ballot.profile.n == 1 and around.node not in successors:

@@ -88,13 +88,14 @@ class Computer:
         )
         self.teller.check_connection = self.last_minute.check_connection
         self.service.find_count_wait = self.last_minute.find_wait
+        self.last_minute.tick()
         self.scope = await self.room.nursery.start(self._watch)
         if self.room.id not in self.service.councils:
             await self.service.submit([wire(self.room.world.said[0])])
 
     async def _watch(self, task_status: Any) -> None:
         async with trio.open_nursery() as nursery:
-            with mock.patch.object(LastMinute, "_run", lambda _: trio.sleep_forever()):  # `Room.run` ticks instead.
+            with mock.patch.object(self.last_minute, "_run", trio.sleep_forever):  # `Room.run` ticks instead.
                 self.last_minute.start(nursery)
             task_status.started(nursery.cancel_scope)
 
@@ -104,6 +105,10 @@ class Computer:
         self.last_minute.save()
         self.close_lid()
         self.store.close()
+
+    def use_gate(self, gates: set[bytes]) -> None:
+        """Put these gates into the settings. The test may change the set later."""
+        self.last_minute.list_gates = self.last_minute.list_phone_gates = lambda: gates
 
     def close_lid(self) -> None:
         self.is_on = False

@@ -14,10 +14,11 @@ GATE = bytes([1]) * 32
 play = partial(teller_rooms.play, others="Ben Cyd Dov Eve Fay Gus", rules="folkmoot/9")
 
 
-async def start_hall(room, gate="steady"):
-    """Start the teller, and wait for the assembly. gate: `steady`, `new` or None. Ben's laptop is steady too."""
-    hall = await room.add_computer(HALL, room.people[1].node, *[GATE] * (gate == "steady"))
-    hall.steady.list_gates = lambda: {GATE} if gate else set()
+async def start_hall(room, gate="old"):
+    """Start the teller, and wait for the assembly. gate: `old`, `new` or None. Ben's laptop is always on."""
+    hall = await room.add_computer(HALL, room.people[1].node, *[GATE] * (gate == "old"))
+    hall.use_gate({GATE} if gate else set())
+    await room.run(12 * HOUR, 12 * HOUR)
     await room.call_assembly()
     await room.run_until(room.begins, 10 * MINUTE)
     if gate == "new":
@@ -30,11 +31,19 @@ async def hold_vote(room, answers, seconds=2 * MINUTE):
     """Open a vote on the item. answers: a letter for each of the first members: `y`, `n`, or `-` for none."""
     room.begins = room.world.clock
     ballot = await room.open_item(seconds)
+    note_phones(room)
     for person, answer in zip(room.people, answers, strict=False):
         if answer != "-":
             room.vote(ballot, "yes" if answer == "y" else "no", person)
     await room.run(20, 20)
     return ballot
+
+
+def note_phones(room):
+    """Let pages come through the gate, if it is there."""
+    (hall,) = room.computers
+    if GATE in hall.host.peers:
+        hall.last_minute.note_phone()
 
 
 async def switch(hall, peers, *, on):
@@ -43,20 +52,20 @@ async def switch(hall, peers, *, on):
 
 
 async def wait_for_result(room, ballot):
-    for _ in range(80):
+    for _ in range(45):
         if room.result(ballot) == "open":
-            await room.run(15, 15)
+            await room.run(MINUTE, MINUTE)
     return room.result(ballot)
 
 
-@pytest.mark.parametrize("gate", ["steady", "new", None])
-def test_twenty_minutes_without_a_line_adopt_nothing_and_the_repetition_counts(tmp_path, gate):
+@pytest.mark.parametrize("gate", ["old", "new", None])
+def test_forty_minutes_without_a_line_adopt_nothing_and_the_repetition_counts(tmp_path, gate):
     async def story(room):
         hall = await start_hall(room, gate)
         ballot = await hold_vote(room, "yy")
         peers = set(hall.host.peers)
         await switch(hall, peers, on=False)
-        await room.run(20 * MINUTE, 30)
+        await room.run(40 * MINUTE, MINUTE)
         await switch(hall, peers, on=True)
         room.vote(ballot, "no", *room.people[2:5])
         await room.run(MINUTE, 30)
@@ -98,25 +107,24 @@ def test_restart_adopts_nothing_that_waiting_votes_could_reverse(tmp_path, misha
     async def story(room):
         hall = await start_hall(room)
         ballot = await hold_vote(room, "yy")
-        hall.steady.save()
         await hall.stop()
         await room.run(5 * MINUTE, MINUTE)
         if mishap == "the gate stays away":
             hall.peers = hall.peers - {GATE}
         await hall.start()
-        hall.steady.list_gates = lambda: {GATE}
+        hall.use_gate({GATE})
         if mishap == "the computer stops again":
             while len(ballot.instances) == 1:
                 await room.run(5)
             await hall.stop()
-            await room.run(5 * MINUTE, MINUTE)
+            await room.run(20 * MINUTE, 10 * MINUTE)
             await hall.start()
         return await wait_for_result(room, ballot)
 
     assert play(tmp_path, story) == "lapsed"
 
 
-@pytest.mark.parametrize(("gate", "lapses"), [("steady", 0), (None, 1)])
+@pytest.mark.parametrize(("gate", "lapses"), [("old", 0), (None, 1)])
 def test_member_who_keeps_closing_her_laptop_forces_one_repetition_at_most(tmp_path, gate, lapses):
     async def story(room):
         hall = await start_hall(room, gate)
@@ -145,13 +153,13 @@ def test_teller_that_sleeps_through_both_deadlines_for_hours_still_counts(tmp_pa
             hall.close_lid()
             await room.run(hours * HOUR, DAY)
             hall.open_lid()
-            await room.run(15 * MINUTE, 30)
+            await room.run(15 * MINUTE, 5 * MINUTE)
         return room.result(ballot)
 
     assert play(tmp_path, story) == "adopted 2:1"
 
 
-def break_and_repeat(folder, first, *repetitions, gate="steady", pause=0):
+def break_and_repeat(folder, first, *repetitions, gate="old", pause=0):
     """Break the line for good after the first votes have arrived. Return the result of each repetition."""
 
     async def story(room):
@@ -193,7 +201,7 @@ def test_extension_of_a_day_lapses_only_if_the_gate_missed_all_of_it(tmp_path, a
         hall.close_lid()
         await room.run(10 * HOUR, DAY)
         hall.open_lid()
-        await room.run(2 * MINUTE, 30)
+        await room.run(5 * MINUTE if away < DAY else 0, MINUTE)
         await room.run_until(max(room.world.clock, ballot.current.deadline - 1000 * away), HOUR)
         await switch(hall, [GATE], on=False)
         await room.run_until(ballot.current.deadline, HOUR)

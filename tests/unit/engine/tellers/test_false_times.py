@@ -73,10 +73,10 @@ def test_a_teller_without_a_clock_battery_counts_no_late_vote(tmp_path, stopped_
         room.vote(ballot, "no", room.people[2])
         await room.run_until(ballot.current.deadline - 1000 * stopped_before, 6 * HOUR)
         await hall.stop()
-        await room.run(6 * HOUR, HOUR)
+        await room.run(4 * DAY, DAY)  # The overtime ends meanwhile.
         room.vote(ballot, "no", *room.people[3:])
         hall.has_time_server = False
-        hall.skew = -6000 * HOUR
+        hall.skew = -4000 * DAY
         await hall.start()
         await room.run(set_after, 20)
         hall.has_time_server = True

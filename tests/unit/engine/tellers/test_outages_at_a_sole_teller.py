@@ -1,4 +1,4 @@
-"""Tests with simulated nodes: an outage delays a sole teller's result, or lets an endorsement lapse."""
+"""Tests with simulated nodes: an outage delays a sole teller's result, so that waiting votes count."""
 
 import pytest
 
@@ -27,11 +27,10 @@ class UsualValley(Valley):
     ("early", "late", "back", "has_peer_in_house", "result"),
     [
         pytest.param("yes yes", "yes yes", 30 * HOUR, True, "adopted", id="a computer in the house hides nothing"),
-        pytest.param("yes yes yes", "yes yes", 5 * DAY, False, "lapsed", id="a majority is below the threshold"),
-        pytest.param("yes no no", "yes yes", 5 * DAY, False, "rejected", id="two noes of five decide"),
+        pytest.param("yes yes yes", "yes yes", 5 * DAY, False, "adopted", id="answers count in overtime"),
     ],
 )
-def test_endorsement_without_a_line_is_only_counted_if_the_missing_answers_cannot_decide(
+def test_endorsement_without_a_line_waits_for_the_missing_answers(
     early: str, late: str, back: int, has_peer_in_house: bool, result: str
 ) -> None:
     """The line fails between the early and the late answers, and returns at `back` after the deadline."""
@@ -67,18 +66,3 @@ def test_removal_that_a_stall_holds_up_takes_away_the_members_vote() -> None:
     acts += [(-HOUR, Act("move_removal", ("Eve",))), (END - 20 * SECOND, Act("finish_removal"))]
     stall = Outage("t0", "stall", END - 22 * SECOND, 10 * SECOND, SECOND // 2)
     assert play(Story("plain", tuple(acts), outages=(stall,))).outcome.result == "adopted 4:0"
-
-
-def test_teller_says_until_when_it_waits_for_the_communes() -> None:
-    with Valley("endorsement", 1) as net:
-        net.open()
-        net.run_until(net.copies["hall"].current.deadline - HOUR)
-        net.interrupt("t0", "no line")
-        net.run_until(net.now + 25 * HOUR + 10 * MINUTE)
-        council = net["t0"].council
-        ballot = council.box.ballots[net.id]
-        peers = net["t0"].duty._steady_peers
-        reason, until = peers.find_wait(council, ballot)
-        assert (reason, ballot.current.number) == ("communes", 1)
-        net.run_until(until + SECOND)
-        assert (peers.find_wait(council, ballot), ballot.current.number) == (None, 2)

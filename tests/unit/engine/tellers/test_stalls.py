@@ -1,4 +1,4 @@
-"""Tests: a stall extends a ballot if it has cost a vote, and only then.
+"""Tests: after a stall near the deadline, a vote stays open for a minute.
 
 They run a whole node on a simulated clock. In a stall, that clock moves on while no task runs.
 """
@@ -10,7 +10,6 @@ import trio
 import trio.testing
 
 from node.engine.home.keystore import NodeKeys
-from node.engine.tellers.stalls import StallWatch
 from node.testing import node_at, settled
 from tests.attacks.councils import found_with_members
 from tests.support.assemblies.assembly_evenings import describe_result
@@ -49,6 +48,7 @@ async def hold_vote(home: Path, begin: int, end: int, pressed: int, arrival: int
         return wire(world.said[-1])
 
     async with node_at(home, keys=NodeKeys(seed("node", "hall"), seed("teller", "hall")), clock=read_clock) as node:
+        node.last_minute._is_simulated = False  # This clock stands for the real one.
         service = node.service
         await service.submit([wire(one) for one in world.said])
         node.teller.resume_signing(world.council.id)
@@ -64,36 +64,23 @@ async def hold_vote(home: Path, begin: int, end: int, pressed: int, arrival: int
         clock.jump(end - begin)
         await run_until(arrival)
         await service.submit([sign(who, "no", deadline + 1000 * pressed) for who in people[3:7]])
-        await run_until(arrival + LENGTH + 20)
+        await run_until(arrival + LENGTH + 5)
         return describe_result(council, id), len(ballot.instances) - 1
 
 
 @pytest.mark.parametrize(
     ("begin", "end", "pressed", "arrival", "extensions", "expected"),
     [
-        pytest.param(-12, 3, -11, 3, 1, ("rejected 3:4", 1), id="votes waited in the sockets"),
-        pytest.param(-3, 1, -2, 2, 1, ("rejected 3:4", 1), id="a short stall"),
-        pytest.param(-40, -5, -30, 20, 1, ("rejected 3:4", 1), id="phones gave up and try again"),
-        pytest.param(-19, -8, -15, -7, 1, ("rejected 3:4", 0), id="all votes are still in time"),
-        pytest.param(-1, 10, 5, 11, 1, ("adopted 3:0", 0), id="votes were pressed too late"),
-        pytest.param(-40, -30, -35, 2, 1, ("adopted 3:0", 0), id="the stall was long before"),
-        pytest.param(-3, 1, -2, 9, 1, ("adopted 3:0", 0), id="the listening is over"),
-        pytest.param(-12, 3, -11, 3, 0, ("adopted 3:0", 0), id="a signed time makes no vote count"),
+        pytest.param(-12, 3, -11, 3, 3, ("rejected 3:4", 0), id="votes waited in the sockets"),
+        pytest.param(-40, -5, -30, 20, 3, ("rejected 3:4", 0), id="phones gave up and try again"),
+        pytest.param(-1, 10, 5, 11, 3, ("rejected 3:4", 0), id="late votes count too"),
+        pytest.param(-40, -39, -35, 2, 3, ("adopted 3:0", 0), id="no stall"),
+        pytest.param(-3, 1, -2, 64, 3, ("adopted 3:0", 0), id="the listening is over"),
+        pytest.param(-12, 3, -11, 3, 0, ("adopted 3:0", 0), id="a hard deadline"),
     ],
 )
-def test_stall_extends_a_ballot_only_if_it_has_cost_a_vote(
+def test_votes_count_for_a_minute_after_a_stall(
     tmp_path: Path, begin: int, end: int, pressed: int, arrival: int, extensions: int, expected: tuple[str, int]
 ) -> None:
     story = (tmp_path / "home", begin, end, pressed, arrival, extensions)
     assert trio.run(hold_vote, *story, clock=trio.testing.MockClock()) == expected
-
-
-def test_council_listens_while_its_hosts_ticks_are_overdue_and_for_as_long_again() -> None:
-    now = 0
-    watch = StallWatch(lambda: 1000 * now, lambda *_: True, lambda _: None, lambda: None, lambda: now)
-    listening = []
-    for now in range(20):
-        if not 3 < now < 10:
-            watch.note_host_tick()
-        listening.append(watch.measure_listening())
-    assert listening == [0, 0, 0, 0, 0, 0, 5, 5, 5, 6, 7, 6, 5, 4, 3, 2, 1, 0, 0, 0]

@@ -69,7 +69,7 @@ def test_votes_that_waited_on_phones_count(tmp_path: Path, event: str, back_afte
         room.vote(ballot, "no", *room.people[2:])
         await room.run_until(ballot.body.deadline + 1000 * back_after)
         hall.open_lid() if event == "lid" else await hall.start(cut_off=True)
-        await room.run(5 * MINUTE)
+        await room.run(9 * MINUTE, 20)
         return room.result(ballot)
 
     assert play(tmp_path, story) == "rejected 2:3"
@@ -78,7 +78,7 @@ def test_votes_that_waited_on_phones_count(tmp_path: Path, event: str, back_afte
 @pytest.mark.parametrize("ahead", [0, 3 * MINUTE])
 def test_a_former_tellers_clock_does_not_stop_its_successor(tmp_path: Path, ahead: int) -> None:
     async def story(room: Room) -> list[str]:
-        hall = await room.add_computer(HALL)
+        hall = await room.add_computer(HALL, BARN.node)
         hall.has_time_server = False
         hall.skew = 1000 * ahead
         await room.add_computer(BARN)
@@ -196,7 +196,7 @@ def test_phones_get_their_next_try_after_an_outage(tmp_path: Path, back_before: 
         hall.open_lid()
         await room.run(retry_after)
         room.vote(ballot, "no", *room.people[2:])
-        await room.run(5 * MINUTE)
+        await room.run(9 * MINUTE, 20)
         return room.result(ballot), ballot.current.number > 0
 
     assert play(tmp_path, story) == ("rejected 2:3", back_before < retry_after)
@@ -205,7 +205,7 @@ def test_phones_get_their_next_try_after_an_outage(tmp_path: Path, back_before: 
 @pytest.mark.parametrize("wrong", ["the former teller's", "the successor's"])
 def test_a_former_sole_teller_finishes_its_ballot_although_the_clocks_differ(tmp_path: Path, wrong: str) -> None:
     async def story(room: Room) -> str:
-        hall = await room.add_computer(HALL)
+        hall = await room.add_computer(HALL, BARN.node)
         barn = await room.add_computer(BARN)
         computer = barn if wrong == "the successor's" else hall
         computer.has_time_server = False

@@ -149,19 +149,19 @@ async def test_a_member_whose_clock_is_ahead_can_vote_and_is_informed(tmp_path: 
     council = node.service.get_council(mill.world.council.id)
     ballot = council.box.ballots[mill.ballot]
     ada = next(iter(ballot.roll))
-    node.now += 120 * MINUTE
+    node.now += 5 * 1440 * MINUTE
     assert node.teller.clocks.describe_own_offset() is None
     with pytest.raises(Refused, match="This vote takes no answers now"):
         ballots.build_vote_draft(node.service, council, ballot, ada, "yes")
-    node.teller.handle_clock_offset(MILL.node, -120 * MINUTE)
-    assert "is 2 hours ahead of those of most nodes that it is connected to" in (
+    node.teller.handle_clock_offset(MILL.node, -5 * 1440 * MINUTE)
+    assert "is 5 days ahead of those of most nodes that it is connected to" in (
         node.teller.clocks.describe_own_offset() or ""
     )
     assert ballots.build_vote_draft(node.service, council, ballot, ada, "yes").revision == 0
     # A peer whose clock is ahead does not make the ballot end early.
     node.now = NOON
-    node.teller.handle_clock_offset(MILL.node, 120 * MINUTE)
-    assert "is 2 hours behind those" in (node.teller.clocks.describe_own_offset() or "")
+    node.teller.handle_clock_offset(MILL.node, 5 * 1440 * MINUTE)
+    assert "is 5 days behind those" in (node.teller.clocks.describe_own_offset() or "")
     assert ballots.build_vote_draft(node.service, council, ballot, ada, "yes").revision == 0
 
 
