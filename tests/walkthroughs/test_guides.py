@@ -1,5 +1,6 @@
 """Tests that follow the guides with several computers word for word, with a real node for each computer."""
 
+import re
 import shlex
 import time
 from collections.abc import Iterator
@@ -32,6 +33,8 @@ def list_founding_commands(*others: str, rules: str = "") -> list[tuple[str, str
     ]
 
 
+LATE_CLOSE = re.compile(r" The counting computer closed this vote late, [^.]*\.")
+"""What a result adds if the hurried clock of these tests has made its close over two seconds late."""
 QUICK = "--notice 0 --discussion 0 --grace 1s"
 DISCONNECT = [
     (
@@ -177,7 +180,7 @@ def follow_steps(page: str, steps: list[Step], village: dict[str, Terminal], war
             words = shlex.split(step.command)
             title = words[words.index("--wait") - 1]
             approach_deadline(village[step.who], title, warm_moot.clock)
-        shown = village[step.who].run(step)
+        shown = LATE_CLOSE.sub("", village[step.who].run(step))
         assert step.pattern.fullmatch(shown), f"{page}: {step.who}$ {step.command}\n{shown}"
 
 
