@@ -2,7 +2,12 @@
 
 from typing import Final
 
-from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD, allows_late_attendance, is_last_chance
+from protocol.council.teller_tasks.proposed_closes import (
+    ATTENDANCE_PERIOD,
+    allows_late_attendance,
+    get_latest_end,
+    is_last_chance,
+)
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.close_attempt import CloseAttempt
 from protocol.council.voting.lost_keys import list_awaited_key_holders
@@ -25,6 +30,13 @@ def was_online(ballot: Ballot, attempt: CloseAttempt, close: TellerClose) -> boo
     """
     may_be_late = allows_late_attendance(ballot, attempt) or is_last_chance(ballot, attempt)
     return close.attended and (not may_be_late or is_punctual(attempt, close))
+
+
+def get_listing_end(ballot: Ballot) -> int:
+    """Return until when the tellers heed what arrives, ms: the deadline or, in overtime, the close."""
+    latest = get_latest_end(ballot)
+    closed = min((close.at + 1 for close in ballot.current.closes.values()), default=latest)
+    return min(max(ballot.current.deadline, closed), latest)
 
 
 def is_count_delayed(ballot: Ballot, now: int) -> bool:

@@ -90,11 +90,7 @@ def _describe_uncounted_vote(service: CouncilSource, council: Council, ballot: B
         is_late = service.earliest_clock() >= find_standing(
             service, council, ballot
         ).latest_end and not ballot.seen.get(cast)
-        return (
-            "The ballot is over. This vote only counts if a teller received it before the deadline."
-            if is_late
-            else None
-        )
+        return "The ballot is over. This vote only counts if a teller received it in time." if is_late else None
     if cast in counted:
         return None
     if ballot.listed() is None:

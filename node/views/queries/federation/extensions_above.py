@@ -4,7 +4,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.ballots.ballot_status import describe_extension
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import Reader
-from node.views.queries.ballots.ballot_states import takes_votes
+from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballots import build_ballot_line
 from node.views.queries.federation.answer_windows import find_answer_window
 from node.views.queries.federation.councils_above import find_item_above
@@ -20,8 +20,8 @@ def describe_extension_above(service: CouncilSource, home: Council, id: bytes) -
     """
     for ballot, end in _list_ballots(service, home, id):
         council = service.councils[ballot.council]
-        is_late = ballot.current.number or service.clock() >= ballot.current.deadline
-        if is_late and takes_votes(service, council, ballot):
+        standing = find_standing(service, council, ballot)
+        if standing.takes_votes and (ballot.current.number or standing.is_overtime):
             names = PeopleNames(service, council)
             line = build_ballot_line(service, council, names, ballot)
             if words := describe_extension(line, Reader(service.clock(), None, names.language), end):

@@ -70,10 +70,10 @@ async def test_late_vote_has_a_reason_why_it_does_not_count(stage: Staged) -> No
     second = hall.cast(ADA, ballot, "yes", revision=1, replaces=first)
     await hall.settle()
     assert [why(cast) for cast in (first, counts, second)] == [None, None, None]
-    hall.clock[0] += HOUR
+    hall.clock[0] = hall.shown(ballot).latest_end
     late = hall.cast(CLEO, ballot, "no")
     await hall.give()
-    assert why(late) == "The ballot is over. This vote only counts if a teller received it before the deadline."
+    assert why(late) == "The ballot is over. This vote only counts if a teller received it in time."
     await hall.end(ballot)
     assert why(late) == "The ballot is over, and too few of the tellers confirmed this vote on time."
     assert why(first) == "Another vote by the same member counts in this ballot."
@@ -85,7 +85,7 @@ async def test_a_vote_without_a_tellers_answer_is_not_called_counted(stage: Stag
     ballot = await hall.open()
     hall.awake = []
     hall.cast(ADA, ballot, "yes")
-    await hall.settle(hall.shown(ballot).deadline)
+    await hall.settle(hall.shown(ballot).latest_end)
     assert hall.shown_cast(ballot, ADA).stands == "closed; it is not known yet whether a teller received it on time"
 
 
