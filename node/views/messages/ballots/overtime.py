@@ -7,7 +7,7 @@ from node.views.messages.reader_context import Reader, StatusText
 from node.views.schemas.ballots import BallotHead, WaitReason
 
 _WAITS: Final[dict[WaitReason | None, str]] = {
-    "gate": gettext_noop("The count is waiting for the gate, through which phones reach the counting computer."),
+    "gate": gettext_noop("The count is waiting for the gate that our phones use."),
     "connection": gettext_noop("The count is waiting until the counting computer can be reached from outside."),
     "successors": gettext_noop("The count is waiting for a connection to our new counting computers."),
     "listening": gettext_noop("The counting computer can be reached again, and is waiting a few minutes for votes."),
