@@ -235,20 +235,32 @@ def test_pages_say_whom_a_vote_waits_for(computer: Computer) -> None:
 
 
 @pytest.mark.parametrize(
-    ("returned", "error", "heard"), [(0, 20_000, True), (5, 20_000, True), (5, 16_000_000, False), (-1, 0, None)]
+    ("returned", "errors", "heard"),
+    [
+        (0, (20_000, 412), True),
+        (5, (20_000, 412), True),
+        (0, (20_016, 412), True),
+        (0, (20_000, 16), True),
+        (0, (16, 16), False),
+        (0, (5_016, 16), False),
+        (5, (16_000_000, 16_000_000), False),
+        (-1, (0, 0), None),
+    ],
 )
-def test_synchronisation_is_detected_with_a_local_time_hardware_clock(
-    monkeypatch: pytest.MonkeyPatch, returned: int, error: int, heard: bool | None
+def test_the_clock_is_synchronised_once_a_time_server_was_reached(
+    monkeypatch: pytest.MonkeyPatch, returned: int, errors: tuple[int, int], heard: bool | None
 ) -> None:
     """With Windows installed, the hardware clock has local time, and the kernel reports `TIME_ERROR` (5) even in sync.
 
-    returned, error: the result and the maximum error from `adjtimex`.
+    NTPsec starts with errors of 16 microseconds, and the kernel adds 500 to the maximum in each second.
+
+    returned, errors: the result, and the maximum and the estimated error, from `adjtimex`.
     heard: the expected result of `is_clock_synchronised`.
     """
 
     def adjtimex(timex: Any) -> int:
         assert not timex.raw.strip(b"\0"), "it sets nothing"
-        struct.pack_into("@Illl", timex, 0, 0, 0, 0, error)
+        struct.pack_into("@Illll", timex, 0, 0, 0, 0, *errors)
         return returned
 
     monkeypatch.setattr(clocks.ctypes, "CDLL", lambda _: SimpleNamespace(adjtimex=adjtimex))
