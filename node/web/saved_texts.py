@@ -6,6 +6,7 @@ from typing import Final
 
 from node.web.member_texts import TextKey, find_body, find_import, is_shown, list_texts, read_text
 from node.web.operation_hooks import TextSource
+from node.web.page_texts import Page
 from node.web.rendering import render_page
 from node.web.text_sources import describe_source
 from node.web.visits import Visit
@@ -19,7 +20,7 @@ FIRST_TEXTS_FILE: Final = _FILE_NAME.format(1)
 _Row = tuple[TextSource, list[str]]
 
 
-def render_text_pages(visit: Visit) -> Iterator[tuple[str, str]]:
+def render_text_pages(visit: Visit) -> Iterator[tuple[str, Page]]:
     """Yield the file name and the HTML of each page of the list of all texts. There is always at least one."""
     number = 1
     rows = list[_Row]()
@@ -57,8 +58,8 @@ def _list_rows(visit: Visit) -> Iterator[_Row]:
             yield source, [text for text in texts if text != source.title]
 
 
-def _render(visit: Visit, number: int, rows: list[_Row], *, is_last: bool) -> tuple[str, str]:
+def _render(visit: Visit, number: int, rows: list[_Row], *, is_last: bool) -> tuple[str, Page]:
     previous = _FILE_NAME.format(number - 1) if number > 1 else None
     following = None if is_last else _FILE_NAME.format(number + 1)
     page = render_page(visit, "saved_texts.html", None, rows=rows, previous=previous, next=following)
-    return _FILE_NAME.format(number), page.content
+    return _FILE_NAME.format(number), page

@@ -1,4 +1,4 @@
-"""Limit the work that the texts on one page cause together, since the node does nothing else meanwhile."""
+"""Limit the work that the texts on one page cause together, since its reader waits for all of them."""
 
 import re
 from itertools import islice

@@ -4,6 +4,7 @@ This shows who owes whom before anything is entered in the accounts.
 """
 
 from collections.abc import Mapping
+from functools import partial
 from typing import Any, Final, Literal
 
 import msgspec
@@ -15,18 +16,20 @@ from node.features.accounts.amounts import guess_currency, list_currencies
 from node.features.accounts.currency_queries import find_usual_currency
 from node.features.accounts.imported_lines_queries import build_imported_marks
 from node.features.accounts.opening_debts import OPENING_DEBT_HEADING, OpeningDebt, find_member_by_name, list_new_debts
-from node.features.accounts.schemas import MAX_BANK_FILE_SIZE
+from node.features.accounts.schemas import MAX_BANK_FILE_SIZE, MarksAnswer
 from node.features.accounts.table_headings_messages import list_all_headings
 from node.formats.file_formats.accounts.expense_app_file import ImportedBalances, read_expense_file
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.parsing.dates import today
+from node.support.long_work import run_long_work
 from node.support.text_decoding import UTF8
 from node.support.upload_reading import read_upload
+from node.views.messages.reader_context import Reader
 from node.web import hooks
 from node.web.file_errors import refuse_file
 from node.web.rendering import get_reader, render_page
 from node.web.upload_limits import check_value_count
-from node.web.visits import Visit, VisitDependency
+from node.web.visits import VisitDependency
 from protocol.codec import decode
 from protocol.council.units import MINUTES
 from protocol.errors import Malformed
@@ -102,14 +105,10 @@ async def preview_import(
             _check_size(imported)
         except Malformed as error:
             return refuse_file(error, describe_file_error(error, language), language)
-    names = sorted({name for balances in imported.balances.values() for name in balances}, key=str.casefold)
-    members = {name: chosen.get(name, find_member_by_name(name, known)) for name in names}
-    unmatched = [name for name, member in members.items() if member is None]
-    return Response(
-        ImportPreview(unmatched)
-        if unmatched
-        else _build_preview(visit, imported, {name: member for name, member in members.items() if member})
-    )
+        earlier = build_imported_marks(visit.council)
+        return Response(
+            await run_long_work(partial(_build_preview, imported, known, chosen, earlier, get_reader(visit)))
+        )
 
 
 def _parse_request(body: bytes) -> tuple[bytes, str, list[str], dict[str, str]]:
@@ -121,17 +120,27 @@ def _parse_request(body: bytes) -> tuple[bytes, str, list[str], dict[str, str]]:
 
 
 def _check_size(imported: ImportedBalances) -> None:
-    """Raise `Malformed` if a preview would hold up the node. Each debt takes a pass over all names and balances."""
+    """Raise `Malformed` if a preview would take too long. Each debt takes a pass over all names and balances."""
     with_balance = [name for balances in imported.balances.values() for name in balances]
     for names in (with_balance, list(imported.everybody)):
         if len(names) > _MAX_BALANCES or any(len(name) > _MAX_NAME for name in names):
             raise Malformed("file.size", "This file contains too much to be read here. Keep only the table you need.")
 
 
-def _build_preview(visit: Visit, imported: ImportedBalances, members: Mapping[str, str]) -> ImportPreview:
-    reader = get_reader(visit)
+def _build_preview(
+    imported: ImportedBalances,
+    known: Mapping[str, str],
+    chosen: Mapping[str, str],
+    earlier: MarksAnswer,
+    reader: Reader,
+) -> ImportPreview:
+    """known: the members by name. chosen: the reader's answers for names in the file."""
+    names = sorted({name for balances in imported.balances.values() for name in balances}, key=str.casefold)
+    found = {name: chosen.get(name, find_member_by_name(name, known)) for name in names}
+    if unmatched := [name for name, member in found.items() if member is None]:
+        return ImportPreview(unmatched)
+    members = {name: member for name, member in found.items() if member}
     language = reader.language
-    earlier = build_imported_marks(visit.council)
     opening_debts = list_new_debts(imported, members, earlier.marks, earlier.debts)
     debts = list(filter(None, map(_build_debt, opening_debts)))
     last_import = None if earlier.before is None else language.format_calendar_day(earlier.before, reader.now)

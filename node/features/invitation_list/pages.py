@@ -1,8 +1,9 @@
 """The page on which a member invites everyone on a list, which is typed or read from a file."""
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from datetime import UTC, datetime
+from functools import partial
 from typing import Final
 
 import msgspec
@@ -18,7 +19,8 @@ from node.formats.file_formats.archives.people import (
     read_member_tables,
 )
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
-from node.formats.i18n.languages import gettext_noop
+from node.formats.i18n.languages import Language, gettext_noop
+from node.support.long_work import run_long_work
 from node.support.name_matching import normalized_name
 from node.support.text_decoding import UTF8
 from node.support.upload_reading import read_upload
@@ -91,8 +93,8 @@ async def read_name_file(
     return Response(MemberList("\n".join(list_names(tables)), tables))
 
 
-@post("/c/{council:str}/letters/list", status_code=200, request_max_body_size=_MAX_NAMES_BYTES, sync_to_thread=False)
-def plan_invitations(
+@post("/c/{council:str}/letters/list", status_code=200, request_max_body_size=_MAX_NAMES_BYTES)
+async def plan_invitations(
     visit: VisitDependency, data: JSONBody[NameList]
 ) -> Response[PeopleToInvite] | Response[dict[str, str]]:
     """Split a list of names into people to invite, and those who are members or invited already.
@@ -100,8 +102,14 @@ def plan_invitations(
     Refuse it if a line is not clearly one person, if a name occurs twice, if there is no one to invite, or if there are
     more than can still join.
     """
+    known = list_known_people(visit, list_sent_invitations(visit.service, visit.council, visit.hall.local.clock()))
+    return await run_long_work(partial(_split_names, data, known, count_places(visit), get_reader(visit).language))
+
+
+def _split_names(
+    data: NameList, known: Container[str], places: int, language: Language
+) -> Response[PeopleToInvite] | Response[dict[str, str]]:
     lines = [line.strip() for line in data.text.splitlines()]
-    language = get_reader(visit).language
     names = list(filter(None, map(clean_name, lines)))
     if not any(map(str.isalpha, "".join(names))):
         raise Refused("invite-none", "There are no names on the list.")
@@ -117,11 +125,10 @@ def plan_invitations(
             name=repeated,
         )
         return _build_refusal("invite-twice", message)
-    known = list_known_people(visit, list_sent_invitations(visit.service, visit.council, visit.hall.local.clock()))
     wanted = [name for name in names if normalized_name(name) not in known]
     if not wanted:
         raise Refused("invite-known", "Everyone on the list is a member, or has an invitation.")
-    if len(wanted) > count_places(visit):
+    if len(wanted) > places:
         raise Refused("invite-many", "There are more people on the list than can join.")
     return Response(PeopleToInvite(wanted, [name for name in names if name not in wanted]))
 

@@ -21,6 +21,7 @@ from node.features.accounts.payment_matching import (
 from node.features.year.bank_book_queries import BankBook, Doubt, is_deposit_account
 from node.features.year.cash_links_queries import sum_moved
 from node.formats.file_formats.accounts.bank_statement import Balance, Payment
+from node.support.long_work import Steps, pause_at
 from protocol.codec import encode
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, Account
 
@@ -40,11 +41,12 @@ class MarkedLines(NamedTuple):
 
 def look_up_marks(
     book: BankBook, lines: Sequence[tuple[Payment, bytes]], imported: Mapping[bytes, set[bytes]]
-) -> MarkedLines:
+) -> Steps[MarkedLines]:
     """Find the entries that have each line's mark. An entry covers only its own amount, in its own account."""
     result = MarkedLines(list(lines), {}, {})
     claims = []
     for index, (payment, mark) in enumerate(lines):
+        yield from pause_at(index)
         # Entries store this hash, so it must never change.
         own_mark = sha256(encode(["folkmoot bank line of", book.place.name, mark])).digest()
         ids = book.list_uncorrected_entries(imported.get(mark, ()))

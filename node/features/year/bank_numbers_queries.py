@@ -4,7 +4,8 @@ The accounts do not store these numbers, so each computer learns them from the f
 """
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from itertools import islice
 from typing import Final, NamedTuple
 
 from msgspec.structs import replace
@@ -51,7 +52,7 @@ def check_number(
         return answer, known
     # One recorded line proves nothing, since two accounts can be charged the same fee.
     if answer.known > len(answer.lines) and answer.book == answer.balance:
-        learned = [KnownNumber(place, number, id) for id in _list_entries(council, statement, account)[:1]]
+        learned = [KnownNumber(place, number, id) for id in islice(_list_entries(council, statement, account), 1)]
         return answer, [*known, *learned][-_MAX_NUMBERS:]
     if (own or same) and not answer.is_proved:
         return replace(answer, foreign=BankNumberAnswer(number, same[0].place if same else None)), known
@@ -67,11 +68,11 @@ def _is_standing(council: Council, id: bytes, account: Account) -> bool:
     return entry is not None and bool(sum_moved(entry.body, account)) and id not in list_corrected_entries(council)
 
 
-def _list_entries(council: Council, statement: Statement, account: Account) -> list[bytes]:
+def _list_entries(council: Council, statement: Statement, account: Account) -> Iterator[bytes]:
     """Return the ids of the entries that record a file's lines in an account."""
     imported = council.book.marks()
     ids = (id for _, mark in mark_payments(statement.payments, imported) for id in sorted(imported.get(mark, ())))
-    return [id for id in ids if _is_standing(council, id, account)]
+    return (id for id in ids if _is_standing(council, id, account))
 
 
 def _is_same_number(one: str, other: str) -> bool:

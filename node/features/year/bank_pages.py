@@ -1,5 +1,6 @@
 """The page for importing a bank statement: what it would record, and questions about new payers."""
 
+from functools import partial
 from typing import Any
 
 import msgspec
@@ -21,6 +22,8 @@ from node.features.year.routes import compare_bank_file
 from node.formats.file_formats.accounts.file_accounts import UnclearAccount
 from node.formats.file_formats.spreadsheets.messages import describe_file_error
 from node.formats.parsing.dates import today
+from node.support.long_work import run_long_work
+from node.views.messages.reader_context import Reader
 from node.web import hooks
 from node.web.file_errors import refuse_file
 from node.web.rendering import get_reader, render_page
@@ -169,7 +172,7 @@ async def read_file(visit: VisitDependency, body: RawBody) -> Response[Any]:
             if isinstance(error, UnclearAccount):
                 return Response({"rule": error.rule, "message": message, "accounts": error.accounts}, status_code=400)
             return refuse_file(error, message, language)
-    return Response(_build_statement(visit, comparison))
+        return Response(await _build_statement(visit, comparison))
 
 
 @post("/c/{council:str}/year/bank/balance", status_code=200, sync_to_thread=False)
@@ -183,8 +186,29 @@ def parse_opening_balance(visit: VisitDependency, data: JSONBody[TypedBalance]) 
     return Response({"amount": parsed})
 
 
-def _build_statement(visit: Visit, comparison: BankAnswer) -> StatementPreview:
-    reader = get_reader(visit)
+async def _build_statement(visit: Visit, comparison: BankAnswer) -> StatementPreview:
+    homes = list_account_names(visit.council, HOUSEHOLD_ACCOUNT)
+    describe = partial(
+        _describe_statement,
+        comparison,
+        get_reader(visit),
+        twice=[_build_duplicate(visit, entry) for entries in comparison.twice for entry in entries[1:]],
+        homes=[name for name in homes if not find_deposit_owner(HOUSEHOLD_ACCOUNT, name)],
+        held=list_account_names(visit.council, "held"),
+        ours=list_account_names(visit.council, COMMON_ACCOUNT),
+    )
+    return await run_long_work(describe)
+
+
+def _describe_statement(
+    comparison: BankAnswer,
+    reader: Reader,
+    *,
+    twice: list[DuplicateEntry],
+    homes: list[str],
+    held: list[str],
+    ours: list[str],
+) -> StatementPreview:
     language = reader.language
     known = [line for line in comparison.lines if line.entry is not None or line.sort is not None]
     new_payers = words.group_by_payer(line for line in comparison.lines if not (line.entry or line.sort or line.like))
@@ -232,14 +256,10 @@ def _build_statement(visit: Visit, comparison: BankAnswer) -> StatementPreview:
             *words.describe_missing_opening(comparison, language),
         ],
         day=today(reader.now, language.zone).isoformat(),
-        twice=[_build_duplicate(visit, entry) for entries in comparison.twice for entry in entries[1:]],
-        homes=[
-            name
-            for name in list_account_names(visit.council, HOUSEHOLD_ACCOUNT)
-            if not find_deposit_owner(HOUSEHOLD_ACCOUNT, name)
-        ],
-        held=list_account_names(visit.council, "held"),
-        ours=list_account_names(visit.council, COMMON_ACCOUNT),
+        twice=twice,
+        homes=homes,
+        held=held,
+        ours=ours,
         first=comparison.opening_day or "",
         before="" if before is None else format_amount(before, comparison.unit or ""),
         nameless=comparison.nameless,

@@ -8,11 +8,12 @@ from dataclasses import dataclass
 from types import FrameType
 from typing import Any
 
-from trio.lowlevel import current_task, in_trio_task
+from trio.abc import Instrument
+from trio.lowlevel import Task, add_instrument, current_task, in_trio_task, remove_instrument
 
 from tests.support.harness.libsodium_cache import uncached_libsodium
 
-__all__ = ["InstructionCount", "count_instructions"]
+__all__ = ["InstructionCount", "count_instructions", "count_longest_turn"]
 
 
 @dataclass
@@ -60,3 +61,23 @@ def count_instructions(*, only_this_task: bool = False) -> Iterator[InstructionC
             yield counter
         finally:
             sys.settrace(previous_trace)
+
+
+@contextmanager
+def count_longest_turn() -> Iterator[InstructionCount]:
+    """Count the most instructions that a Trio task executes within the block before it lets other tasks run."""
+    longest = InstructionCount()
+
+    class TurnCounter(Instrument):
+        def after_task_step(self, task: Task | None) -> None:
+            longest.steps = max(longest.steps, turn.steps)
+            turn.steps = 0
+
+    counter = TurnCounter()
+    with count_instructions() as turn:
+        add_instrument(counter)
+        try:
+            yield longest
+        finally:
+            remove_instrument(counter)
+            counter.after_task_step(None)
