@@ -277,6 +277,13 @@ class PunctualWitness:
         return True
 
 
+def build_listening_teller(world: World) -> TellerTasks:
+    """Return a sole teller that has always listened for long enough, so that it counts however late it closes."""
+    return TellerTasks(
+        world.council, world.teller.seed, PunctualWitness(), check_connection=lambda _: True, is_watched=True
+    )
+
+
 def run_tellers(world: World, tellers: list[TellerTasks], until: int, last_of: str = "") -> None:
     """Run the tellers' tasks for `until` seconds of simulated time.
 

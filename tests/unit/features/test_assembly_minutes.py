@@ -21,7 +21,7 @@ from tests.support.nodes.homes import Home
 from tests.support.pages.page_client import PageClient, open_pages
 from tests.support.pages.proof_checker import check_files
 from tests.unit.features.test_assembly_rounds import EVERYONE, call_election, elect, read
-from tests.vectors.council_histories import cast_in_ballot
+from tests.vectors.council_histories import build_listening_teller, cast_in_ballot
 
 pytestmark = pytest.mark.trio
 
@@ -183,7 +183,7 @@ async def test_all_papers_end_a_late_vote_after_a_quarter_of_an_hour(tmp_path: P
     for who in EVERYONE:
         cast_in_ballot(us.world, vote, who, "yes")
     deadline = us.world.council.box.ballots[vote].body.deadline
-    us.tellers[0]._ballots.check_connection = lambda _: True  # It has listened, so it counts without an extension.
+    us.tellers[:] = [build_listening_teller(us.world)]
     us.world.clock = deadline + 40 * MINUTE
     us.wait(MINUTE)
     async with open_pages(tmp_path / "hall", us.world) as hall:

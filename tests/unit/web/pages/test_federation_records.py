@@ -19,7 +19,7 @@ from tests.support.federations.towers import DAY, build_tower, set_clocks
 from tests.support.pages.page_client import plain_page_text
 from tests.support.pages.proof_checker import check_files
 from tests.support.pages.tier_pages import deliver, get_path, list_forms, open_hall
-from tests.vectors.council_histories import cast_in_ballot, open_ballot
+from tests.vectors.council_histories import build_listening_teller, cast_in_ballot, open_ballot
 
 pytestmark = pytest.mark.trio
 
@@ -167,9 +167,7 @@ async def test_a_communes_pages_and_report_say_that_a_vote_above_was_closed_late
     _, version = district.adopt()
     endorsement = district.ask(version)
     district.answer(0, endorsement, "yes")
-    district.tellers[0]._ballots.check_connection = lambda _: (
-        True
-    )  # It has listened, so it counts without an extension.
+    district.tellers[:] = [build_listening_teller(district.world)]
     district.world.clock = district.world.council.box.ballots[endorsement].body.deadline + DAY
     district.count(endorsement)
     vote = open_ballot(district.world, district.tellers, MAJORITY)
