@@ -147,7 +147,7 @@ async def test_every_page_of_a_vote_says_that_its_count_waits_for_the_gate(tmp_p
             assert "The deadline has passed." in page, path
             assert "The count is waiting for the gate" in page, path
         assert "Voting is still open." in await hall.page(BEN, paths[1])
-        assert 'name="answer"' in await hall.page(BEN, paths[2])
+        assert "You can change your answer until the count." in plain_page_text(await hall.page(BEN, paths[2]))
         assert "The result of a vote is waiting for" not in plain_page_text(await hall.page(BEN))
 
 

@@ -32,9 +32,9 @@ def list_answer_ballots(service: CouncilSource, council: Council, above: Ballot)
 
 
 def find_uncounted_ballot(service: CouncilSource, council: Council, above: Ballot) -> Ballot | None:
-    """Return a ballot on the answer to `above` that has ended, and is waiting for its tellers' count."""
-    ended = (one for one in council.box.running.values() if find_standing(service, council, one).phase == "counting")
-    return next((one for one in ended if find_answered_question(service, one) is above), None)
+    """Return a ballot on the answer to `above` whose deadline has passed, and that is waiting for the count."""
+    due = (one for one in council.box.running.values() if find_standing(service, council, one).is_due)
+    return next((one for one in due if find_answered_question(service, one) is above), None)
 
 
 def needs_answer_ballot(service: CouncilSource, council: Council, above: Ballot, running: Sequence[Ballot]) -> bool:

@@ -119,7 +119,6 @@ def _find_ballot_delay(
         return None  # Its teller is working, and the ballot's status says what it waits for.
     age = now - council.time_of(ballot.id)
     phase = standing.phase
-    is_due = phase == "counting" or standing.is_overtime
     is_running = now < standing.end and not has_stopped(ballot)
     if phase == "waiting" and (is_cut_off or age >= _PATIENCE_MS):
         text = _OPENING
@@ -141,7 +140,7 @@ def _find_ballot_delay(
             return None  # All were on. The ballot waits for councils to answer again.
         if done >= serving:
             done = {close.teller for close in missed.closes.values() if close.attended}
-    elif is_due and not is_running and (is_cut_off or is_count_delayed(ballot, now)):
+    elif standing.is_due and not is_running and (is_cut_off or is_count_delayed(ballot, now)):
         if now < compute_duplicate_wait(council, ballot):
             return None
         text = _STUCK if standing.stuck else _RESULT

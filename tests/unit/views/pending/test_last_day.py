@@ -142,6 +142,8 @@ async def test_missing_vote_is_noted_until_the_end(tmp_path, has_delegate, words
         scene.run_until(167)
         assert words in await read_note(scene)
         scene.world.clock = scene.end + 1
+        assert words in await read_note(scene), "in overtime"
+        scene.world.clock += 72 * HOUR
         assert not await read_note(scene)
 
 
@@ -190,7 +192,7 @@ async def test_extension_gives_the_delegate_another_last_day(tmp_path):
     async with scene.serve(tmp_path):
         await overtake(scene)
         scene.world.clock = scene.top.clock = scene.end + 2 * HOUR  # The teller is off at the deadline.
-        assert (await read_request(scene), await read_note(scene)) == ("", "")
+        assert "until the count" in await read_note(scene)
         scene.run_until(22.5)
         assert scene.top.council.box.ballots[scene.question].current.number == 1
         assert "You can vote again" in await read_request(scene)

@@ -63,6 +63,9 @@ async def test_an_answer_that_does_not_arrive_is_noted_while_it_waits_and_after_
     assert state == "pending"
     assert "no confirmation that it has reached District. It can arrive until" in note
     tower.home.world.clock = tower.list_ballots(1)[0].body.deadline + 1000
+    state, (note,) = await look(tmp_path / "overtime", tower)
+    assert (state, "It can arrive until the count" in note) == ("pending", True)
+    tower.home.world.clock += 3 * DAY
     state, (note,) = await look(tmp_path / "overdue", tower)
     assert (state, note.startswith("The time is up")) == ("pending", True)
     run_tellers(tower.tiers[1].world, tower.tiers[1].tellers, 3 * DAY // 1000)

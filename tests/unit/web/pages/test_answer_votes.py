@@ -158,7 +158,7 @@ async def test_question_names_a_vote_that_its_sleeping_teller_has_not_counted(tm
         for offset, is_waiting in ((-HOUR, False), (HOUR, True)):
             hall.world.clock = asked.deadline + offset
             page = await hall.page(asked.home.people[0], f"/question/{asked.id}")
-            assert ("Our vote on this has ended" in page) == is_waiting
+            assert ("Our vote on this is past its deadline" in page) == is_waiting
 
 
 async def test_one_card_asks_until_the_answer_is_also_a_vote(tmp_path):

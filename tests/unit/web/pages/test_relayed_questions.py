@@ -131,7 +131,7 @@ async def test_question_about_an_instruction_ends_with_its_vote(tmp_path):
     district.ask(subject, deadline=end + 2 * DAY)
     async with open_commune(tmp_path, tiers, 3) as (hall, _):
         assert [one.until for one in list_asked(hall, home) if one.kind == "endorse"] == [end - REPORT_MARGIN_MS]
-        home.world.clock = end + DAY
+        home.world.clock = end + 3 * DAY  # The region's sole teller has not closed the vote.
         assert not list_asked(hall, home)
 
 
