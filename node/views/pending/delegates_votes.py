@@ -50,9 +50,7 @@ def list_votes_above(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
             if (passed := find_passed_question(service, home, ballot.id)) and (passed.has_vote or passed.running):
                 continue  # See `list_passed_notes`.
             if _is_unasked(snapshot, origin, ballot, answering) and find_item_above(service, home, ballot.id):
-                yield _build_note(snapshot, origin, ballot, answering, standing.end)._replace(
-                    latest_end=standing.latest_end
-                )
+                yield _build_note(snapshot, origin, ballot, answering, standing.end)
 
 
 def _is_unasked(snapshot: CouncilSnapshot, origin: Council, ballot: Ballot, answering: Council) -> bool:
