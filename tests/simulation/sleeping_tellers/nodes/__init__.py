@@ -1,1 +1,1 @@
-"""Run the node's own `Teller`, `Clock`, `SteadyPeers` and `Store` on simulated computers. Times are in ms."""
+"""Run the node's own `Teller`, `Clock`, `LastMinute` and `Store` on simulated computers. Times are in ms."""
