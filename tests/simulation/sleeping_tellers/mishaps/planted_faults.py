@@ -3,23 +3,31 @@
 import inspect
 import textwrap
 from collections.abc import Callable
+from dataclasses import replace
 
 import pytest
 
-from node.engine.p2p import gate_waits, steady_peers
-from node.engine.p2p.steady_peers import SteadyPeers
-from node.engine.tellers import member_clocks, stalls
+from node.engine.tellers import closing_rule, last_minute, member_clocks
 from node.engine.tellers.arrival_times import ArrivalTimes
 from node.engine.tellers.clock import Clock
-from node.engine.tellers.stalls import StallWatch
+from node.engine.tellers.closing_rule import Closing
+from node.engine.tellers.last_minute import LastMinute
+from node.engine.tellers.listening_record import RecordStore
+from node.engine.tellers.presence import Presences
 from node.engine.tellers.teller import Teller
 from node.engine.tellers.teller_time import TellerTime
 from node.engine.tellers.unset_clock import UnsetClock
+from node.engine.tellers.ways import Surroundings, Way
 from node.support.clock_limits import MAX_OFFSET_MS
 from node.views.messages.ballots import ballot_status
+from protocol.council.council import Council
 from protocol.council.teller_tasks import ballots
-from protocol.council.teller_tasks.proposed_closes import CloseStatus, can_be_extended
+from protocol.council.teller_tasks.proposed_closes import CloseStatus, can_get_first_extension
 from protocol.council.teller_tasks.votes_in_time import VotesInTime
+from protocol.council.voting.ballot import Ballot
+from protocol.council.voting.close_attempt import CloseAttempt
+
+from .story import DAY, MINUTE
 
 Fault = Callable[[pytest.MonkeyPatch], None]
 
@@ -73,107 +81,95 @@ def forget_times_in_a_restore(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(ArrivalTimes, "_apply_own_times", lambda *_: None)
 
 
-def attend_without_listening(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(SteadyPeers, "_has_missed_phones", lambda *_: False)
+def close_without_listening(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(Closing, "_count_missing_time", lambda _: 0)
+
+
+def close_before_nodes_have_redialled(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(closing_rule, "REDIAL_MS", MINUTE)
 
 
 def overlook_stalls(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(StallWatch, "_notice_stall", lambda *_: None)
+    patch.setattr(last_minute, "_STALL_MS", DAY)
 
 
-def backdate_arrivals_after_a_stall(patch: pytest.MonkeyPatch) -> None:
-    """Date what a teller reads right after a stall from the stall's beginning."""
-    noticed: list[tuple[int, int]] = []
-    notice_stall = StallWatch._notice_stall
-    received = Teller.received
-
-    def record_stall(watch: StallWatch) -> None:
-        if length := round(1000 * (watch._run_clock() - watch._ran_at)):
-            noticed.append((watch._clock() - length, watch._clock()))
-        notice_stall(watch)
-
-    def backdate(teller: Teller, operation: bytes) -> int | None:
-        at = received(teller, operation)
-        return next((begin for begin, end in noticed if at and end <= at < end + 1000), at)
-
-    patch.setattr(StallWatch, "_notice_stall", record_stall)
-    patch.setattr(Teller, "received", backdate)
+def overlook_the_hosts_stalls(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(LastMinute, "note_host_tick", lambda _: None)
 
 
-def take_the_gate_for_any_peer(patch: pytest.MonkeyPatch) -> None:
-    _rewrite(patch, SteadyPeers, "_list_requirements", "self.list_phone_gates()", "()")
+def overlook_the_phones_gate(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(LastMinute, "note_phone", lambda *_, **__: None)
 
 
-def attend_without_a_line(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(SteadyPeers, "_list_expected", lambda *_: set())
+def overlook_the_line(patch: pytest.MonkeyPatch) -> None:
+    list_ways = last_minute.list_ways
+    patch.setattr(last_minute, "list_ways", lambda *args: [way for way in list_ways(*args) if way.name != "connection"])
 
 
-def count_an_extension_without_a_line(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(SteadyPeers, "_list_later_requirements", lambda *_: [])
-
-
-def reject_at_the_last_deadline(patch: pytest.MonkeyPatch) -> None:
-    """Test no peers where no extension can follow, so that missing answers reject an endorsement."""
-    patch.setattr(steady_peers, "needs_connection_test", lambda _, ballot, __: can_be_extended(ballot, ballot.current))
+def forget_the_ways_in_a_restart(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(RecordStore, "save", lambda *_, **__: None)
 
 
 def end_early_without_a_line(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(SteadyPeers, "_get_line_start", lambda peers, _: peers._started_at)
+    decide = Closing.decide
+    patch.setattr(Closing, "decide", lambda closing: closing.now < closing.ballot.current.deadline or decide(closing))
 
 
-def extend_without_awaiting_the_gate(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(gate_waits, "_LONG_GATE_WAIT_MS", 0)
+def take_no_votes_in_overtime(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(ballots, "add_overtime", lambda ballot, _: ballot.current)
 
 
-def forget_the_gate_in_a_restart(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(gate_waits.GateWaits, "_save", lambda *_: None)
+def take_votes_after_the_latest_end(patch: pytest.MonkeyPatch) -> None:
+    def add_overtime(ballot: Ballot, now: int) -> CloseAttempt:
+        return replace(ballot.current, deadline=max(ballot.current.deadline, now + 1))
+
+    patch.setattr(ballots, "add_overtime", add_overtime)
 
 
-def await_the_gate_in_a_settled_vote(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(SteadyPeers, "_is_undecided", lambda *_: True)
-    patch.setattr(gate_waits, "can_missing_votes_decide_extension", lambda *_: True)
+def go_by_signed_times_in_overtime(patch: pytest.MonkeyPatch) -> None:
+    """Take only those votes in overtime that claim to have been cast before the deadline."""
+    list_casts = VotesInTime.casts
+
+    def list_signed_in_time(times: VotesInTime, ballot: Ballot, attempt: CloseAttempt) -> list[bytes]:
+        return [id for id in list_casts(times, ballot, attempt) if ballot.cast(id).time < ballot.current.deadline]
+
+    patch.setattr(VotesInTime, "casts", list_signed_in_time)
+    patch.setattr(ballots.BallotTasks, "_confirm_in_overtime", lambda *_: None)
 
 
-def take_a_brief_gate_for_steady(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(steady_peers, "_BRIEF_GATE_MS", 0)
+def wait_beyond_the_latest_end(patch: pytest.MonkeyPatch) -> None:
+    get_latest_end = closing_rule.get_latest_end
+    patch.setattr(closing_rule, "get_latest_end", lambda ballot: get_latest_end(ballot) + DAY)
 
 
-def count_an_assembly_without_its_gate(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(SteadyPeers, "_list_last_requirements", lambda *_: [])
+def extend_after_a_short_break(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(Closing, "_had_long_break", lambda closing: not closing._is_calm())
 
 
-def count_an_assembly_after_a_second_sleep(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(ballots, "can_be_repeated", lambda *_: False)
+def await_a_laptop_although_the_gate_answers(patch: pytest.MonkeyPatch) -> None:
+    list_ways = last_minute.list_ways
+
+    def list_without_gates(council: Council, ballot: Ballot, around: Surroundings, *more: object) -> list[Way]:
+        ways = list_ways(council, ballot, around, *more)
+        return [way if way.name == "gate" else way._replace(witnesses=way.witnesses - around.gates) for way in ways]
+
+    patch.setattr(last_minute, "list_ways", list_without_gates)
 
 
-def count_an_assembly_after_a_second_stall(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(stalls, "can_be_repeated", lambda *_: False)
+def count_an_assembly_on_giving_up(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(Closing, "_can_retry", lambda one: can_get_first_extension(one.ballot, one.ballot.current))
 
 
 def let_a_settled_vote_lapse(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(ballots, "needs_connection_test", lambda *_: True)
     patch.setattr(ballots, "can_missing_votes_decide", lambda *_: True)
 
 
 def let_a_laptop_void_every_repetition(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(steady_peers, "list_lapsed_votes", lambda *_: [])
+    patch.setattr(Presences, "note_absences", lambda *_: None)
 
 
 def forget_the_votes_before_a_lapse(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(ballots, "lacks_earlier_voters", lambda *_: False)
-
-
-def await_every_laptop(patch: pytest.MonkeyPatch) -> None:
-    _rewrite(patch, SteadyPeers, "_list_requirements", "math.ceil(len(steady) / 2)", "len(steady)")
-
-
-def watch_peers_only_once_appointed(patch: pytest.MonkeyPatch) -> None:
-    is_teller = "any(one.node == self._service.node for one in council.head.tellers)"
-    _rewrite(patch, SteadyPeers, "_record", "self._list_peers(council)", f"self._list_peers(council) if {is_teller}")
-
-
-def overlook_the_hosts_stalls(patch: pytest.MonkeyPatch) -> None:
-    _rewrite(patch, StallWatch, "_notice_stall", "self._host_ran_at", "math.inf")
 
 
 def trust_the_date_at_a_start(patch: pytest.MonkeyPatch) -> None:

@@ -4,18 +4,7 @@ from dataclasses import replace
 from random import Random
 
 from .sole_teller_stories import draw_sole_tellers_story
-from .story import (
-    ASSEMBLY_START,
-    COMMUNE,
-    FEDERAL_KINDS,
-    HOUR,
-    MINUTE,
-    SECOND,
-    Act,
-    Outage,
-    Story,
-    get_length,
-)
+from .story import ASSEMBLY_START, COMMUNE, FEDERAL_KINDS, HOUR, MINUTE, SECOND, Act, Outage, Story, get_length
 
 _KIND_WEIGHTS = {"plain": 6, "assembly": 7, "secret": 2, "secret assembly": 1, "delegates": 2, "endorsement": 2}
 _STARTS = ("restart", "crash", "restore")

@@ -21,24 +21,21 @@ LAPTOP = replace(NO_GATE, outages=(), has_gate=False, has_steady_peer=True, lapt
 
 
 def miss_both_ends(how, back):
-    """Return a story whose teller is back for five seconds only. Three noes wait from then on."""
-    second = Outage("t0", how, 5 * SECOND, back, SECOND // 2)
-    noes = cast_by_phone("yes yes", "no no no", 10 * SECOND)[2:]
+    """Return a story whose teller is back until it has extended the vote. Three noes wait from then on."""
+    second = Outage("t0", how, 70 * SECOND, back, SECOND // 2)
+    noes = cast_by_phone("yes yes", "no no no", 80 * SECOND)[2:]
     first = Outage("t0", "sleep", 20 * MINUTE, 5 * MINUTE, acts=noes, then=second)
     return replace(NO_GATE, acts=cast_by_phone("yes yes"), outages=(first,))
 
 
 FAULTS = [
-    (faults.count_an_assembly_without_its_gate, NO_GATE, ["rejected 2:3"], "same"),
-    (faults.count_an_assembly_after_a_second_sleep, miss_both_ends("sleep", 5 * MINUTE), ["rejected 2:3"], "same"),
-    (faults.count_an_assembly_after_a_second_stall, miss_both_ends("stall", 3 * SECOND), ["rejected 2:3"], "same"),
+    (faults.count_an_assembly_on_giving_up, NO_GATE, ["rejected 2:3"], "same"),
+    (faults.count_an_assembly_on_giving_up, miss_both_ends("sleep", 20 * MINUTE), ["rejected 2:3"], "same"),
     (faults.let_a_settled_vote_lapse, SETTLED, [], "repeat"),
     (faults.let_a_laptop_void_every_repetition, LAPTOP, ["rejected 2:3"], "repeat"),
     (faults.forget_the_votes_before_a_lapse, WALKOUT, ["lapsed", "lapsed"], "undo"),
 ]
-EXCEPTIONS = {
-    "outage in a settled vote at an assembly": replace(NO_GATE, acts=cast_by_phone("yes " * 5, "no", 25 * MINUTE))
-}
+EXCEPTIONS = [("arrives after the latest end", replace(NO_GATE, acts=cast_by_phone("yes " * 5, "no", 25 * MINUTE)))]
 
 
 @pytest.mark.parametrize(("plant", "story", "results", "law"), FAULTS, ids=[plant.__name__ for plant, *_ in FAULTS])

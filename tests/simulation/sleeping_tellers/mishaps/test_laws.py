@@ -24,7 +24,6 @@ RECALL = ((3 * DAY, Act("answer", (2, "recall"))),)
 ABSTENTION = Act("answer", (1, "abstain"))
 SLEEP = Outage("t0", "sleep", END - MINUTE, HOUR)
 STALL = Outage("t0", "stall", END - 22 * SECOND, 10 * SECOND, SECOND // 2)
-LATE_IN_STALL = Story("plain", VOTES, outages=(replace(STALL, acts=((-5 * SECOND, LATE_VOTE),)),))
 NO_LINE = replace(SLEEP, how="no line")
 REMOVAL = ((-HOUR, Act("move_removal", ("Eve",))), (END - 20 * SECOND, Act("finish_removal")))
 PHONES = Story("plain", (*VOTES, LAST_VOTE), phones_at="t0", has_steady_peer=True)
@@ -48,36 +47,31 @@ FAULTS = [
         Story("assembly", (*VOTES, *PROXY), changes=((-HOUR, ("t0", "t1", "t2", "t3")),)),
         "confirmed",
     ),
-    (
-        faults.attend_without_listening,
-        Story("plain", (*VOTES, LAST_VOTE), outages=(replace(SLEEP, end=-15 * SECOND),), phones_at="t0"),
-        "same",
-    ),
     (faults.accept_contested_closes, LIAR, "confirmed"),
-    (faults.overlook_stalls, replace(PHONES, outages=(STALL,)), "same"),
-    (faults.backdate_arrivals_after_a_stall, LATE_IN_STALL, "same"),
-    (
-        faults.take_the_gate_for_any_peer,
-        replace(PHONES, outages=(replace(SLEEP, how="no gate"),), has_gate=True),
-        "same",
-    ),
-    (faults.attend_without_a_line, replace(PHONES, outages=(NO_LINE,)), "same"),
 ]
-EXCEPTIONS = {
-    **test_outages.EXCEPTIONS,
-    **test_assemblies.EXCEPTIONS,
-    "clocks differ": Story("plain", (*VOTES, LAST_VOTE), skews={"t0": 25 * SECOND}),
-    "phone at one of several tellers": Story("plain", (*VOTES, LAST_VOTE), 4, outages=(SLEEP,), phones_at="t0"),
-    "liar, late teller and lost confirmer": replace(LIAR, loses_confirmer=True),
-    "tellers miss the only extension": replace(
-        miss_both_ends("sleep", vote_at=-5 * HOUR - MINUTE), kind="plain", acts=VOTES
+EXCEPTIONS = [
+    *test_outages.EXCEPTIONS,
+    *test_assemblies.EXCEPTIONS,
+    ("clock is ahead", Story("plain", (*VOTES, LAST_VOTE), skews={"t0": 25 * SECOND})),
+    ("clock is slow", miss_both_ends("restart", HOUR)),
+    (
+        "phones' server is away among several tellers",
+        Story("plain", (*VOTES, LAST_VOTE), 4, outages=(SLEEP,), phones_at="t0"),
     ),
-    "successors miss the extension": Story(
+    ("commune cannot deliver", Story("delegates", RECALL, outages=(Outage(COMMUNE, "restart", 2 * DAY, HOUR),))),
+    ("lying teller", replace(LIAR, loses_confirmer=True)),
+    (
+        "backdated secret vote",
+        Story(
+            "secret", VOTES, outages=(replace(SLEEP, then=Outage("t0", "sleep", HOUR, 4 * DAY, acts=BACKDATED[:1])),)
+        ),
+    ),
+]
+HARMLESS = {
+    "successor is off for two days": Story(
         "delegates", RECALL, changes=((HOUR, ("t1",)),), outages=(Outage("t1", "sleep", 2 * DAY, 2 * DAY),)
     ),
-    "commune's teller is absent": Story("delegates", RECALL, outages=(Outage(COMMUNE, "restart", 2 * DAY, HOUR),)),
-    "no clock battery and no time server": miss_both_ends("restart", HOUR),
-    "answer changed after an early end": Story(
+    "answer is changed after an early end": Story(
         "endorsement",
         tuple((DAY, Act("answer", (place, "yes"))) for place in range(4)),
         4,
@@ -87,12 +81,13 @@ EXCEPTIONS = {
         ),
         changes=((HOUR, ("t2",)),),
     ),
-    "backdated secret vote": Story(
-        "secret", VOTES, outages=(replace(SLEEP, then=Outage("t0", "sleep", 2 * MINUTE, HOUR, acts=BACKDATED[:1])),)
-    ),
-    "removal while the line is broken": replace(PHONES, acts=(*VOTES, *REMOVAL), outages=(NO_LINE,)),
-    "new teller without steady peers": replace(
-        PHONES, changes=((-5 * MINUTE, ("t1",)),), outages=(Outage("t1", "no line", END // 2, HOUR),), phones_at="t1"
+    "removal waits behind a broken line": replace(PHONES, acts=(*VOTES, *REMOVAL), outages=(NO_LINE,)),
+    "new teller loses its line": replace(
+        PHONES,
+        changes=((-5 * MINUTE, ("t1",)),),
+        outages=(Outage("t1", "no line", END // 2, HOUR),),
+        phones_at="t1",
+        has_spares=True,
     ),
     "line returns after a phone's last try": replace(PHONES, outages=(replace(NO_LINE, end=-5 * SECOND),)),
     "two of three tellers miss a revocation": Story(
@@ -102,7 +97,7 @@ EXCEPTIONS = {
         outages=(replace(SLEEP, how="clock behind", end=DAY), replace(SLEEP, name="t1")),
         has_steady_peer=True,
     ),
-    "stall among several tellers": Story("plain", (*VOTES, *REMOVAL), 3, outages=(STALL, replace(STALL, name="t1"))),
+    "two of three tellers stall": Story("plain", (*VOTES, *REMOVAL), 3, outages=(STALL, replace(STALL, name="t1"))),
 }
 
 
@@ -122,8 +117,14 @@ def test_a_law_finds_a_planted_fault(plant, story, law, monkeypatch):
 
 @pytest.mark.parametrize("name", LIMITS)
 def test_each_exception_is_still_needed(name):
-    verdict = check(EXCEPTIONS[name])
-    assert (verdict.name, verdict.limits) == ("excepted", {name}), verdict.details
+    verdicts = [check(story) for limit, story in EXCEPTIONS if limit == name]
+    assert {(one.name, one.limits) for one in verdicts} == {("excepted", frozenset([name]))}
+
+
+@pytest.mark.parametrize("name", HARMLESS)
+def test_a_mishap_needs_no_exception(name):
+    verdict = check(HARMLESS[name], allows_exceptions=False)
+    assert verdict.name == "held", verdict.details
 
 
 @pytest.mark.parametrize("kind", FEDERAL_KINDS)
@@ -134,20 +135,19 @@ def test_a_communes_answer_counts_although_a_stall_holds_it_up(kind):
 
 
 @pytest.mark.parametrize(
-    ("kind", "act", "extensions"),
+    ("kind", "act"),
     [
-        ("plain", Act("revoke", ("Dov",)), 1),
-        ("plain", Act("revoke", ("Hal",)), 0),  # He has not voted.
-        ("assembly", Act("appoint", ("Gil", None)), 1),
-        ("assembly", Act("revoke", ("Gil",)), 1),
-        ("secret", Act("revoke", ("Dov",)), 0),
+        ("plain", Act("revoke", ("Dov",))),
+        ("assembly", Act("appoint", ("Gil", None))),
+        ("assembly", Act("revoke", ("Gil",))),
+        ("secret", Act("revoke", ("Dov",))),
     ],
 )
-def test_a_revocation_or_change_of_proxy_applies_although_a_stall_holds_it_up(kind, act, extensions):
+def test_a_revocation_or_change_of_proxy_applies_although_a_stall_holds_it_up(kind, act):
     earlier = (*PROXY, *VOTES) if kind == "assembly" else VOTES
     verdict = check(Story(kind, (*earlier, (END - 20 * SECOND, act)), outages=(STALL,)))
     assert verdict.name == "held", verdict.details
-    assert len(verdict.diary.deadlines) == 1 + extensions
+    assert verdict.diary.deadlines == [END]
 
 
 def test_communes_answers_count_if_a_stall_leaves_no_time_to_report_them():
@@ -173,12 +173,6 @@ def test_a_removal_applies_although_a_held_up_vote_is_read_first():
     stall = replace(STALL, begin=END - MINUTE)
     verdict = check(Story("plain", (*VOTES, *REMOVAL, vote), outages=(stall,), phones_at="t0"))
     assert verdict.name == "held", verdict.details
-
-
-def test_a_stall_that_holds_up_only_a_late_vote_extends_nothing():
-    verdict = check(LATE_IN_STALL)
-    assert verdict.name == "held", verdict.details
-    assert verdict.diary.deadlines == [END]
 
 
 def test_a_teller_that_is_appointed_after_a_cancelled_assemblys_start_counts_none_of_its_votes():
@@ -216,11 +210,11 @@ def test_a_teller_whose_clock_is_behind_reports_an_answer_that_it_records_after_
     assert verdict.name == "held", verdict.details
 
 
-def test_a_former_teller_without_a_line_misses_a_removal_that_its_successor_records_in_the_extension():
+def test_a_former_teller_without_a_line_waits_for_a_removal_that_its_successor_records_in_the_extension():
     outages = (replace(NO_LINE, name="t1", end=MINUTE), replace(NO_LINE, begin=END - 10 * SECOND, end=2 * DAY))
     story = Story("plain", (*VOTES, *REMOVAL), changes=((3 * MINUTE, ("t1",)),), outages=outages)
     verdict = check(story)
-    assert (verdict.name, verdict.limits) == ("excepted", {"tellers miss the only extension"}), verdict.details
+    assert verdict.name == "held", verdict.details
 
 
 def test_assembly_loses_no_vote_in_eight_minutes_without_a_line() -> None:
@@ -230,4 +224,4 @@ def test_assembly_loses_no_vote_in_eight_minutes_without_a_line() -> None:
     outage = Outage("t0", "no line", END - 3 * MINUTE, 8 * MINUTE)
     diary = play(Story("assembly", tuple(acts), outages=(outage,), phones_at="t0", has_gate=True))
     assert diary.outcome.result == "rejected 2:3"
-    assert diary.deadlines[-1] < END + 15 * MINUTE
+    assert diary.ended_at < END + 16 * MINUTE

@@ -44,7 +44,6 @@ DAYS_AHEAD = Story(
 HOURS_AHEAD = replace(
     DAYS_AHEAD, outages=(Outage("t0", "clock at start", HOUR, -2 * HOUR, step=20 * HOUR),), visits=((DAY, NAMES[:2]),)
 )
-ENDLESS_CUT = replace(NO_LINE, outages=(replace(NO_LINE.outages[0], end=9 * DAY),))
 ALL_AGREE = tuple((4 * DAY - HOUR, Act("answer", (place, "yes"))) for place in range(4))
 CHANGED_ANSWER = Story(
     "endorsement",
@@ -53,64 +52,67 @@ CHANGED_ANSWER = Story(
 )
 SHORT_VOTE = replace(NO_GATE, acts=cast_by_phone("yes yes yes no", "no no no", 20 * MINUTE), days=0)
 SHORT_CUT = replace(GATE_AWAY, begin=10 * MINUTE)
-NEW_TELLER = replace(
-    SHORT_VOTE, changes=((-5 * MINUTE, ("t1",)),), outages=(replace(SHORT_CUT, name="t1"),), phones_at="t1"
-)
 RESTART = replace(SHORT_VOTE, outages=(replace(SHORT_CUT, end=2 * DAY, restarts=(5 * HOUR,)),))
 HOST_STALL = replace(SHORT_VOTE, outages=(Outage("t0", "host stall", 10 * MINUTE, 5 * SECOND),), is_hosted=True)
-SETTLED = replace(NO_GATE, acts=cast_by_phone("yes yes yes yes yes"), outages=(replace(GATE_AWAY, end=9 * DAY),))
-LAPTOP = replace(SHORT_VOTE, outages=(), has_steady_peer=True, laptop_off_at=25 * MINUTE)
-BRIEF_GATE = replace(
-    SETTLED, outages=(replace(GATE_AWAY, begin=2 * DAY - MINUTE, end=9 * DAY),), gate_since=2 * DAY - 11 * MINUTE
+DEAD_GATE = replace(SHORT_VOTE, acts=cast_by_phone("yes yes yes yes yes"), outages=(replace(SHORT_CUT, end=9 * DAY),))
+SHORT_STALL = replace(
+    SHORT_VOTE,
+    acts=cast_by_phone("yes yes yes no", "no no no", 30 * MINUTE - 20 * SECOND),
+    outages=(Outage("t0", "stall", 30 * MINUTE - 22 * SECOND, 10 * SECOND, SECOND // 2),),
 )
+LAPTOP = replace(SHORT_VOTE, outages=(), has_steady_peer=True, laptop_off_at=25 * MINUTE)
 WRONG_PHONE = Story("plain", cast_by_phone("yes"), phones_at="t0", wrong_phone=("Ada", -DAY))
 
+
+def sleep_twice(lasts, at, method="vote", sync_delay=0):
+    """Return a story whose teller sleeps through both deadlines, and in which two more noes would reverse the result.
+
+    lasts: for how long it sleeps after the second. at: when the two vote, from its return.
+    """
+    noes = tuple((at, Act(method, (name, "no"))) for name in NAMES[5:7])
+    second = Outage("t0", "sleep", HOUR, lasts, sync_delay, acts=noes)
+    first = Outage("t0", "sleep", 20 * MINUTE, HOUR, then=second)
+    return Story("plain", cast_by_phone("yes yes yes no no"), outages=(first,), phones_at="t0")
+
+
 FAULTS = [
-    (faults.count_an_extension_without_a_line, NO_LINE, "adopted 4:0 4:0", "same"),
-    (faults.reject_at_the_last_deadline, ENDLESS_CUT, "lapsed", "same"),
+    (faults.close_without_listening, sleep_twice(HOUR, -2 * HOUR, sync_delay=25 * SECOND), "rejected 3:4", "same"),
+    (
+        faults.close_before_nodes_have_redialled,
+        sleep_twice(HOUR, -MINUTE, sync_delay=4 * MINUTE),
+        "rejected 3:4",
+        "same",
+    ),
+    (faults.take_no_votes_in_overtime, sleep_twice(HOUR, 30 * SECOND), "rejected 3:4", "same"),
+    (faults.take_votes_after_the_latest_end, sleep_twice(4 * DAY, -MINUTE), "adopted 3:2", "late"),
+    (faults.go_by_signed_times_in_overtime, sleep_twice(HOUR, -MINUTE, "vote_backdated"), "rejected 3:4", "equal"),
+    (faults.overlook_the_line, NO_LINE, "adopted 4:0 4:0", "same"),
     (faults.end_early_without_a_line, CHANGED_ANSWER, "adopted 3:1 3:1", "same"),
-    (faults.extend_without_awaiting_the_gate, NO_GATE, "rejected 3:4", "same"),
-    (faults.forget_the_gate_in_a_restart, RESTART, "rejected 3:4", "same"),
-    (faults.watch_peers_only_once_appointed, replace(NEW_TELLER, has_spares=True), "rejected 3:4", "same"),
+    (faults.overlook_the_phones_gate, replace(NO_GATE, has_steady_peer=True), "rejected 3:4", "same"),
+    (faults.forget_the_ways_in_a_restart, RESTART, "rejected 3:4", "same"),
+    (faults.overlook_stalls, SHORT_STALL, "rejected 3:4", "same"),
     (faults.overlook_the_hosts_stalls, HOST_STALL, "rejected 3:4", "same"),
     (faults.trust_the_date_at_a_start, DAYS_AHEAD, "rejected 3:4", "same"),
     (faults.ignore_the_phones_clocks, HOURS_AHEAD, "rejected 3:4", "same"),
-    (faults.await_the_gate_in_a_settled_vote, SETTLED, "adopted 5:0", "prompt"),
-    (faults.take_a_brief_gate_for_steady, BRIEF_GATE, "adopted 5:0", "prompt"),
-    (
-        faults.take_a_brief_gate_for_steady,
-        replace(BRIEF_GATE, acts=cast_by_phone("yes yes yes no")),
-        "adopted 3:1",
-        "prompt",
-    ),
-    (faults.await_every_laptop, LAPTOP, "rejected 3:4", "prompt"),
+    (faults.wait_beyond_the_latest_end, DEAD_GATE, "adopted 5:0", "prompt"),
+    (faults.extend_after_a_short_break, SHORT_STALL, "rejected 3:4", "prompt"),
+    (faults.await_a_laptop_although_the_gate_answers, LAPTOP, "rejected 3:4", "prompt"),
     (faults.heed_a_single_phones_clock, WRONG_PHONE, "no quorum", "ends"),
     (faults.extend_without_a_reason, HOST_STALL, "rejected 3:4", "why"),
 ]
-EXCEPTIONS = {
-    "gate is away for four days": replace(NO_GATE, outages=(replace(GATE_AWAY, end=5 * DAY),)),
-    "gate is away in a settled vote": replace(SETTLED, acts=cast_by_phone("yes " * 5, "no", 2 * DAY - HOUR)),
-    "gate is new": NEW_TELLER,
-    "no line in a settled endorsement": replace(
-        ENDLESS_CUT,
-        acts=tuple((DAY if place < 3 else 4 * DAY - HOUR, Act("answer", (place, "yes"))) for place in range(4)),
-    ),
-    "clock is behind": replace(
-        SHORT_VOTE,
-        outages=(
-            Outage(
-                "t0", "clock at start", MINUTE, 2 * HOUR, acts=((-MINUTE, Act("vote", ("Hal", "yes"))),), step=-2 * HOUR
-            ),
-        ),
-    ),
-    "clock is ahead, and no two phones say so": replace(HOURS_AHEAD, visits=((DAY, NAMES[:1]),)),
-}
+SLOW_START = Outage("t0", "clock at start", MINUTE, 5 * DAY, acts=((-DAY, Act("vote", ("Hal", "yes"))),), step=-5 * DAY)
+EXCEPTIONS = [
+    ("arrives after the latest end", replace(SHORT_VOTE, outages=DEAD_GATE.outages)),
+    ("no witness", replace(SHORT_VOTE, has_gate=False, outages=(replace(SHORT_CUT, how="no line"),))),
+    ("clock is slow", replace(SHORT_VOTE, outages=(SLOW_START,))),
+    ("clock is ahead", replace(HOURS_AHEAD, visits=((DAY, NAMES[:1]),))),
+]
 
 
 @pytest.mark.parametrize(("plant", "story", "result", "law"), FAULTS, ids=[plant.__name__ for plant, *_ in FAULTS])
 def test_a_law_finds_a_planted_fault(plant, story, result, law, monkeypatch):
     verdict = check(story)
-    assert verdict.name in ("held", "lapsed openly"), verdict.details
+    assert verdict.name == "held", verdict.details
     assert verdict.diary.outcome.result == result
     plant(monkeypatch)
     assert check(story).name == law
@@ -131,7 +133,7 @@ def test_an_early_end_waits_for_a_changed_answer_although_a_peer_in_the_house_st
     assert (verdict.name, verdict.diary.outcome.result) == ("held", "adopted 3:1 3:1"), verdict.details
 
 
-def test_a_restart_does_not_cost_a_new_gate_its_extension():
+def test_a_teller_waits_for_a_new_gate_also_after_a_restart():
     outage = replace(SHORT_CUT, end=2 * HOUR, restarts=(15 * MINUTE,))
     verdict = check(replace(SHORT_VOTE, outages=(outage,), gate_since=MINUTE))
     assert (verdict.name, verdict.diary.outcome.result) == ("held", "rejected 3:4"), verdict.details
