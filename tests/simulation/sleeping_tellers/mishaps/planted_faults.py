@@ -94,7 +94,7 @@ def overlook_stalls(patch: pytest.MonkeyPatch) -> None:
 
 
 def overlook_the_hosts_stalls(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(LastMinute, "note_host_tick", lambda _: None)
+    patch.setattr(LastMinute, "note_host", lambda *_: None)
 
 
 def overlook_the_phones_gate(patch: pytest.MonkeyPatch) -> None:

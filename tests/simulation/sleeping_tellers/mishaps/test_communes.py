@@ -122,7 +122,7 @@ def test_a_teller_without_a_clock_battery_counts_no_late_vote_once_its_clock_is_
         net.vote("Eve", "no")
         net.run(10)
         net.interrupt("t0", "restart")
-        net.run_to_end(5 * 3600)
+        net.run_to_end(4 * DAY / SECOND)  # Overtime has ended too.
         net.vote("Fay", "no")
         net.vote("Gil", "no")
         net.run(10)

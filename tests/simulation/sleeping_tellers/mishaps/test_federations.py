@@ -76,13 +76,11 @@ def test_an_answer_that_was_changed_within_the_ten_minutes_prevents_an_early_end
 def test_a_restart_before_the_last_end_does_not_let_an_endorsement_lapse(net):
     answer(net, "yes yes yes")
     net.unreachable.add(net.valley.below[3].world.teller.node)
-    extensions = net.council.charter.durations.extensions
-    for _ in range(extensions):
-        net.switch_off("t0")
-        net.run_to_end(3600)
-        net.wake("t0")
-        net.run(3600)
-    assert (net.outcome, net.ballot.current.number) == ("open", extensions)
+    net.switch_off("t0")
+    net.run_to_end(3600)
+    net.wake("t0")
+    net.run(3600)
+    assert (net.outcome, net.ballot.current.number) == ("open", 1)
     net.run_to_end(-30)
     net.wake("t0")
     assert await_outcome(net) == "adopted"

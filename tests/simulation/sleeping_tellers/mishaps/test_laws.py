@@ -31,7 +31,10 @@ LIAR = Story("plain", (*VOTES, LAST_VOTE), 4, has_liar=True)
 
 
 def miss_both_ends(how, unset_for=0, vote_at=-MINUTE):
-    """Return a story whose teller is back five hours after the extension. vote_at: when Hal votes, from then."""
+    """Return a story whose teller is back five hours after the extension, and so after its overtime.
+
+    vote_at: when Hal votes, from then.
+    """
     second = Outage("t0", how, 2 * MINUTE, 5 * HOUR, unset_for=unset_for, acts=((vote_at, LATE_VOTE),))
     return Story("assembly", (*VOTES, *PROXY), outages=(replace(SLEEP, then=second),))
 

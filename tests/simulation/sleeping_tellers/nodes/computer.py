@@ -28,6 +28,16 @@ class NodeComputer(Computer):
         self._net = net
         self._disk = Disk()
 
+    @property
+    def ahead(self) -> int:
+        return self._ahead
+
+    @ahead.setter
+    def ahead(self, ahead: int) -> None:
+        if self.duty is not None and self.name not in self._net.stalled:
+            self.duty.skip_ticks()  # The skipped ticks came before this step of the clock, and must not hide it.
+        self._ahead = ahead
+
     def start(self, **last_stop: bool) -> None:
         """Start a new `Process`. last_stop: as there."""
         self._stop()
