@@ -44,6 +44,7 @@ FAULTS = [
     (faults.resume_once_the_clock_is_set, miss_both_ends("restore", 20 * SECOND), "late"),
     (faults.trust_the_first_close, Story("secret", VOTES, outages=(replace(SLEEP, acts=BACKDATED),)), "same"),
     (faults.trust_an_unset_clock, miss_both_ends("restart", 20 * SECOND), "late"),
+    (faults.take_votes_after_the_latest_end, miss_both_ends("restart", 20 * SECOND), "late"),
     (faults.forget_times_in_a_restore, miss_both_ends("restore"), "confirmed"),
     (
         faults.leave_earlier_operations_undated,

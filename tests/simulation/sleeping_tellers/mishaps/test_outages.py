@@ -84,7 +84,6 @@ FAULTS = [
         "same",
     ),
     (faults.take_no_votes_in_overtime, sleep_twice(HOUR, 30 * SECOND), "rejected 3:4", "same"),
-    (faults.take_votes_after_the_latest_end, sleep_twice(4 * DAY, -MINUTE), "adopted 3:2", "late"),
     (faults.go_by_signed_times_in_overtime, sleep_twice(HOUR, -MINUTE, "vote_backdated"), "rejected 3:4", "equal"),
     (faults.overlook_the_line, NO_LINE, "adopted 4:0 4:0", "same"),
     (faults.end_early_without_a_line, CHANGED_ANSWER, "adopted 3:1 3:1", "same"),
@@ -97,7 +96,7 @@ FAULTS = [
     (faults.wait_beyond_the_latest_end, DEAD_GATE, "adopted 5:0", "prompt"),
     (faults.extend_after_a_short_break, SHORT_STALL, "rejected 3:4", "prompt"),
     (faults.await_a_laptop_although_the_gate_answers, LAPTOP, "rejected 3:4", "prompt"),
-    (faults.heed_a_single_phones_clock, WRONG_PHONE, "no quorum", "ends"),
+    (faults.heed_a_single_phones_clock, WRONG_PHONE, "no quorum", "prompt"),
     (faults.extend_without_a_reason, HOST_STALL, "rejected 3:4", "why"),
 ]
 SLOW_START = Outage("t0", "clock at start", MINUTE, 5 * DAY, acts=((-DAY, Act("vote", ("Hal", "yes"))),), step=-5 * DAY)
