@@ -1,4 +1,4 @@
-"""Tests: a teller learns which peers are steady, and extends a ballot if they do not answer at its deadline."""
+"""Tests on real nodes: a teller asks its witnesses at a deadline, and waits if they do not answer."""
 
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
@@ -7,15 +7,13 @@ from pathlib import Path
 
 import pytest
 import trio
-import trio.testing
 
-from node.engine.p2p import steady_peers
-from node.engine.p2p.connection_times import ConnectionTimes
+from node.engine.tellers import witness_questions
 from node.engine.transport import Stream
 from node.engine.transport.identify import IDENTIFY
 from node.runtime.run import read_clock
 from node.testing import connected, settled
-from node.views.queries.ballots.ballot_states import was_cut_off
+from protocol.council.teller_tasks.proposed_closes import get_latest_end
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
@@ -25,39 +23,6 @@ from .councils import GUARD, all_envelopes, connect_pairs, council_at, run_node_
 
 MINUTE = 60_000
 DAY = 24 * 60 * MINUTE
-PEER = b"p" * 32
-
-
-def test_peer_is_steady_by_its_last_thirty_days_since_its_first_connection() -> None:
-    times = ConnectionTimes(None)
-
-    def run(days: range, connected: set[bytes]) -> bool:
-        for day in days:
-            times.add(day * DAY, DAY, {PEER}, connected)
-        return ConnectionTimes(times.encode()).is_steady(PEER, days.stop * DAY)
-
-    assert not run(range(10), set())
-    assert run(range(10, 13), {PEER})
-    assert run(range(13, 14), set())
-    assert not run(range(14, 100), set())
-    assert not run(range(100, 122), {PEER})
-    assert run(range(122, 123), {PEER})
-
-
-def test_outage_during_a_ballot_does_not_make_a_peer_unsteady() -> None:
-    times = ConnectionTimes(None)
-    for day in range(5):
-        times.add(day * DAY, DAY, {PEER}, {PEER} if day < 2 else set())
-    assert times.is_steady(PEER, DAY)
-    assert not times.is_steady(PEER, 3 * DAY)
-
-
-def test_wrong_date_erases_no_times() -> None:
-    times = ConnectionTimes(None)
-    times.add(100 * DAY, DAY, {PEER}, {PEER})
-    times.add(900 * DAY, MINUTE, {PEER}, set())
-    times.add(101 * DAY, MINUTE, {PEER}, set())
-    assert times.is_steady(PEER, 101 * DAY)
 
 
 async def ignore_request(stream: Stream) -> None:
@@ -96,7 +61,16 @@ class Village:
     async def cut_line(self) -> None:
         self.hall.peer_connections.block_peer(self.laptop.host.peer, None, "The line is broken.")
         await connected(self.hall)
-        self.hall.steady_peers.save()
+
+    def pass_time(self, until: int) -> None:
+        """Set the clock, between two ticks."""
+        self.hall.last_minute.tick(has_run=True)
+        self.now = until
+        self.hall.last_minute.tick(has_run=True)
+
+    def find_wait(self) -> str | None:
+        wait = self.hall.service.find_count_wait(council_at(self.hall, self.id), self.ballot)
+        return None if wait is None else wait.reason
 
     async def open_ballot(self, length: int) -> None:
         self.deadline = self.now + length
@@ -114,7 +88,8 @@ class Village:
 
     async def close_at(self, now: int) -> bool:
         """Set the clock, let the teller close the ballot, and return whether that extended it."""
-        self.now, attempts = now, len(self.ballot.instances)
+        attempts = len(self.ballot.instances)
+        self.pass_time(now)
         self.hall.teller.wake()
         await settled(self.hall, lambda: self.ballot.final is not None or len(self.ballot.instances) > attempts)
         return self.ballot.final is None
@@ -131,82 +106,58 @@ async def run_village(folder: Path) -> AsyncIterator[Village]:
 
 @pytest.mark.slow
 @pytest.mark.trio
-@pytest.mark.parametrize(
-    ("laptop_is", "is_extended"),
-    [("answering", False), ("rarely on", False), ("gone", True), ("silent", True), ("back too late", True)],
-)
-async def test_ballot_is_extended_only_if_a_steady_peer_is_lost(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, laptop_is: str, is_extended: bool
+@pytest.mark.parametrize("laptop_is", ["answering", "rarely on", "next door", "gone", "silent"])
+async def test_ballot_waits_only_for_a_node_that_has_stayed_on_outside(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, laptop_is: str
 ) -> None:
     async with run_village(tmp_path) as village:
+        if laptop_is != "next door":  # All nodes of a test are on one computer.
+            village.hall.last_minute.list_local_peers = frozenset
+        village.pass_time(village.now + (MINUTE if laptop_is == "rarely on" else DAY))
         await village.open_ballot(10 * MINUTE)
-        village.now += (2 if laptop_is == "rarely on" else 9) * MINUTE
         if laptop_is == "silent":
-            monkeypatch.setattr(steady_peers, "ANSWER_SECONDS", 0.1)
+            monkeypatch.setattr(witness_questions, "ANSWER_MS", 1000)
             village.laptop.host.handle(IDENTIFY, ignore_request)
         elif laptop_is != "answering":
             await village.cut_line()
-        if laptop_is == "back too late":
-            village.hall.teller.recovery.begin(village.id, restored=True)  # It does nothing until the next sync.
-            village.now = village.deadline
+        if laptop_is not in ("gone", "silent"):
+            assert not await village.close_at(village.deadline)
+            return
+        village.pass_time(village.deadline)
+        await settled(village.hall, lambda: village.find_wait() == "connection")
+        village.pass_time(village.deadline + 5 * MINUTE)
+        vote = {"ballot": village.opened, "revision": 0, "choice": "yes"}
+        await write_operation(village.hall, village.ben, village.id, "ballot.cast", vote, (village.opened,))
+        assert not village.ballot.current.closes
+        if laptop_is == "gone":
             village.hall.peer_connections.unblock_peer(village.laptop.host.peer)
             await village.connect()
-            await settled(village.hall, lambda: len(village.ballot.instances) > 1 or bool(village.ballot.final))
+            assert await village.close_at(village.now + 2 * MINUTE)
+            assert not await village.close_at(village.ballot.current.deadline)
         else:
-            await village.close_at(village.deadline)
-        assert was_cut_off(village.ballot) is is_extended
-        if is_extended:
-            vote = {"ballot": village.opened, "revision": 0, "choice": "yes"}
-            await write_operation(village.hall, village.ben, village.id, "ballot.cast", vote, (village.opened,))
-            await village.close_at(village.ballot.current.deadline)
-            assert village.ballot.final is not None
-            assert read_decision(village.ballot.final.record)["voted"] == 1
-
-
-@pytest.mark.trio
-async def test_only_a_long_ballot_waits_for_a_peer_that_was_away_throughout(tmp_path: Path) -> None:
-    async with run_village(tmp_path) as village:
-        village.now += DAY
-        await village.cut_line()
-        village.now += MINUTE
-        await village.open_ballot(3 * MINUTE)
-        assert not await village.close_at(village.deadline)
-        await village.open_ballot(120 * MINUTE)
-        assert await village.close_at(village.deadline)
+            assert await village.close_at(get_latest_end(village.ballot))
+            assert not await village.close_at(get_latest_end(village.ballot))
+        assert read_decision(village.ballot.final.record)["voted"] == 1
 
 
 @pytest.mark.slow
 @pytest.mark.trio
-async def test_teller_that_starts_or_wakes_counts_only_if_it_has_listened_before_the_deadline(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    async def assert_reported_as_off() -> None:
-        await village.hall.teller.sign_due_operations(village.id)
-        await trio.testing.wait_all_tasks_blocked()
-        assert village.hall.steady_peers.check_connection(council_at(village.hall, village.id), village.ballot) is None
-        assert await village.close_at(village.deadline + MINUTE)
-        assert not was_cut_off(village.ballot)
-
+async def test_start_only_delays_the_ballots_that_it_has_interrupted(tmp_path: Path) -> None:
     async with run_village(tmp_path) as village:
-        village.now += DAY
-        await village.open_ballot(10 * MINUTE)
-        await village.restart_hall(10 * MINUTE - 41_000)
+        await village.open_ballot(MINUTE // 2)
         assert not await village.close_at(village.deadline)
 
         await village.open_ballot(10 * MINUTE)
-        await village.restart_hall(10 * MINUTE - 3_000)  # The laptop has synced, but phones have not tried again.
-        village.now = village.deadline
-        await assert_reported_as_off()
+        await village.restart_hall(7 * MINUTE)
+        village.pass_time(village.deadline + 5 * MINUTE)
+        assert village.find_wait() == "listening"
+        assert not await village.close_at(village.deadline + 7 * MINUTE)
 
         await village.open_ballot(10 * MINUTE)
-        await village.restart_hall(10 * MINUTE + 20_000)
-        await assert_reported_as_off()
-
-        await village.open_ballot(10 * MINUTE)
-        asleep = 10 * MINUTE + 20_000
-        village.now += asleep
-        monkeypatch.setattr(village.hall.steady_peers, "_run_clock", lambda: village.now - asleep)
-        await assert_reported_as_off()
+        await village.restart_hall(10 * MINUTE - 3_000)
+        village.pass_time(village.deadline + MINUTE // 2)
+        assert village.find_wait() == "listening"
+        assert await village.close_at(village.deadline + 2 * MINUTE)
 
 
 @pytest.mark.long

@@ -4,16 +4,14 @@ import os
 import signal
 import ssl
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-import trio
 
 from node.client.cancellation import pace_attempts
-from node.engine.transport import HostSettings, open_host
 from node.runtime.hosting.wake_record import WakeRecord, load_wake_record
 from node.testing import node_at
 from protocol.council.voting.ballot import Ballot
@@ -62,35 +60,23 @@ async def test_a_vote_ends_in_time_though_its_room_was_killed(
 
 @pytest.mark.long
 @pytest.mark.trio
-@pytest.mark.parametrize("has_visitor", [False, True])
-async def test_a_room_extends_a_vote_if_its_host_is_cut_off(
-    tmp_path: Path, warm_moot: PreloadedMoot, village_clock: Clock, has_visitor: bool
+async def test_a_room_listens_and_extends_a_vote_if_its_host_was_off(
+    tmp_path: Path, warm_moot: PreloadedMoot, village_clock: Clock
 ) -> None:
     host = HostHome(tmp_path / "host")
     ends = int(time.time() * 1000) + DAY
     world, ballot = make_voting_council(ADA, ends)
     await host_council(host, MILL, world, 2)
-
-    async def let_host_tick() -> None:
-        until = village_clock.current_time() + 5
-        await trio.to_thread.run_sync(village_clock.wait_for, lambda: village_clock.current_time() > until or None)
-
     with host.running(warm_moot):
-        status = host.moot("node", "status", "--json").json
-        address = f"{status['addresses'][0]}/p2p/{status['peer']}"
-        async with open_host(HostSettings(b"a" * 32)) as one, open_host(HostSettings(b"b" * 32)) as other:
-            await one.dial(address)
-            await other.dial(address)
-            await let_host_tick()
-            village_clock.pass_by(13 * 3600)
-            await let_host_tick()
-        await let_host_tick()
-        if has_visitor:
-            assert host.phone(MILL, ADA).sign_in() == 200
-        village_clock.reach(ends - 60_000)
-        village_clock.wait_for(lambda: village_clock.wall() // 1_000_000 > ends or None)
-        village_clock.wait_for(lambda: find_sleep(host, MILL))
-    assert len(load_ballot(host.path / "rooms" / MILL, world, ballot).instances) == (1 if has_visitor else 2)
+        assert village_clock.wait_for(lambda: find_sleep(host, MILL)).count == ends
+    village_clock.reach(ends + HOUR)
+    with host.running(warm_moot):  # No one visits, so only the vote keeps the room running.
+        village_clock.wait_for(lambda: find_process(host, MILL))
+        rest = village_clock.wait_for(lambda: find_sleep(host, MILL))
+    first, second = load_ballot(host.path / "rooms" / MILL, world, ballot).instances
+    (close,) = first.closes.values()
+    assert close.at >= ends + HOUR + 60_000
+    assert rest.count == second.deadline
 
 
 @pytest.mark.long
@@ -221,19 +207,19 @@ def freeze_room(host: HostHome, begins: int, ends: int, process: int | None = No
         os.kill(process, signal.SIGCONT)
 
 
-def wait_for_close(host: HostHome, world: World, id: str) -> Ballot:
-    """Return the mill's ballot once its teller has decided whether to count or to extend it."""
+def wait_for_ballot(host: HostHome, world: World, id: str, condition: Callable[[Ballot], object]) -> Ballot:
+    """Return the mill's ballot once it meets a condition."""
     for _ in pace_attempts(time.monotonic() + 60):
         ballot = load_ballot(host.path / "rooms" / MILL, world, id)
-        if ballot.instances and ballot.instances[0].agreement.decided is not None:
+        if condition(ballot):
             return ballot
-    raise AssertionError("The ballot was neither counted nor extended.")
+    raise AssertionError("The ballot did not reach the expected state.")
 
 
 @pytest.mark.long
 @pytest.mark.trio
 @pytest.mark.parametrize("frozen", ["room", "host"])
-async def test_a_room_extends_a_vote_for_an_answer_that_a_freeze_held_up(tmp_path: Path, frozen: str) -> None:
+async def test_a_room_confirms_a_vote_that_a_freeze_held_up(tmp_path: Path, frozen: str) -> None:
     host = HostHome(tmp_path / "host")
     ends = int(time.time() * 1000) + 45_000
     world, ballot = make_voting_council(ADA, ends)
@@ -248,18 +234,5 @@ async def test_a_room_extends_a_vote_for_an_answer_that_a_freeze_held_up(tmp_pat
         vote = Draft(world.council.id, ADA.device(), at["depth"], deps, at["now"], "ballot.cast", body, ())
         with freeze_room(host, ends - 5000, ends + 2000, server if frozen == "host" else None):
             phone.submit(ada.ask, "/operations", vote.signed(ADA.device_seed()).encode())
-        extended = wait_for_close(host, world, ballot)
-    assert (len(extended.casts), len(extended.instances)) == (1, 2)
-
-
-@pytest.mark.long
-@pytest.mark.trio
-async def test_a_room_without_visitors_stays_to_count_after_a_freeze(tmp_path: Path) -> None:
-    host = HostHome(tmp_path / "host")
-    ends = int(time.time() * 1000) + 45_000
-    world, ballot = make_voting_council(ADA, ends)
-    await host_council(host, MILL, world, 2)
-    with host.running():
-        with freeze_room(host, ends - 5000, ends + 12_000):
-            pass
-        assert len(wait_for_close(host, world, ballot).instances) == 1
+        confirmed = wait_for_ballot(host, world, ballot, lambda one: one.seen or one.instances[0].closes)
+    assert (len(confirmed.seen), len(confirmed.instances[0].closes)) == (1, 0)

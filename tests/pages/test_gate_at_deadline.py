@@ -24,6 +24,8 @@ from tests.support.assemblies.small_assemblies import CYD, DAY, MINUTE, Assembly
 from tests.support.councils.small_councils import Person, World, wire
 from tests.support.harness.clocks import use_clock
 
+WAITING = "The count is waiting for the gate"
+
 
 def allow_short_votes(world: World) -> None:
     charter = world.council.charter.data()
@@ -51,7 +53,6 @@ def test_vote_waits_for_a_gate_that_is_away_for_thirty_hours(browser: Browser, t
         Phones(browser, f"http://localhost:{load_config(hall.node.home).settings.hall_port}", copies=0) as near,
     ):
         client = Client(load_config(hall.node.home))
-        clock.pass_by(2 * 3600)  # The gate becomes steady.
         assert any(is_reachable(hall) for _ in pace_attempts(time.monotonic() + 70))
         address = hall.asks("Sell the barn?", deadline=time.time_ns() // 1_000_000 + 10 * MINUTE)
         ballot = address.rpartition("/")[2]
@@ -86,11 +87,12 @@ def test_vote_waits_for_a_gate_that_is_away_for_thirty_hours(browser: Browser, t
                 expect(phone.locator("#kept")).to_be_visible()
             deadline = read().deadline
             clock.reach(deadline)
-            assert pass_time_until(lambda: read().waits_until or read().missed) == deadline + 3 * DAY
+            pass_time_until(lambda: read().awaits_gate or not read().takes_votes)
+            assert read().waits_until == deadline + 3 * DAY
             clock.pass_by(30 * 3600)
             ada.reload()
-            expect(ada.get_by_text("It waits for their gate until")).to_be_visible()
-            assert "It waits for their gate until" in " ".join(moot(hall.node.home, "ballot", "show", ballot).split())
+            expect(ada.get_by_text(WAITING)).to_be_visible()
+            assert WAITING in " ".join(moot(hall.node.home, "ballot", "show", ballot).split())
         finally:
             os.kill(gate.pid, signal.SIGCONT)
         assert any(read().voted == 3 for _ in pace_attempts(time.monotonic() + 120))
@@ -144,16 +146,14 @@ def test_assembly_waits_for_its_gate_and_counts_the_votes_that_waited(tmp_path: 
 
         assert vote(hall, ADA, "yes")
         assert "lost the connection to its gate" not in read_chairs_page()
-        # A new gate is only missed if it was connected for most of the time.
         outage = read().deadline / 1000 - 10
         assert any(time.time() >= outage for _ in pace_attempts(time.monotonic() + 90))
         os.kill(gate.pid, signal.SIGSTOP)
         try:
             assert any(read().awaits_gate or read().missed for _ in pace_attempts(time.monotonic() + 120))
-            assert vote(room, BEN, "no"), "this one certainly arrives before the extension"
+            assert vote(room, BEN, "no")
             page = send_request(room, "GET", f"/c/{name}/b/{ballot}", **headers["Ben"]).said.decode()
-            assert "The count is waiting." in page
-            assert "is on its way." in page
+            assert WAITING in page
             attempts = pace_attempts(time.monotonic() + 120)
             assert any("lost the connection to its gate" in read_chairs_page() for _ in attempts)
         finally:
