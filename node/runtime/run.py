@@ -50,7 +50,6 @@ from node.engine.tellers.teller import Teller
 from node.engine.transport import Host
 from node.engine.transport.public_dial import Connect
 from node.errors import Refused, StoreFailed
-from node.runtime.overtime_signal import signal_overtime
 from node.runtime.startup.carriers import Carriers
 from node.runtime.startup.home_lock import lock_home
 from node.runtime.startup.network import PeerProtocols, open_network
@@ -61,6 +60,7 @@ from node.support.isolated_tasks import IsolatedNursery, flatten_exceptions
 from node.support.program_copy import begin_copy
 from node.support.system import accept_stop_requests, list_stop_signals, raise_open_file_limit, read_wall_clock
 from node.support.systemd_notify import READ_PROGRESS, extend_start_timeout, is_system_service, notify_systemd
+from node.views.queries.ballots.overtime_signal import signal_overtime
 
 if TYPE_CHECKING:
     from trio_typing import TaskStatus
