@@ -6,14 +6,12 @@ from dataclasses import dataclass, field
 from functools import partial
 from types import SimpleNamespace
 from typing import NamedTuple
-from unittest.mock import patch
 
 from node.views.messages.ballots import ballot_status
 from node.views.messages.reader_context import Reader
 from node.views.queries.ballots.ballots import build_ballot_answer
 from node.views.queries.ballots.vote_fate import BallotFacts
 from node.views.schemas.ballots import BallotAnswer
-from protocol.council.teller_tasks import ballots
 from protocol.council.voting.ballot import Ballot
 from protocol.log.operation import decode_envelope
 from tests.life.commune import MemoryService
@@ -105,8 +103,7 @@ class Diary:
 
 def play(story: Story) -> Diary:
     scene = Valley if story.kind in FEDERAL_KINDS else partial(Village, days=story.days)
-    # A teller that waits for days is woken when anything changes, so most of its polls can be skipped.
-    with scene(story.kind, story.tellers) as net, patch.object(ballots, "_LONG_WAIT_POLL_INTERVAL", DAY):
+    with scene(story.kind, story.tellers) as net:
         return _Run(story, net).play()
 
 

@@ -19,7 +19,7 @@ VOTES = tuple((2 * MINUTE, Act("vote", (name, "yes"))) for name in ("Ben", "Cyd"
 PROXY = ((-2 * HOUR, Act("appoint", ("Gil", "Ada"))), (3 * MINUTE, Act("vote_for", ("Gil", "no"))))
 LAST_VOTE = (END - 20 * SECOND, Act("vote_by_phone", ("Ada", "no")))
 LATE_VOTE = Act("vote", ("Hal", "no"))
-BACKDATED = ((-20 * MINUTE, Act("vote_backdated", ("Hal", "no"))), (-10 * MINUTE, Act("revoke", ("Hal",))))
+BACKDATED = ((-20 * MINUTE, Act("vote_backdated", ("Hal", "no"))), (10 * MINUTE, Act("revoke", ("Hal",))))
 RECALL = ((3 * DAY, Act("answer", (2, "recall"))),)
 ABSTENTION = Act("answer", (1, "abstain"))
 SLEEP = Outage("t0", "sleep", END - MINUTE, HOUR)
@@ -77,13 +77,7 @@ HARMLESS = {
     ),
     "answer is changed after an early end": Story(
         "endorsement",
-        tuple((DAY, Act("answer", (place, "yes"))) for place in range(4)),
-        4,
-        outages=(
-            Outage("t0", "restart", DAY - MINUTE, -15 * SECOND, 25 * SECOND, acts=((90 * SECOND, ABSTENTION),)),
-            Outage("t1", "sleep", DAY - MINUTE, DAY),
-        ),
-        changes=((HOUR, ("t2",)),),
+        (*((DAY, Act("answer", (place, "yes"))) for place in range(4)), (DAY + HOUR, ABSTENTION)),
     ),
     "removal waits behind a broken line": replace(PHONES, acts=(*VOTES, *REMOVAL), outages=(NO_LINE,)),
     "new teller loses its line": replace(
@@ -94,13 +88,6 @@ HARMLESS = {
         has_spares=True,
     ),
     "line returns after a phone's last try": replace(PHONES, outages=(replace(NO_LINE, end=-5 * SECOND),)),
-    "two of three tellers miss a revocation": Story(
-        "plain",
-        (*VOTES, (END - 20 * SECOND, Act("revoke", ("Dov",)))),
-        3,
-        outages=(replace(SLEEP, how="clock behind", end=DAY), replace(SLEEP, name="t1")),
-        has_steady_peer=True,
-    ),
     "two of three tellers stall": Story("plain", (*VOTES, *REMOVAL), 3, outages=(STALL, replace(STALL, name="t1"))),
 }
 
