@@ -6,10 +6,10 @@ from typing import Final
 
 import trio
 
+from node.support.dial_delay import MAX_DELAY
+
 FIRST_DELAY: Final = 0.5
 """The time between the first and the second attempt to connect to a peer, in seconds."""
-MAX_DELAY: Final = 300.0
-"""The longest time between attempts to connect to a peer, in seconds."""
 # The delay doubles up to this limit, or up to `_SECONDS_PER_PEER` for each dialled peer if that is more.
 _DOUBLING_LIMIT_SECONDS: Final = 8.0
 _SECONDS_PER_PEER: Final = 0.25

@@ -9,7 +9,7 @@ from collections.abc import Set
 from dataclasses import dataclass
 from typing import Final
 
-from node.engine.p2p.dial_schedule import MAX_DELAY
+from node.support.dial_delay import MAX_DELAY
 from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
 from protocol.time_units import DAY_MS, HOUR_MS
 
