@@ -5,9 +5,10 @@ from collections.abc import Callable, Set
 
 import trio
 
-from node.engine.p2p.dial_schedule import FIRST_DELAY, MAX_DELAY
+from node.engine.p2p.dial_schedule import FIRST_DELAY
 from node.engine.p2p.relay import Relay
 from node.engine.transport.errors import HostError
+from node.support.dial_delay import MAX_DELAY
 from node.support.isolated_tasks import FaultCounter, IsolatedNursery
 from protocol.errors import Malformed
 
