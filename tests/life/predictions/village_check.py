@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import Final
 from unittest.mock import patch
 
+from protocol.council.teller_tasks.proposed_closes import get_latest_end
 from protocol.ids import format_operation_id
 from tests.life.predictions import law
 from tests.life.predictions.claims import Claim
@@ -164,6 +165,9 @@ async def _check_waiting(laptop: PageClient, v: Village, claims: list[Claim]) ->
         future.wake_all()
     elif ends := [end for one in claims for end in one.ends if end >= v.now]:
         future.run_until(min(ends) + 1000)  # Calendars leave out the milliseconds.
+        v.sync()  # Only its close tells the laptop that a sole teller takes no more votes.
+        if v.ballot.current.deadline <= v.now and v.takes_vote(v.reader):  # A sole teller has yet to close it.
+            future.run_until(get_latest_end(v.ballot) + 1000)
         if v.now > min(ends):
             later, later_at = await _read(laptop, v), v.now
             faults += _check_coverage(v, later)
