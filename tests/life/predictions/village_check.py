@@ -165,7 +165,8 @@ async def _check_waiting(laptop: PageClient, v: Village, claims: list[Claim]) ->
         future.wake_all()
     elif ends := [end for one in claims for end in one.ends if end >= v.now]:
         future.run_until(min(ends) + 1000)  # Calendars leave out the milliseconds.
-        v.sync()  # Only its close tells the laptop that a sole teller takes no more votes.
+        if v.profile.n == 1:
+            v.sync()  # Only its close tells the laptop that a sole teller takes no more votes.
         if v.ballot.current.deadline <= v.now and v.takes_vote(v.reader):  # A sole teller has yet to close it.
             future.run_until(get_latest_end(v.ballot) + 1000)
         if v.now > min(ends):
