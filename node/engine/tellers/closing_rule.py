@@ -127,11 +127,13 @@ class Closing:
         return not self._holds(self.ways, lambda one: one.back_at <= self._get_start(MINUTE_MS))
 
     def _can_retry(self) -> bool:
-        """Return whether giving up is better than counting: the ballot is extended, or an assembly's vote may lapse.
+        """Return whether giving up is better than counting: the ballot is extended, or may lapse and be asked again.
 
-        Once the room has gone home, a vote only lapses if a way was broken during its whole extension.
+        Once an assembly has gone home, its vote only lapses if a way was broken during its whole extension.
         """
         attempt = self.ballot.current
+        if self.ballot.endorsing:
+            return True  # The rules never count one whose teller does not ask for it.
         if can_get_first_extension(self.ballot, attempt) or can_be_repeated(self.ballot, attempt):
             return True
         if not is_last_chance(self.ballot, attempt):

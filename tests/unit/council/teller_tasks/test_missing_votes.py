@@ -79,11 +79,12 @@ def test_no_one_is_missing_when_lots_are_drawn() -> None:
     assert not Vote({"rule": "sortition/1", "options": ["Tea", "Coffee"]}, []).is_undecided()
 
 
+@pytest.mark.parametrize("is_approval", [False, True])
 @pytest.mark.parametrize(("answers", "is_undecided"), [(3, True), (4, False)], ids=["lead", "decision"])
-def test_a_lead_can_still_change(answers: int, is_undecided: bool) -> None:
-    question = Question(Commune(6), is_approval=False)
+def test_a_lead_can_still_change(is_approval: bool, answers: int, is_undecided: bool) -> None:
+    question = Question(Commune(6), is_approval=is_approval)
     question.answer(range(answers), "yes")
     question.report()
     council = question.top.world.council
     assert can_missing_votes_decide(council, council.box.ballots[question.id], lambda _: 1, 2) == is_undecided
-    assert question.count() == "yes"
+    assert question.count() in ("yes", True)
