@@ -116,9 +116,11 @@ class Closing:
         return self._holds(self._list_awaited(), lambda one: one.back_at <= self._get_start(REDIAL_MS))
 
     def _asks_to_retry(self) -> bool:
-        """Return whether a teller that has listened for long enough asks for the extension, or a repetition, anyway."""
+        """Return whether a teller that has listened for long enough asks for an extension, or a repetition, anyway."""
         if can_get_first_extension(self.ballot, self.ballot.current):
             return self._had_long_break()
+        if self.ballot.endorsing and self.presences.own.back_at > self._get_start(MINUTE_MS):
+            return True  # Silence counts as a no, so a teller that was off first has to hear from every council.
         has_lost_way = not self._holds(self.ways, lambda _: True)  # It can only be one that is not awaited.
         return has_lost_way and self._can_retry()
 
