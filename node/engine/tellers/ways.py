@@ -98,7 +98,8 @@ def list_ways(
     ]
     is_long = ballot.body.deadline - get_accepted_time(council, ballot) > _SHORT_VOTE_MS
     if is_last_chance(ballot, ballot.current) and is_long and not has_gate:
-        candidates.pop()  # A member could otherwise void each repetition too, by switching off her computer.
+        # Giving up would void a vote that is too long to repeat, and one member's computer must not cause that.
+        candidates = [way for way in candidates if way.name != "connection"]
     ways = [way for way in candidates if way.is_awaited or way.name in earlier]
     successors = {teller.node for teller in council.head.tellers}
     if ballot.profile.n == 1 and around.node not in successors:

@@ -3,6 +3,7 @@
 import pytest
 
 from node.engine.councils.state_cache import pack_state, unpack_state
+from node.engine.tellers.ways import is_due_above
 from protocol.council import lapse_reasons
 from protocol.council.accounting.closed_periods import compute_balances_digest
 from protocol.council.federation import waiting_effects
@@ -43,6 +44,13 @@ def test_a_light_client_sees_an_effect_only_once_it_is_endorsed(valley):
     assert valley.endorse(subject)["endorsed"] == subject
     assert LAND in synced_light_client(world.council, world.said).tip.parents
     assert "pending" not in world.council.data()
+
+
+def test_only_the_endorsement_of_an_instruction_is_due_in_a_parent(valley):
+    council = valley.world.council
+    instruct = {"kind": "instruct", "parent": LAND, "ballot": bytes(32), "split": [[1, 1, "yes"]]}
+    ballots = [valley.ask(valley.decide(effect)["subject"]) for effect in (JOIN, instruct)]
+    assert [is_due_above(council, council.box.ballots[id]) for id in ballots] == [False, True]
 
 
 def test_a_saved_state_continues_with_what_waits(valley):

@@ -49,6 +49,7 @@ from tests.support.federations.passed_arguments import repeat
 from tests.support.federations.towers import set_clocks
 from tests.support.harness.planted_code import plant
 from tests.support.pages.page_client import open_pages, plain_page_text
+from tests.vectors.council_histories import build_listening_teller, run_tellers
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
@@ -236,6 +237,20 @@ async def test_answers_that_counted_are_reported_if_the_parents_clock_is_behind(
     assert question.count() == "yes"
     (report,) = await write_reports(tmp_path, commune.tier, question.top)
     assert json.loads(report.contents[0].data) == {"behind": 3, "unknown": 0}
+
+
+async def test_answer_in_overtime_is_in_the_head_count(tmp_path):
+    commune = Commune(12)
+    question = Question(commune)
+    top = question.top
+    question.answer(range(3), "yes")
+    question.report()
+    commune.world.clock = top.world.council.box.ballots[question.id].body.deadline + HOUR
+    commune.world.move(commune.people[3], question.build_answer("yes"))
+    top.world.clock = commune.world.clock + HOUR
+    run_tellers(top.world, [build_listening_teller(top.world)], 60)
+    (report,) = await write_reports(tmp_path, commune.tier, top)
+    assert json.loads(report.contents[0].data) == {"behind": 4, "unknown": 0}
 
 
 async def test_teller_reports_although_another_has_given_the_same_figure(tmp_path):
