@@ -76,8 +76,7 @@ HARMLESS = {
         "delegates", RECALL, changes=((HOUR, ("t1",)),), outages=(Outage("t1", "sleep", 2 * DAY, 2 * DAY),)
     ),
     "answer is changed after an early end": Story(
-        "endorsement",
-        (*((DAY, Act("answer", (place, "yes"))) for place in range(4)), (DAY + HOUR, ABSTENTION)),
+        "endorsement", (*((DAY, Act("answer", (place, "yes"))) for place in range(4)), (DAY + HOUR, ABSTENTION))
     ),
     "removal waits behind a broken line": replace(PHONES, acts=(*VOTES, *REMOVAL), outages=(NO_LINE,)),
     "new teller loses its line": replace(
