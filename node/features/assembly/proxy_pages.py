@@ -104,7 +104,7 @@ def show_slip_form(visit: VisitDependency, assembly: FromPath[str]) -> Response[
         members=visit.people,
         entered=sorted(entered, key=lambda pair: pair[0].casefold()),
         full={format_operation_id(proxy) for proxy in full},
-        replaced={owner: format_operation_id(one.id) for owner, one in latest.items() if one is not None},
+        latest_proxies={owner: format_operation_id(one.id) for owner, one in latest.items() if one is not None},
     )
 
 
