@@ -13,6 +13,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from node.engine.home.recovery_words import seed_to_words
+from node.engine.tellers.presence import REDIAL_MS
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from node.views.schemas import MemberAnswer
 from node.views.schemas.ballots import BallotLine
@@ -132,11 +133,15 @@ class PhoneAssembly:
 
     def end(self, votes: Sequence[BallotLine]) -> None:
         """Let time pass until these votes are counted."""
-        self.moot.clock.reach(max(vote.deadline for vote in votes))
+        deadline = max(vote.deadline for vote in votes)
+        self.moot.clock.reach(deadline)
         client, counted = self.house.hall.client, {vote.ballot for vote in votes}
 
         def is_over() -> bool:
             ballots = client.get(f"/v1/councils/{self.council}/ballots", list[BallotLine])
+            for one in ballots:
+                if one.ballot in counted and not one.is_final and one.deadline > deadline:
+                    self.moot.clock.reach(one.deadline + REDIAL_MS)  # After a restart, the teller listens this long.
             return {one.ballot for one in ballots if one.is_final} >= counted
 
         with self.moot.clock.hurrying():
