@@ -21,4 +21,4 @@ def test_every_confirmed_vote_counts_if_computers_are_on_for_a_few_hours() -> No
     outcomes = sum((simulate_weeks(seed) for seed in (1, 7, 9, 19)), Counter[str]())
     assert outcomes["decided"] > 7
     with pytest.raises(InvariantViolation, match="one evening a week: Ben's vote was confirmed, and is lost: lapsed"):
-        simulate_weeks(12, rules="folkmoot/4")
+        simulate_weeks(0, rules="folkmoot/4")
