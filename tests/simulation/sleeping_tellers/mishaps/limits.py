@@ -123,15 +123,18 @@ def _is_after_latest_end(diary: Diary, act: Act) -> bool:
     """
     story = diary.story
     team = story.counting_team
-    if len(diary.deadlines) == 1 or len(team) == 4:
+    if len(diary.deadlines) == 1:
         return False
     is_room_waiting = story.can_be_repeated and diary.deadlines[-1] < story.length + _ROOM_WAIT
     if is_room_waiting and not diary.is_settled_by(diary.counted):
         return False
-    absent = set(_list_absent(diary, act, team, _get_recording_time(diary, act), diary.latest_end))
+    recorded = _get_recording_time(diary, act)
+    if act not in diary.confirmed and _get_signing_time(diary, act) < diary.latest_end <= recorded:
+        return True  # It waited for the tellers' successors.
+    absent = set(_list_absent(diary, act, team, recorded, diary.latest_end))
     if absent and story.wrong_clock is not None:
         absent |= {story.wrong_clock[0]}.intersection(team)  # It takes no part.
-    return 2 * len(absent) > len(team)
+    return len(team) < 4 and 2 * len(absent) > len(team)
 
 
 def _is_cut_off_without_witness(diary: Diary, act: Act) -> bool:
