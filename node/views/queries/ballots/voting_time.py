@@ -10,7 +10,7 @@ from node.views.queries.ballots.revoked_devices import list_revoked_devices
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
 from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD, has_every_answer, may_end_early
-from protocol.council.teller_tasks.proposed_closes import get_latest_end
+from protocol.council.teller_tasks.proposed_closes import get_overtime
 from protocol.council.voting.ballot import Ballot
 from protocol.time_units import DAY_MS
 
@@ -26,10 +26,9 @@ class VotingEnd(NamedTuple):
 
 
 def get_voting_end(ballot: Ballot, now: int) -> VotingEnd:
-    """Return the end of a ballot's current attempt. Lots take no votes, so they have no overtime."""
+    """Return the end of a ballot's current attempt."""
     deadline = ballot.get_end(ballot.current, now)
-    overtime = 0 if ballot.drawn else get_latest_end(ballot) - ballot.current.deadline
-    return VotingEnd(deadline, deadline + overtime)
+    return VotingEnd(deadline, deadline + get_overtime(ballot))
 
 
 def combine_ends(ends: Iterable[VotingEnd]) -> VotingEnd:
