@@ -193,7 +193,7 @@ class MotionsFeature(Feature):
     usual = (
         "Ada propose; Ben agree 1; Ada change 1; Ben agree 1; Cyd agree 1",
         "Ada invite; Ben agree 1; Cyd agree 1; Dov agree 1",
-        "Ada invite; Ben agree 1; Dov invite_again; Cyd agree 1; Ada agree 3; Dov agree 1",
+        "Ada invite; Ben agree 1; Dov invite_again; Cyd agree 1; Ada agree 3",
         "Ada rules - 1; Ben agree 1; Cyd agree 1",
         "Ben part; Cyd part; Ada office Dov; Ben office Dov; Cyd office Dov; Ben meet; Cyd meet",
         "Ada rules - 1; Ben ask_same 1; Ada disagree 1; Cyd agree 2; Dov ask_same 2",

@@ -177,7 +177,7 @@ def test_changes_to_a_seats_vote_are_delivered_to_the_ballot_once() -> None:
     decide(valley.child, valley.people, effect)
     valley.bring()
     assert list_unreported(valley) == here
-    assert list_unreported(valley, later=10_000_000) == []
+    assert list_unreported(valley, later=10_000_000) == here, "a sole teller takes reports until it closes"
     valley.tells()
     assert list_unreported(valley) == []
     # A new member of the commune does not change the seat's vote.
