@@ -88,8 +88,8 @@ class Computer:
         )
         self.teller.check_connection = self.last_minute.check_connection
         self.service.find_count_wait = self.last_minute.find_wait
-        self.last_minute.tick()
         self.scope = await self.room.nursery.start(self._watch)
+        self.last_minute.tick()
         if self.room.id not in self.service.councils:
             await self.service.submit([wire(self.room.world.said[0])])
 
