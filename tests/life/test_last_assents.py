@@ -86,6 +86,8 @@ def test_answer_that_did_not_decide_has_its_fate() -> None:
     story.press(0, "no")
     assert read_line(story) == ("confirmed", "Your 'No' stands.")
     with story.c.at(story.c.world.clock + 4 * DAY):
+        assert read_line(story) == ("confirmed", "Your 'No' stands."), "the vote above is in overtime"
+    with story.c.at(story.c.world.clock + 7 * DAY):
         assert read_line(story) == ("lapsed", "You said 'No', but we did not agree on an answer in time.")
     for who in ("Ada", "Cyd", "Dov"):
         story.answer(who, "yes")

@@ -173,6 +173,7 @@ class Room:
         self.computers.append(computer)
         await computer.start()
         await computer.work()
+        computer.last_minute.tick(has_run=True)  # It would only notice its members' nodes after the first long step.
         return computer
 
     async def run(self, seconds: float, step: float = 5) -> None:

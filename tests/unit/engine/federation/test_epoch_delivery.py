@@ -26,6 +26,7 @@ async def test_extended_ballot_receives_instructions_decided_after_its_first_dea
     effect = {"kind": "instruct", "parent": parent.council.id, "ballot": scene.ballot, "split": YES}
     decide(scene.child, scene.people, effect)
     scene.bring()
+    run_tellers(parent, scene.tellers, 120, last_of="teller.close")  # Until then, a sole teller takes reports.
     service = CouncilService(Store(tmp_path / "valley.db"), lambda: parent.clock, VALLEY.node, VALLEY.key)
     begun = len(parent.said)
     await service.submit([wire(envelope) for envelope in parent.said])

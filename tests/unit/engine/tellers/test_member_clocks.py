@@ -166,7 +166,7 @@ def test_a_departure_or_a_revocation_during_a_hold_is_as_timely_as_a_vote(tmp_pa
 def test_members_can_vote_at_a_held_teller_and_correcting_its_clock_ends_the_hold(tmp_path):
     async def story(room):
         hall, ballot = await open_without_time_server(room, 2 * DAY)
-        await restart(hall, 3 * DAY)
+        await restart(hall, 6 * DAY)  # By this clock, the overtime has ended too.
         about = (
             hall.service.get_council(room.id),
             format_operation_id(ballot.id),
@@ -175,7 +175,7 @@ def test_members_can_vote_at_a_held_teller_and_correcting_its_clock_ends_the_hol
         assert not get_member_actions(hall.service, *about)[0]
         room.visit(*room.people[:2])
         assert get_member_actions(hall.service, *about)[0]
-        assert "is 3 days ahead" in find_reason(room)
+        assert "is 6 days ahead" in find_reason(room)
         assert hall.teller.is_waiting_for_administrator(room.id)
         assert hall.service.earliest_clock() == room.world.clock
         hall.skew = 0

@@ -203,7 +203,7 @@ def test_no_repair_while_the_lost_chain_grows(valley):
     repair = valley.ask(build_repair, None)
     assert (repair.steps, "Another computer still signs" in repair.obstacle) == ([], True)
     valley.parent.clock += QUIET_MS
-    assert valley.press(valley.cyd) == ["recall", "resume"]
+    assert valley.press(valley.cyd) == ["recall", "instruct", "resume"], "the vote above is in overtime"
 
 
 def test_older_rules_report_the_split_and_the_way_out(tmp_path):
