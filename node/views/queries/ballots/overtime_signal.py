@@ -7,7 +7,7 @@ import trio
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.count_wait import CountWait
 from node.views.queries.ballots.ballot_states import find_standing
-from protocol.council.teller_tasks.proposed_closes import get_latest_end
+from node.views.queries.ballots.voting_time import get_voting_end
 
 _INTERVAL_SECONDS: Final = 2
 
@@ -30,6 +30,6 @@ def _map_waits(service: CouncilService) -> dict[bytes, CountWait | None]:
         ballot.id: find_standing(service, council, ballot)
         for council in service.councils.values()
         for ballot in council.box.running.values()
-        if ballot.current.deadline <= now < get_latest_end(ballot)
+        if (end := get_voting_end(ballot, now)).deadline <= now < end.latest
     }
     return {id: standing.wait for id, standing in standings.items() if standing.is_overtime}
