@@ -79,7 +79,7 @@ class _Amendment(NamedTuple):
 @click.option(
     "--note",
     metavar="TEXT",
-    help="A note that says what you changed, and why. With a suggestion for a federation's text, it goes there without your name.",
+    help="What you changed, and why. With a suggestion for a federation's text, it goes there without your name.",
 )
 @click.option(
     "--suggest",
