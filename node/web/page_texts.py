@@ -49,13 +49,13 @@ class PageTexts:
         self.length = 0
         """The number of characters to format."""
 
-    def add_text(self, text: str, at: str | None, most: int, mentions: MentionFinder | None) -> Markup:
+    def add_text(self, text: str, at: str | None, most: int, mark: Callable[[str], str] | None) -> Markup:
         """Return the placeholder of a text such as a comment. Beyond `most` characters, the page says how many follow.
 
         at: the page with the full text. With it, the allowance may cut a costly text sooner, or else leave it plain.
-        mentions: finds the names to mark.
+        mark: adds to the formatted HTML, and keeps it safe. It may run in a thread, so it must read no state.
         """
-        return self._add(partial(self._format_text, text, at, most, mentions), min(len(text), most))[0]
+        return self._add(partial(self._format_text, text, at, most, mark), min(len(text), most))[0]
 
     def add_document(self, text: str, *, anchors: bool) -> Markup:
         """Return a document's placeholder. Without `anchors` it is one of several, and may stay plain."""
@@ -78,7 +78,7 @@ class PageTexts:
         self.length += length
         return [Markup(f"<!--text {number}.{part}-->") for part in range(count)]
 
-    def _format_text(self, text: str, at: str | None, most: int, mentions: MentionFinder | None) -> list[str]:
+    def _format_text(self, text: str, at: str | None, most: int, mark: Callable[[str], str] | None) -> list[str]:
         if at and self._allowance:
             most = self._allowance.take(text[:most])
         if at or not self._allowance or self._allowance.take_whole(text[:most]):
@@ -93,7 +93,7 @@ class PageTexts:
                 number=self._language.number(rest),
             )
             html += Markup('<p class="rest">%s</p>') % (Markup('<a href="%s">%s</a>') % (at, label) if at else label)
-        return [html if mentions is None else mark_mentions(html, mentions)]
+        return [html if mark is None else mark(html)]
 
     def _format_document(self, text: str, anchors: bool) -> list[str]:
         if self._allowance and not anchors and not self._allowance.take_whole(text[:MAX_TEXT_LENGTH]):

@@ -8,7 +8,6 @@ from urllib.parse import quote
 import msgspec
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery, JSONBody
-from markupsafe import Markup
 
 from node.features.archive.file_queries import ArchiveFiles
 from node.features.archive.messages import describe_post, list_notes
@@ -185,9 +184,9 @@ def download_original(visit: VisitDependency, archive: FromPath[str], name: From
     return Response(content.data, media_type="application/octet-stream", headers=headers)
 
 
-def _strike_out(html: Markup) -> Markup:
+def _strike_out(html: str) -> str:
     """Strike out the words between `~~` in a rendered text. Screen readers and copies still get the marks."""
-    return Markup(_TAG_OR_STRUCK_TEXT.sub(lambda match: _STRUCK_TEXT.format(match[1]) if match[1] else match[0], html))
+    return _TAG_OR_STRUCK_TEXT.sub(lambda match: _STRUCK_TEXT.format(match[1]) if match[1] else match[0], html)
 
 
 _ShownPost = tuple[ArchivedPost, str, str | None, list[str]]
