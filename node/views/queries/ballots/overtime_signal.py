@@ -30,6 +30,6 @@ def _map_waits(service: CouncilService) -> dict[bytes, CountWait | None]:
         ballot.id: find_standing(service, council, ballot)
         for council in service.councils.values()
         for ballot in council.box.running.values()
-        if (end := get_voting_end(ballot, now)).deadline <= now < end.latest
+        if (end := get_voting_end(ballot, now)).deadline <= now < end.latest_end
     }
     return {id: standing.wait for id, standing in standings.items() if standing.is_overtime}

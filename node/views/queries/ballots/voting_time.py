@@ -22,7 +22,7 @@ class VotingEnd(NamedTuple):
     """
 
     deadline: int
-    latest: int
+    latest_end: int
 
 
 def get_voting_end(ballot: Ballot, now: int) -> VotingEnd:
@@ -116,7 +116,7 @@ def find_answer_limit(service: CouncilSource, ballot: Ballot) -> VotingEnd | Non
     if not chain or any(map(has_stopped, chain)):
         return None
     limit = combine_ends(get_voting_end(one, now) for one in chain)
-    return limit if now < limit.latest else None
+    return limit if now < limit.latest_end else None
 
 
 def is_ending_early(council: Council, ballot: Ballot) -> bool:

@@ -35,7 +35,7 @@ def _get_end(ballot: Ballot, now: int) -> VotingEnd:
 def comes_too_late(service: CouncilSource, effect: object) -> bool:
     """Return whether an effect is an instruction for a vote that has ended."""
     end = find_vote_end(service, effect)
-    return end is not None and service.earliest_clock() >= end.latest
+    return end is not None and service.earliest_clock() >= end.latest_end
 
 
 def find_referral_failure(service: CouncilSource, council: Council, referral: Referral) -> str | None:
@@ -53,5 +53,5 @@ def find_referral_failure(service: CouncilSource, council: Council, referral: Re
     else:
         endorsed = council.time_of(council.branch.links[referral.end[0]].operation)
         end = get_voting_end(above, service.earliest_clock())
-        is_late = endorsed >= (end.deadline if has_stopped(above) else end.latest)
+        is_late = endorsed >= (end.deadline if has_stopped(above) else end.latest_end)
     return VOTE_ABOVE_ENDED if is_late else None
