@@ -109,6 +109,7 @@ from node.views.schemas.news import OwnAnswer as OwnAnswer
 from node.views.schemas.news import OwnNodeAnswer as OwnNodeAnswer
 from node.views.schemas.news import TextOutcome as TextOutcome
 from node.views.schemas.nodes import ListedNode as ListedNode
+from node.views.schemas.outcomes import Setback as Setback
 from node.views.schemas.pending import TurnAnswer as TurnAnswer
 from node.views.schemas.people import ConsequenceAnswer as ConsequenceAnswer
 from node.views.schemas.people import MemberAnswer as MemberAnswer
