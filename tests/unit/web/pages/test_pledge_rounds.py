@@ -8,6 +8,7 @@ from msgspec import to_builtins
 
 from node.formats.parsing.pledges import build_pledge_question
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_MS
 from tests.attacks.councils import leave, membership
 from tests.pages.secret_councils import UMA, VIC, WIM, found_birch_close
 from tests.support.councils.farm_councils import ADA, BEN, CYD, QUESTION, build_classes, hold_pledge_round, make_council
@@ -186,5 +187,7 @@ async def test_latecomers_read_that_they_did_not_vote(tmp_path: Path) -> None:
         page = f"/b/{format_operation_id(ballot)}"
         assert "You did not." not in await hall.page(BEN, page)
         world.clock += 600_000
+        assert "You did not." not in await hall.page(BEN, page), "he can still vote in overtime"
+        world.clock += 3 * DAY_MS
         assert "You did not." in await hall.page(BEN, page)
         assert "You did not." not in await hall.page(ADA, page)
