@@ -136,12 +136,19 @@ def test_a_withdrawn_repetition_does_not_lapse():
     assert (repetition.listed(), repetition.current.number) == (frozenset(), 0)
 
 
-def test_a_vote_that_is_withdrawn_in_its_extension_does_not_lapse():
+@pytest.mark.parametrize(
+    "withdrawal",
+    [
+        pytest.param(["0 20:17 Ana withdraws house"], id="the teller is on"),
+        pytest.param(["0 20:17 Ana withdraws house", "0 20:17 T1 sleeps", "0 20:30 T1 wakes"], id="it misses the end"),
+    ],
+)
+def test_a_vote_that_is_withdrawn_in_its_extension_does_not_lapse(withdrawal):
     story = [
         "-21 18:00 Ana calls house=ordinary",
         "0 20:05 Ana opens house 5",
         *TWO_STOPS[:2],
-        "0 20:17 Ana withdraws house",
+        *withdrawal,
     ]
     evening = LapsingEvening(story, quorum=["at_least", 1, 4])
     ballot = evening.council.box.ballots[evening.votes["house"][0]]
