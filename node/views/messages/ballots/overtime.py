@@ -6,12 +6,11 @@ from node.formats.i18n.languages import gettext_noop
 from node.views.messages.reader_context import Reader, StatusText
 from node.views.schemas.ballots import BallotHead, WaitReason
 
-_WAITS: Final[dict[WaitReason | None, str]] = {
+_WAITS: Final[dict[WaitReason, str]] = {
     "gate": gettext_noop("The count is waiting for the gate that our phones use."),
     "connection": gettext_noop("The count is waiting until the counting computer can be reached from outside."),
     "successors": gettext_noop("The count is waiting for a connection to our new counting computers."),
     "listening": gettext_noop("The counting computer can be reached again, and is waiting a few minutes for votes."),
-    None: gettext_noop("The count is waiting for the counting computer."),
 }
 
 
@@ -26,6 +25,10 @@ def describe_overtime(ballot: BallotHead, reader: Reader, *, off: bool = False, 
         reason = language.gettext("The server is waiting for its administrator.")
     elif off:
         reason = language.gettext("The counting computer cannot be reached from here. It may be off.")
+    elif ballot.waits_for is None:
+        reason = language.ngettext(
+            "The count is waiting for the counting computer.", "The count is waiting for the counting computers.", 1
+        )
     else:
         reason = language.gettext(_WAITS[ballot.waits_for])
     until = language.until(ballot.last_moment, reader.now)
