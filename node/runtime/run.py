@@ -60,7 +60,6 @@ from node.support.isolated_tasks import IsolatedNursery, flatten_exceptions
 from node.support.program_copy import begin_copy
 from node.support.system import accept_stop_requests, list_stop_signals, raise_open_file_limit, read_wall_clock
 from node.support.systemd_notify import READ_PROGRESS, extend_start_timeout, is_system_service, notify_systemd
-from node.views.queries.ballots.overtime_signal import signal_overtime
 
 if TYPE_CHECKING:
     from trio_typing import TaskStatus
@@ -217,7 +216,6 @@ def _start_council_tasks(
     for observer in (node.teller, node.gossip, node.syncer, node.peer_connections, carriers.follower, counts):
         service.observe(observer)
     IsolatedNursery(nursery, "arrivals", faults).keep_running(log_decisions, service)
-    IsolatedNursery(nursery, "arrivals", faults).keep_running(signal_overtime, service)
     node.teller.orphans = orphans
     IsolatedNursery(nursery, "teller", faults).keep_running(node.teller.run)
     carriers.start(nursery)

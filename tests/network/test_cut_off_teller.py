@@ -51,6 +51,7 @@ class Village:
         self.hall = await self._hall_stack.enter_async_context(
             run_node_of(self._folder, self.world.teller, clock=lambda: self.now)
         )
+        self.hall.last_minute._is_simulated = False  # This clock stands for the real one.
         await submit(self.hall, all_envelopes(self.world))
         await self.connect()
 
@@ -81,6 +82,7 @@ class Village:
             self.hall, self.ben, self.id, "ballot.open", {**terms, "deadline": self.deadline}, texts=("Tea?",)
         )
         await settled(self.hall, self.ballot.accepted)
+        await self.laptop.syncer.sync_now(self.hall.host.peer, self.id)
 
     @property
     def ballot(self) -> Ballot:
@@ -125,7 +127,10 @@ async def test_ballot_waits_only_for_a_node_that_has_stayed_on_outside(
             return
         village.pass_time(village.deadline)
         await settled(village.hall, lambda: village.find_wait() == "connection")
+        members_pages = village.laptop.service.changed
         village.pass_time(village.deadline + 5 * MINUTE)
+        village.laptop.last_minute.tick()
+        assert members_pages.is_set()
         vote = {"ballot": village.opened, "revision": 0, "choice": "yes"}
         await write_operation(village.hall, village.ben, village.id, "ballot.cast", vote, (village.opened,))
         assert not village.ballot.current.closes

@@ -1,8 +1,10 @@
 """Why this node's teller holds back the close of a ballot, for the pages and commands."""
 
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Final, Literal, NamedTuple, TypeAlias
 
 WaitReason: TypeAlias = Literal["gate", "connection", "successors", "listening"]
+CLOSING_TIME_MS: Final = 5_000
+"""How long an undisturbed close may take to arrive. No one is told of overtime before that."""
 
 
 class CountWait(NamedTuple):

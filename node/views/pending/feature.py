@@ -10,9 +10,9 @@ from datetime import date, tzinfo
 from functools import cached_property
 from typing import Final, NamedTuple, Protocol
 
+from node.engine.councils.count_wait import CLOSING_TIME_MS
 from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.formats.parsing.dates import next_day_start, today
-from node.views.messages.ballots.ballot_ends import CLOSING_TIME_MS
 from node.views.messages.people import PeopleNames
 from node.views.schemas.leads import LeadNotice
 from node.views.schemas.pending import Section

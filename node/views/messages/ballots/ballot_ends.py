@@ -1,11 +1,8 @@
 """Word when a ballot ends. Once everyone has answered, no sentence states a time, since the log does not have one."""
 
-from typing import Final, Protocol
+from typing import Protocol
 
 from node.formats.i18n.languages import Language
-
-CLOSING_TIME_MS: Final = 5_000
-"""How long an undisturbed close may take to arrive. No one is told of overtime before that."""
 
 
 class Ending(Protocol):

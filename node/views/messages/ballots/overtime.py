@@ -2,9 +2,10 @@
 
 from typing import Final
 
+from node.engine.councils.count_wait import WaitReason
 from node.formats.i18n.languages import gettext_noop
 from node.views.messages.reader_context import Reader, StatusText
-from node.views.schemas.ballots import BallotHead, WaitReason
+from node.views.schemas.ballots import BallotHead
 
 _WAITS: Final[dict[WaitReason, str]] = {
     "gate": gettext_noop("The count is waiting for the gate that our phones use."),
