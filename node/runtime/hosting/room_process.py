@@ -318,13 +318,13 @@ def _listen_through_host(node: Node, phones: HostChannel, start: StartRoom, prev
     A rest is no break, since each connection ends it. A crash is one, and so is a start that comes later than planned.
     """
     if previous is None or previous.running:
-        node.last_minute.note_rest(until=0)
+        node.last_minute.watch.note_rest(until=0)
     elif previous.count is not None:
-        node.last_minute.note_rest(until=previous.count)
-    node.last_minute.ask_host = phones.ask_witnesses
-    phones.note_tick = node.last_minute.note_host
+        node.last_minute.watch.note_rest(until=previous.count)
+    node.last_minute.watch.ask_host = phones.ask_witnesses
+    phones.note_tick = node.last_minute.watch.note_host
     if start.listening is not None:
-        node.last_minute.note_host(start.listening)
+        node.last_minute.watch.note_host(start.listening)
 
 
 def _accept_node(

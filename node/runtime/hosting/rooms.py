@@ -272,7 +272,7 @@ class Rooms:
         received: the bytes that were already read from its connection.
         """
         if _is_from_outside(phone):
-            self._last_minute.note_phone(is_through_gate=False)
+            self._last_minute.watch.note_call()
         label = self._find_label(name)
         for _ in range(_MAX_ATTEMPTS):
             room = None if label in self._lost else await self._wake(label)
@@ -542,7 +542,7 @@ class Rooms:
                                 self.registry.record_move(label)
                                 room.end()
                     case WitnessRequest(since):
-                        self._last_minute.ask_for_rooms(since)
+                        self._last_minute.watch.ask_for_rooms(since)
                     case RestRequest(phones) if phones == room.phones:
                         room.end()
                     case RemovalRequest() if not room.is_ending:
