@@ -32,14 +32,16 @@ from node.runtime.gateway.tls_client_hello import ClientHelloParser
 from node.runtime.hosting.counting_duty import CountingDuty
 from node.runtime.hosting.lost_rooms import LOST_EXIT_CODE
 from node.runtime.hosting.messages import (
-    GIVE_WAY,
     MAX_MESSAGE_BYTES,
-    REST,
+    GiveWay,
+    HostMessage,
     RemovalRequest,
+    Rest,
     RestRequest,
     RoomReport,
     RoomState,
     StartRoom,
+    Tick,
     WitnessRequest,
 )
 from node.runtime.hosting.outgoing_connections import OutgoingConnections
@@ -136,12 +138,16 @@ class HostChannel(trio.abc.Listener[PhoneConnection]):
                 return PhoneConnection(phone, data[:TOKEN_LENGTH].decode(), data[TOKEN_LENGTH:])
 
     def _handle_message(self, data: bytes) -> None:
-        if data.startswith(b"{"):
-            self.note_tick(msgspec.json.decode(data, type=HostListening))
-            return
-        self.is_memory_short |= data == REST
-        self.gives_way |= data == GIVE_WAY
-        self._notify()
+        message: HostMessage = msgspec.json.decode(data, type=HostMessage)
+        match message:
+            case Tick(listening):
+                self.note_tick(listening)
+            case Rest():
+                self.is_memory_short = True
+                self._notify()
+            case GiveWay():
+                self.gives_way = True
+                self._notify()
 
     def ask_witnesses(self, since: int) -> None:
         """Send a `WitnessRequest` without waiting."""

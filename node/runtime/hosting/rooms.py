@@ -20,17 +20,17 @@ from node.errors import Refused
 from node.runtime.hosting.free_memory import measure_free_memory
 from node.runtime.hosting.health import FULL_DISK
 from node.runtime.hosting.messages import (
-    GIVE_WAY,
     MAX_MESSAGE_BYTES,
-    REST,
     AllFound,
     CreateRoom,
+    GiveWay,
     KillRoom,
     LauncherReport,
     LauncherRequest,
     ListRooms,
     RemovalRequest,
     RemoveRoom,
+    Rest,
     RestRequest,
     RoomCreated,
     RoomEnded,
@@ -39,6 +39,7 @@ from node.runtime.hosting.messages import (
     RoomReport,
     RoomState,
     StartRoom,
+    Tick,
     WitnessRequest,
     create_socket_pair,
 )
@@ -391,7 +392,7 @@ class Rooms:
             if room is None or label not in self.registry.list_lonely():
                 continue
             with contextlib.suppress(OSError):  # The process has just ended.
-                room.line.send(GIVE_WAY)
+                room.line.send(msgspec.json.encode(GiveWay()))
             with trio.move_on_after(_END_SECONDS):
                 await room.ended.wait()
             async with self._removing:  # Wait until its data folder is deleted.
@@ -463,7 +464,7 @@ class Rooms:
                 others = sorted(self._awake.values(), key=lambda room: room.last_phone)
                 for room in others[: 1 + len(others) // 4]:
                     with contextlib.suppress(OSError):  # The process has just ended, or is busy.
-                        room.line.send(REST)
+                        room.line.send(msgspec.json.encode(Rest()))
                 with trio.move_on_after(_MEMORY_CHECK_SECONDS):
                     await self._ended.wait()
 
@@ -483,7 +484,7 @@ class Rooms:
             if listening.is_reached:
                 for label in list(self._cut_off):
                     self.wake_soon(label)
-            tick = msgspec.json.encode(listening)
+            tick = msgspec.json.encode(Tick(listening))
             for room in self._awake.values():
                 with contextlib.suppress(OSError):  # The process has just ended, or is stalled itself.
                     room.line.send(tick)
