@@ -19,9 +19,10 @@ def allows_overtime(certificate: Certificate) -> bool:
 
 
 def _compute_overtime(certificate: Certificate) -> int:
-    if decode_envelope(certificate.opening).operation.body["question"]["rule"] == "sortition/1":
-        return 0
-    return compute_overtime(parse_charter(certificate.charter), at_assembly=certificate.assembly is not None)
+    is_lot = decode_envelope(certificate.opening).operation.body["question"]["rule"] == "sortition/1"
+    return compute_overtime(
+        parse_charter(certificate.charter), at_assembly=certificate.assembly is not None, is_lot=is_lot
+    )
 
 
 def _get_deadline(certificate: Certificate) -> int:

@@ -12,10 +12,10 @@ _PROMPT_CLOSE: Final = 2_000
 """How long after the deadline a close still counts as punctual, ms."""
 
 
-def compute_overtime(charter: Charter, *, at_assembly: bool) -> int:
+def compute_overtime(charter: Charter, *, at_assembly: bool, is_lot: bool = False) -> int:
     """Return for how long after each of its deadlines a ballot can take votes, ms. Zero if it has no overtime."""
     durations = charter.durations
-    if charter.profile().n > 1 or not durations.extensions:
+    if is_lot or charter.profile().n > 1 or not durations.extensions:
         return 0
     return ROOM_OVERTIME if at_assembly else 1000 * durations.extensions * durations.extension
 
