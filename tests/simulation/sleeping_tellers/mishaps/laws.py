@@ -15,7 +15,7 @@ The calm run has no overtime and no extension. What members did during these, th
 """
 
 from collections import Counter
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Set
 from dataclasses import replace
 from itertools import combinations
 from typing import NamedTuple
@@ -23,7 +23,7 @@ from typing import NamedTuple
 from node.support.clock_limits import MAX_OFFSET_MS
 
 from .delays import describe_excess_delay
-from .limits import find_limit
+from .limits import find_limit, list_hidden_revocations
 from .play import Diary, play
 from .story import COMMUNES, MINUTE, SECOND, Act, Outage, Story
 
@@ -61,6 +61,9 @@ def check(story: Story, *, allows_exceptions: bool = True) -> Verdict:
     verdict = _compare(diary, ())
     if verdict.name not in LAWS:
         return verdict
+    hidden = list_hidden_revocations(diary) if allows_exceptions else set()
+    if hidden and _compare(diary, (), misinformed=hidden).name not in LAWS:
+        return Verdict("excepted", diary, frozenset(["clock is slow"]))
     # An exception only moves its act to the other side of the deadline. All that follows from that has to agree.
     for size in range(1, len(limits) + 1):
         for excepted in combinations(limits, size):
@@ -144,7 +147,8 @@ def _build_calm_story(diary: Diary, excepted: Collection[Act]) -> Story:
     return Story(story.kind, tuple(acts), days=story.days)
 
 
-def _compare(diary: Diary, excepted: Collection[Act]) -> Verdict:
+def _compare(diary: Diary, excepted: Collection[Act], misinformed: Set[str] = frozenset()) -> Verdict:
+    """Compare a run with the calm one. misinformed: voters who may be told that a void vote was late, or left out."""
     calm = play(_build_calm_story(diary, excepted))
     if delay := describe_excess_delay(calm):
         return Verdict("prompt", diary, details=f"the calm run {delay}")
@@ -160,6 +164,9 @@ def _compare(diary: Diary, excepted: Collection[Act]) -> Verdict:
         for voter in expected.told.keys() | actual.told.keys()
         if expected.told.get(voter) != actual.told.get(voter)
     }
+    for voter in misinformed:
+        if actual.told.get(voter) in (("late", None), ("omitted", None)):
+            differences.pop(voter, None)
     # Readers cannot know that a teller took a late revocation for timely. They only see that it left the vote out.
     for act in excepted:
         if act.method.startswith("revoke") and actual.told.get(act.arguments[0]) == ("omitted", None):

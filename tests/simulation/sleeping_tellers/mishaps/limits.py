@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection
 
 from .play import EARLY_CLOCK, Absence, Diary
 from .scene import ADMINISTRATOR_DELAY
-from .story import COMMUNE, DAY, FEDERAL_KINDS, HOUR, MINUTE, SECOND, Act
+from .story import COMMUNE, DAY, FEDERAL_KINDS, HOUR, MINUTE, SECOND, Act, Story
 from .valley import COMMUNE_PLACE
 from .village import PHONE_RETRY
 
@@ -137,10 +137,16 @@ def _is_after_latest_end(diary: Diary, act: Act) -> bool:
     return len(team) < 4 and 2 * len(absent) > len(team)
 
 
+def _has_new_teller(story: Story) -> bool:
+    """Return whether the computer that counts was set up so late that no peer can have stayed with it for long."""
+    chosen = [time for time, team in story.changes if team == story.counting_team != ("t0",)]
+    return not story.has_spares and bool(chosen) and story.length - min(chosen) < _WITNESS_TIME
+
+
 def _is_cut_off_without_witness(diary: Diary, act: Act) -> bool:
     """Return whether a broken line held up an act, and no computer beyond it was always connected to the teller."""
     story = diary.story
-    has_lasting_peer = story.has_steady_peer and not story.is_peer_in_house
+    has_lasting_peer = story.has_steady_peer and not story.is_peer_in_house and not _has_new_teller(story)
     has_lasting_hall = story.uses_hall and story.length > _WITNESS_TIME
     if story.has_gate or has_lasting_peer or has_lasting_hall or story.kind in FEDERAL_KINDS:
         return False
@@ -168,6 +174,19 @@ def _is_late_at_unset_clock(diary: Diary, act: Act) -> bool:
         and absence.begin < diary.end <= diary.acts[act] < absence.end + absence.outage.unset_for
         for absence in diary.absences
     )
+
+
+def list_hidden_revocations(diary: Diary) -> set[str]:
+    """Return whose devices were revoked in an overtime that the record lacks, since the teller's clock was unset."""
+    unset = [
+        (one.begin, one.end + one.outage.unset_for)
+        for one in diary.absences
+        if (one.outage.name,) == diary.story.counting_team and one.outage.unset_for > _TIME_SERVER_WAIT
+    ]
+    if not any(begin < diary.end < end for begin, end in unset):
+        return set()
+    revoked = {act.arguments[0]: time for act, time in diary.acts.items() if act.method == "revoke"}
+    return {voter for voter, time in revoked.items() if diary.deadlines[-1] <= time < diary.end}
 
 
 def _is_early_at_fast_clock(diary: Diary, act: Act) -> bool:

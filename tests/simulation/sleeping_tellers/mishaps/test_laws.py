@@ -27,6 +27,9 @@ STALL = Outage("t0", "stall", END - 22 * SECOND, 10 * SECOND, SECOND // 2)
 NO_LINE = replace(SLEEP, how="no line")
 REMOVAL = ((-HOUR, Act("move_removal", ("Eve",))), (END - 20 * SECOND, Act("finish_removal")))
 PHONES = Story("plain", (*VOTES, LAST_VOTE), phones_at="t0", has_steady_peer=True)
+NEW_TELLER = replace(
+    PHONES, changes=((-5 * MINUTE, ("t1",)),), outages=(Outage("t1", "no line", END // 2, HOUR),), phones_at="t1"
+)
 LIAR = Story("plain", (*VOTES, LAST_VOTE), 4, has_liar=True)
 
 
@@ -58,6 +61,8 @@ EXCEPTIONS = [
     *test_assemblies.EXCEPTIONS,
     ("clock is ahead", Story("plain", (*VOTES, LAST_VOTE), skews={"t0": 25 * SECOND})),
     ("clock is slow", miss_both_ends("restart", HOUR)),
+    ("clock is slow", Story("secret", VOTES, outages=(Outage("t0", "crash", END // 2, 2 * HOUR, 0, HOUR, BACKDATED),))),
+    ("no witness", NEW_TELLER),
     (
         "phones' server is away among several tellers",
         Story("plain", (*VOTES, LAST_VOTE), 4, outages=(SLEEP,), phones_at="t0"),
@@ -79,13 +84,7 @@ HARMLESS = {
         "endorsement", (*((DAY, Act("answer", (place, "yes"))) for place in range(4)), (DAY + HOUR, ABSTENTION))
     ),
     "removal waits behind a broken line": replace(PHONES, acts=(*VOTES, *REMOVAL), outages=(NO_LINE,)),
-    "new teller loses its line": replace(
-        PHONES,
-        changes=((-5 * MINUTE, ("t1",)),),
-        outages=(Outage("t1", "no line", END // 2, HOUR),),
-        phones_at="t1",
-        has_spares=True,
-    ),
+    "new teller loses its line": replace(NEW_TELLER, has_spares=True),
     "line returns after a phone's last try": replace(PHONES, outages=(replace(NO_LINE, end=-5 * SECOND),)),
     "two of three tellers stall": Story("plain", (*VOTES, *REMOVAL), 3, outages=(STALL, replace(STALL, name="t1"))),
 }
