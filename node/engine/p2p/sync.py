@@ -419,15 +419,8 @@ class Syncer:
                     for peer in self._choose_round(council):
                         self.sync_soon(council, peer)
                     self._compare_clocks(council)
-                    if not self._is_syncing(council):  # What keeps an operation may be still to come.
+                    if not self.is_syncing(council):  # What keeps an operation may be still to come.
                         self._service.trim_limbo(council)
-
-    def _is_syncing(self, council: bytes) -> bool:
-        """Return whether a council is being synced with a peer that is no stranger."""
-        return any(
-            (council in state.outgoing_syncs or council in state.incoming_syncs) and self._host.is_known(peer)
-            for peer, state in self._peers.items()
-        )
 
     def _choose_round(self, council: bytes) -> list[bytes]:
         """Return the peers with which to sync a council in this round of periodic syncs.
