@@ -117,10 +117,9 @@ class Closing:
 
     def _asks_to_retry(self) -> bool:
         """Return whether a teller that has listened for long enough asks for an extension, or a repetition, anyway."""
-        if can_get_first_extension(self.ballot, self.ballot.current):
+        # In an endorsement silence counts as a no, so after a break the teller first has to hear from every council.
+        if self.ballot.endorsing or can_get_first_extension(self.ballot, self.ballot.current):
             return self._had_long_break()
-        if self.ballot.endorsing and self.presences.own.back_at > self._get_start(MINUTE_MS):
-            return True  # Silence counts as a no, so a teller that was off first has to hear from every council.
         has_lost_way = not self._holds(self.ways, lambda _: True)  # It can only be one that is not awaited.
         return has_lost_way and self._can_retry()
 
