@@ -55,13 +55,10 @@ def run_gateway(
         node.end(signal.SIGTERM)
 
 
-def moot(home: Path, *args: str, code: int | None = 0) -> str:
-    """Run a `moot` command for the node in `home`, and return its output. It resolves the host names of these tests.
-
-    code: the expected exit code; None accepts any.
-    """
+def run_moot(home: Path, *args: str) -> subprocess.CompletedProcess[str]:
+    """Run a `moot` command for the node in `home`. It resolves the host names of these tests."""
     program = os.environ.get(_WARM_MOOT_VARIABLE)
-    result = subprocess.run(
+    return subprocess.run(
         [*([sys.executable, "-m", "cli"] if program is None else [program]), *args],
         check=False,
         env={**os.environ, "MOOT_HOME": str(home), "PYTHONPATH": PROGRAM},
@@ -69,6 +66,11 @@ def moot(home: Path, *args: str, code: int | None = 0) -> str:
         text=True,
         cwd=home,
     )
+
+
+def moot(home: Path, *args: str, code: int | None = 0) -> str:
+    """Do what `run_moot` does, and return the output. code: the expected exit code; None accepts any."""
+    result = run_moot(home, *args)
     assert code in (None, result.returncode), result.stderr
     return result.stdout
 

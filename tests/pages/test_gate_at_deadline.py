@@ -16,7 +16,7 @@ from node.engine.home.config import load_config
 from node.views.schemas.ballots import BallotAnswer
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft
-from tests.pages.gateways import moot, run_gateway_and_hall
+from tests.pages.gateways import moot, run_gateway_and_hall, run_moot
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.support.assemblies.assembly_pages import ROOF
@@ -93,6 +93,9 @@ def test_vote_waits_for_a_gate_that_is_away_for_thirty_hours(browser: Browser, t
             ada.reload()
             expect(ada.get_by_text(WAITING)).to_be_visible()
             assert WAITING in " ".join(moot(hall.node.home, "ballot", "show", ballot).split())
+            waited = run_moot(hall.node.home, "ballot", "show", ballot, "--wait", "certified", "--seconds", "1")
+            assert waited.returncode == 1
+            assert " ".join(waited.stderr.split()).count(WAITING) == 1
         finally:
             os.kill(gate.pid, signal.SIGCONT)
         assert any(read().voted == 3 for _ in pace_attempts(time.monotonic() + 120))
