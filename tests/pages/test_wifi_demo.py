@@ -6,7 +6,6 @@ import shutil
 import socket
 import ssl
 import subprocess
-import sys
 from collections.abc import Iterator
 from contextlib import closing
 from http.client import HTTPSConnection
@@ -58,9 +57,11 @@ def launch_chromium_in(namespace: Namespace, playwright: Playwright, folder: Pat
     return playwright.chromium.launch(executable_path=launcher, args=["--disable-gpu", "--no-proxy-server"])
 
 
-def test_only_a_phone_with_the_code_gets_in_and_a_real_councils_port_stays_free(tmp_path: Path) -> None:
+def test_only_a_phone_with_the_code_gets_in_and_a_real_councils_port_stays_free(
+    tmp_path: Path, real_time_moot: PreloadedMoot
+) -> None:
     with run_child(
-        [sys.executable, "-m", "cli", "demo", "--json", "--wifi", "127.0.0.2"],
+        [real_time_moot.moot, "demo", "--json", "--wifi", "127.0.0.2"],
         env={**os.environ, "MOOT_HOME": str(tmp_path / "own"), "TMPDIR": str(tmp_path)},
         stdout=subprocess.PIPE,
     ) as demo:
