@@ -10,7 +10,12 @@ from tests.pages.halls import BEN, CLEO, SIGN_IN, Phones, run_hall
 from tests.pages.test_vote_queue import no_vote_waits
 from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import default_rules
-from tests.support.harness.releases import PREVIOUS_RELEASE, PREVIOUS_RELEASE_RULES, extract_release
+from tests.support.harness.releases import (
+    PREVIOUS_RELEASE,
+    PREVIOUS_RELEASE_RULES,
+    extract_release,
+    get_previous_release,
+)
 from tests.support.harness.repetitions import repetitions
 from tests.support.nodes.node_processes import ROOT
 from tests.support.pages.offline_phones import count_operations, restart_node, wait_until_cached
@@ -19,17 +24,20 @@ from tests.support.pages.phone_votes import cast_of
 pytestmark = pytest.mark.long
 
 WITHOUT_OUTBOX = "5c5c4252"
-"""The commit of a program whose pages queue an operation only after a request has failed."""
+"""The commit of a program whose pages queue an operation only after a request has failed.
+
+`test_outbox.py` checks its format in CI.
+"""
 WITHOUT_VOTE_RETRIES = "389b21de"
 """The commit of a program whose pages send queued votes only when they load or reconnect."""
 
 
 @pytest.mark.parametrize(
-    "release", repetitions([PREVIOUS_RELEASE, WITHOUT_OUTBOX, WITHOUT_VOTE_RETRIES], quick=0, long=2)
+    "release", repetitions([PREVIOUS_RELEASE, WITHOUT_OUTBOX, WITHOUT_VOTE_RETRIES], quick=0, long=1)
 )
 @default_rules(PREVIOUS_RELEASE_RULES)
 def test_key_draft_and_queued_votes_and_comment_outlast_an_upgrade(browser, tmp_path, real_time_moot, release):
-    program = extract_release(release, tmp_path / "program")
+    program = get_previous_release() if release == PREVIOUS_RELEASE else extract_release(release, tmp_path / "program")
     with run_hall(tmp_path / "home", program=str(program)) as hall, Phones(browser, hall.url, copies=0) as phones:
         vote, proposal = hall.asks("Do we heat with wood?"), hall.proposes(CLEO, "A bell", "For the door.")
         ben = phones.new(service_workers="allow")

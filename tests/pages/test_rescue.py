@@ -39,6 +39,7 @@ from tests.pages.votes import expect_sent
 from tests.pages.waiting import wait_until
 from tests.pages.webkit import Page as WebKitPage
 from tests.support.councils.small_councils import Person, World, seed, small_charter
+from tests.support.harness.repetitions import repetitions
 from tests.support.nodes.hosts import HostHome, host_council
 from tests.support.nodes.node_processes import NodeProcess
 from tests.support.pages.rescues import enrol_device
@@ -337,9 +338,12 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
         assert stranger.exchange("/rescue/api/start", encode(request), origin) == {"refused": "host-link"}
 
 
-@pytest.mark.engines
+@pytest.mark.xdist_group("engines")
+@pytest.mark.skipif(not shutil.which("firefox-esr"), reason="firefox-esr is not installed")
+@pytest.mark.skipif(not shutil.which("WebKitWebDriver"), reason="WebKitWebDriver is not installed")
+@pytest.mark.parametrize("phones", repetitions(["firefox", "webkit", "browser"], quick=0, long=2), indirect=True)
 def test_older_copy_moves_to_a_host_with_its_key(phones, tmp_path, real_time_moot):
-    """Ben's copy is older than the phone with which Ada signs."""
+    """Ben's copy is older than the phone with which Ada signs. In Chromium, the previous test moves keys too."""
     host = HostHome(tmp_path / "host", domain="hill.localhost")
     with (
         run_hall(tmp_path / "old") as hall,
