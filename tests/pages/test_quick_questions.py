@@ -151,8 +151,7 @@ def test_home_page_expands_one_item_at_a_time(phones: Phones, hall: RunningHall)
     expect(ben.locator("#turns")).not_to_contain_text("Does the bench stay?")
 
 
-def test_only_single_words_are_suggested_as_answers(phones: Phones, hall: RunningHall) -> None:
-    ada = sign_in_phone(phones, ADA)
+def check_only_single_words_are_suggested(ada: Page, hall: RunningHall) -> None:
     fill_in_question(ada, hall, "Should Ben or Clara go?")
     expect(ada.locator("[name=answers]")).to_have_value("")
     expect(ada.locator("[name=sort][value=yes]")).to_be_checked()
@@ -174,8 +173,7 @@ def test_only_single_words_are_suggested_as_answers(phones: Phones, hall: Runnin
     expect(ada.locator("#until option:checked")).to_have_text("Until 8 pm tomorrow")
 
 
-def test_question_about_an_evening_offers_days_by_default(phones: Phones, hall: RunningHall) -> None:
-    ada = sign_in_phone(phones, ADA)
+def check_evenings_get_days_by_default(ada: Page, hall: RunningHall) -> None:
     fill_in_question(ada, hall, "Which evening suits most?")
     days, plain = (ada.get_by_role("radio", name=name, exact=True) for name in ("Days", "Yes or no"))
     expect(days).to_be_checked()
@@ -199,6 +197,12 @@ def test_question_about_an_evening_offers_days_by_default(phones: Phones, hall: 
     ada.get_by_text("Yes or no", exact=True).click()
     title.fill("أي يوم؟")
     expect(plain).to_be_checked()
+
+
+def test_answers_are_suggested_from_the_question(phones: Phones, hall: RunningHall) -> None:
+    ada = sign_in_phone(phones, ADA)
+    check_only_single_words_are_suggested(ada, hall)
+    check_evenings_get_days_by_default(ada, hall)
 
 
 def test_members_choose_an_evening_together(phones: Phones, hall: RunningHall) -> None:

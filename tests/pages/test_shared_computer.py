@@ -19,6 +19,7 @@ from tests.pages.halls import (
     put_phone_away,
     wait_until_idle,
 )
+from tests.pages.shortcuts import open_phone
 from tests.pages.tabs import open_settings
 from tests.support.councils.small_councils import Person
 
@@ -50,8 +51,7 @@ def add_person(phones: Phones, computer: Page, who: Person, pin: str) -> None:
 
 
 def test_window_left_open_cannot_be_used_by_the_next_person(phones: Phones, hall: RunningHall) -> None:
-    computer = phones.of(BEN, fresh=True)
-    computer.goto(hall.proposes(BEN, "A kettle", "For the hall."))
+    computer = open_phone(phones, BEN, hall.proposes(BEN, "A kettle", "For the hall."))
     field = computer.get_by_label("Your comment")
     field.fill("I bring one.")
     computer.evaluate(SIGN_IN, list(CLEO.device_seed()))  # in another window

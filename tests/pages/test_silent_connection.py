@@ -4,9 +4,9 @@ import pytest
 from playwright.sync_api import Page, Route, expect
 
 from tests.pages.halls import BEN, BROKEN, CLEO, Phones, RunningHall, intercept_next
-from tests.pages.test_interrupted_requests import vote
-from tests.pages.test_outbox import sign_in_phone, write_message
-from tests.pages.votes import expect_sent
+from tests.pages.shortcuts import sign_in_phone
+from tests.pages.signatures import sign_votes, split_address
+from tests.pages.test_outbox import write_message
 from tests.support.pages.intercepted_requests import take
 
 pytestmark = pytest.mark.long
@@ -39,12 +39,16 @@ READ_SLOWLY = """async () => {
 
 def open_phone(phones: Phones, address: str) -> Page:
     """Return a phone that listens for changes of a page, and whose timers the test can advance."""
-    phone = phones.of(BEN, fresh=True)
+    phone = sign_in_phone(phones, BEN)
     phone.clock.install()
     phone.add_init_script(EXPOSE_STREAM)
     phone.goto(address)
     phone.wait_for_function("() => self.isListening")
     return phone
+
+
+def vote_as_cleo(hall: RunningHall, address: str) -> None:
+    sign_votes(hall.node, *split_address(address), [(CLEO, "yes")])
 
 
 def swallow_next_request(phone: Page, address: str) -> list[Route]:
@@ -56,12 +60,11 @@ def swallow_next_request(phone: Page, address: str) -> list[Route]:
 def test_updates_go_on_after_the_browser_has_timed_one_out(phones: Phones, hall: RunningHall) -> None:
     """Chromium reports this to an XMLHttpRequest as `timeout`, and not as `error`."""
     address = hall.asks("Do we sell the plough?")
-    ben, cleo = open_phone(phones, address), phones.of(CLEO)
-    cleo.goto(address)
+    ben = open_phone(phones, address)
     held = swallow_next_request(ben, address)
     hall.proposes(CLEO, "A new plough", "Of steel.")
     take(ben, held).abort("timedout")
-    vote(cleo, "Yes")
+    vote_as_cleo(hall, address)
     expect(ben.locator("#main")).to_contain_text("1 of 3 voted")
 
 
@@ -75,10 +78,9 @@ def test_file_is_sent_again_after_the_browser_has_timed_it_out(phones: Phones, h
 
 def test_page_catches_up_after_an_update_that_is_never_answered(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we sell the barn?")
-    ben, cleo = open_phone(phones, address), phones.of(CLEO)
-    cleo.goto(address)
+    ben = open_phone(phones, address)
     held = swallow_next_request(ben, address)
-    vote(cleo, "Yes")
+    vote_as_cleo(hall, address)
     swallowed = take(ben, held)
     ben.clock.fast_forward(31_000)
     expect(ben.locator("#main")).to_contain_text("1 of 3 voted")
@@ -87,11 +89,9 @@ def test_page_catches_up_after_an_update_that_is_never_answered(phones: Phones, 
 
 def test_page_catches_up_after_its_events_have_stopped(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we sell the cart?")
-    ben, cleo = open_phone(phones, address), phones.of(CLEO)
+    ben = open_phone(phones, address)
     ben.evaluate("stream.close()")
-    cleo.goto(address)
-    vote(cleo, "Yes")
-    expect_sent(cleo)
+    vote_as_cleo(hall, address)
     ben.clock.fast_forward(61_000)
     expect(ben.locator("#main")).to_contain_text("1 of 3 voted")
 
@@ -111,9 +111,9 @@ def test_button_can_be_pressed_again_after_a_request_that_is_never_answered(phon
 
 
 def test_slow_response_fails_only_when_it_stalls(phones: Phones, hall: RunningHall) -> None:
-    ben = phones.of(BEN, fresh=True)
+    ben = sign_in_phone(phones, BEN)
     ben.clock.install()
-    ben.goto(hall.path)
+    ben.goto(f"{hall.path}/tasks")
     ben.evaluate(READ_SLOWLY)
     for _ in range(3):
         ben.clock.fast_forward(40_000)

@@ -1,18 +1,12 @@
-"""Browser tests of talks, and of the form for a vote on people or on a change to a rule."""
-
-import time
-from pathlib import Path
+"""Browser tests of talks, and of the form for a vote on people."""
 
 import pytest
-from playwright.sync_api import Browser, expect
+from playwright.sync_api import expect
 
-from protocol.ids import format_operation_id
 from tests.pages.editor import propose_text
-from tests.pages.halls import ADA, BEN, Phones, RunningHall, admit_member, find_barriers, hide_pages, run_hall
+from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, hide_pages
 from tests.pages.shortcuts import fetch_text, open_phone
 from tests.pages.votes import expect_sent
-from tests.support.councils.small_councils import World, small_charter
-from tests.unit.web.pages.test_decided import adopt_text
 
 
 @pytest.mark.long
@@ -59,21 +53,3 @@ def test_election_is_opened_and_answered_with_ticks(phones: Phones, hall: Runnin
     ada.get_by_role("button", name="Vote", exact=True).click()
     expect(ada.get_by_role("link", name="Change my vote")).to_be_visible()
     expect_sent(ada, "Cleo")
-
-
-@pytest.mark.long
-def test_a_vote_on_an_alternative_replaces_the_decided_text(browser: Browser, tmp_path: Path) -> None:
-    world = World(named=True, charter=small_charter("Pond Row", durations={"notice": 0, "discussion": 0}))
-    world.clock = time.time_ns() // 1_000_000 - 3_600_000
-    admit_member(world, BEN, [ADA])
-    fee = adopt_text(world, "The fee", rule=True)
-    change = world.say(BEN, "proposal.amend", {"proposal": fee, "replaces": fee, "text": 0}, (fee,), texts=("No fee.",))
-    with run_hall(tmp_path / "hall", others=[world]) as hall, Phones(browser, hall.url, copies=0) as phones:
-        ada = open_phone(
-            phones, ADA, f"{hall.place(world)}/new?about={format_operation_id(fee)}&text={format_operation_id(change)}"
-        )
-        expect(ada.get_by_role("region", name="The vote is on this text by Ben")).to_contain_text("No fee.")
-        ada.get_by_role("button", name="Ask everyone").click()
-        expect(ada.get_by_role("radio", name="Yes")).to_be_visible()
-        ballot = hall.node.ask("GET", ada.url.replace(f"{hall.url}/c/", "/v1/councils/").replace("/b/", "/ballots/"))
-        assert (ballot["effect"]["version"], ballot["effect"]["replaces"]) == (change.hex(), fee.hex())

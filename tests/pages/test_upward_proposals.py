@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import Phones, find_barriers, intercept_next, open_pending_item, run_hall
 from tests.pages.other_councils import FAY, GUS, found_valley
+from tests.pages.shortcuts import sign_in_phone
 from tests.pages.signatures import split_address
 from tests.support.councils.small_councils import default_rules
 from tests.support.federations.federations import VALLEY
@@ -14,23 +15,37 @@ from tests.support.pages.phone_keys import KEEP
 pytestmark = pytest.mark.long
 
 
-@pytest.fixture
-def hall(tmp_path):
+@pytest.fixture(scope="module")
+def hall(tmp_path_factory):
     with default_rules("folkmoot/8"):  # Newer rules give no effect to a closing on the text of another.
         councils = found_valley()
-    with run_hall(tmp_path / "home", others=councils) as running:
+    with run_hall(tmp_path_factory.mktemp("hall") / "home", others=councils) as running:
         yield running
 
 
-@pytest.fixture
+@pytest.fixture(scope="module")
 def phones(browser, hall):
     with Phones(browser, hall.url) as opened:
         yield opened
 
 
-def test_the_delegates_phone_copies_only_the_signed_bytes(phones, hall):
+@pytest.fixture(scope="module")
+def fay(phones):
+    return sign_in_phone(phones, FAY)
+
+
+@pytest.fixture(scope="module")
+def gus(phones, hall):
+    """The delegate's phone, which has his key for the federation."""
+    phone = sign_in_phone(phones, GUS)
+    phone.evaluate(
+        KEEP, [f"above {format_operation_id(hall.others['The Valley'].council.id)}", list(GUS.device_seed(5))]
+    )
+    return phone
+
+
+def test_the_delegates_phone_copies_only_the_signed_bytes(hall, fay, gus):
     valley = format_operation_id(hall.others["The Valley"].council.id)
-    fay = phones.of(FAY, council="Mill Row")
     fay.goto(f"{hall.place(hall.others['Mill Row'])}/new?what=proposal")
     fay.locator("#title").fill("A seed library")
     fay.locator("#text").fill("Each commune saves seeds for the others.")
@@ -39,8 +54,7 @@ def test_the_delegates_phone_copies_only_the_signed_bytes(phones, hall):
     fay.get_by_role("button", name="Propose to The Valley").click()
     expect(fay.locator("#upward")).to_contain_text("Not yet taken up")
 
-    gus = phones.of(GUS, council="Mill Row")
-    gus.evaluate(KEEP, [f"above {valley}", list(GUS.device_seed(5))])
+    gus.goto(hall.place(hall.others["Mill Row"]))
     open_pending_item(gus, "A seed library")
     assert find_barriers(gus) == []
     intercept_next(gus, "**/contents/2", lambda route: route.fulfill(body=b"b" * 70_000))
@@ -62,10 +76,9 @@ def test_the_delegates_phone_copies_only_the_signed_bytes(phones, hall):
         expect(phone.locator("#upward")).to_contain_text("Taken up to The Valley, word for word")
 
 
-def test_a_members_suggestion_for_the_federations_text_reaches_it(phones, hall):
+def test_a_members_suggestion_for_the_federations_text_reaches_it(hall, fay, gus):
     valley = hall.others["The Valley"].council.id
     text = hall.node.say(VALLEY[1], valley, "proposal.open", {"title": 0, "text": 1}, ("Dues", "Ten a month."))
-    fay = phones.of(FAY, council="Mill Row")
     fay.goto(f"{hall.place(hall.others['Mill Row'])}/question/{format_operation_id(text)}")
     fay.get_by_role("link", name="Suggest a change").click()
     expect(fay.locator("#text")).to_have_value("Ten a month.")
@@ -79,8 +92,7 @@ def test_a_members_suggestion_for_the_federations_text_reaches_it(phones, hall):
     fay.get_by_role("button", name="Suggest it").click()
     expect(fay.locator("#upward")).to_contain_text("Not yet taken up")
 
-    gus = phones.of(GUS, council="Mill Row")
-    gus.evaluate(KEEP, [f"above {format_operation_id(valley)}", list(GUS.device_seed(5))])
+    gus.goto(hall.place(hall.others["Mill Row"]))
     open_pending_item(gus, "suggests a change")
     expect(gus.locator("#upward")).to_contain_text("Old wording: “Ten a month.”")
     expect(gus.locator("#upward")).to_contain_text("Rents have risen.")

@@ -107,12 +107,16 @@ def test_two_changes_and_a_block_are_on_the_screen_on_which_one_votes(browser: B
         world.epoch()
 
     with run_hall(tmp_path / "hall", past=enact) as hall, Phones(browser, hall.url) as phones:
-        version, ada = amend(hall, ADA, ids[0], rules.format("now", "", "\n- barbecues")), sign_in_phone(phones, ADA)
+        version, ada = amend(hall, CLEO, ids[0], rules.format("now", "", "\n- barbecues")), sign_in_phone(phones, ADA)
         ada.goto(f"{hall.path}/new?about={format_operation_id(ids[0])}&text={version}")
+        expect(ada.get_by_role("region", name="The vote is on this text by Cleo")).to_contain_text("now allowed")
         ada.get_by_label("What do you want to know?").fill("Confirm our house rules for this year? Nothing changes.")
         ada.get_by_label("By consent").check()
         ada.get_by_role("button", name="Ask everyone").click()
         ada.get_by_label("I can’t live with it").check()
+        ballot = hall.node.ask("GET", ada.url.replace(f"{hall.url}/c/", "/v1/councils/").replace("/b/", "/ballots/"))
+        assert ballot["effect"]["version"] == parse_operation_id(version).hex()
+        assert ballot["effect"]["replaces"] == ids[0].hex()
         ada.get_by_label("Why?").fill(" ")
         ada.get_by_role("button", name="Vote", exact=True).click()
         expect(ada.locator("#reason:invalid")).to_be_focused()

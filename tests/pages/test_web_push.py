@@ -11,6 +11,7 @@ from playwright.sync_api import Browser, expect
 
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, set_page_hidden
+from tests.pages.shortcuts import sign_in_phone
 
 RECORD_SUBSCRIPTIONS = """
   const sends = self.fetch;  // the hall in these tests calls nobody: what it would be told is looked at here
@@ -53,7 +54,7 @@ CLICK_NOTIFICATION = """(data) => {
 @pytest.mark.slow
 def test_iphone_user_is_told_to_open_the_page_from_the_home_screen(phones: Phones, hall: RunningHall) -> None:
     """On an iPhone, Safari supports notifications only for pages on the home screen, so no setting would help."""
-    ben = phones.of(BEN, fresh=True)
+    ben = sign_in_phone(phones, BEN)
     ben.add_init_script("delete self.Notification; delete self.PushManager;")
     ben.goto(f"{hall.path}/me?show=notifications")
     ben.get_by_text("On this phone, even when the page is closed").click()
@@ -64,7 +65,7 @@ def test_iphone_user_is_told_to_open_the_page_from_the_home_screen(phones: Phone
 @pytest.mark.long
 def test_first_page_says_when_the_browser_withdrew_its_permission(phones: Phones, hall: RunningHall) -> None:
     """Chrome withdraws the permission for notifications from pages that send them and are never opened."""
-    ben = phones.of(BEN, fresh=True)
+    ben = sign_in_phone(phones, BEN)
     silenced = ben.get_by_role("heading", name="Your browser no longer allows notifications on this phone.")
     ben.evaluate("import(`${STATIC}/browser_storage.js`).then(({ keep }) => keep('bell', { at: Date.now() }))")
     ben.add_init_script("Object.defineProperty(Notification, 'permission', { value: 'denied' });")
@@ -80,7 +81,7 @@ def test_first_page_says_when_the_browser_withdrew_its_permission(phones: Phones
 @pytest.mark.long
 def test_notification_of_a_closed_page_opens_the_right_page(browser: Browser, hall: RunningHall) -> None:
     with Phones(browser, hall.url) as phones:
-        ben = phones.of(BEN, fresh=True, service_workers="allow")
+        ben = sign_in_phone(phones, BEN, service_workers="allow")
         ben.add_init_script(RECORD_SUBSCRIPTIONS + FAKE_SUBSCRIBE)
         ben.goto(f"{hall.path}/me?show=notifications")
         ben.evaluate("async () => { await navigator.serviceWorker.ready; }")

@@ -4,15 +4,14 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.pages.halls import BEN, Phones, run_hall
+from tests.pages.shortcuts import open_phone
 
 pytestmark = pytest.mark.long
 
 
 def test_typed_yes_and_no_take_a_second_press(browser, tmp_path):
-    with run_hall(tmp_path / "home") as hall, Phones(browser, hall.url) as phones:
-        ben = phones.of(BEN)
-        council = hall.asks("Which tree?", "approval/1", ["Oak", "Ash"]).partition("/b/")[0]
-        ben.goto(f"{council}/new?what=vote")
+    with run_hall(tmp_path / "home") as hall, Phones(browser, hall.url, copies=0) as phones:
+        ben = open_phone(phones, BEN, f"{hall.path}/new?what=vote")
         ben.locator("#ask").fill("Sell the van?")
         ben.locator("#answers").fill("EVET\nHAYIR\nÇekimser")
         button = ben.get_by_role("button", name="Ask everyone")
