@@ -10,6 +10,7 @@ from protocol.codec import encode
 from protocol.council.operations.kinds import CharterChange
 from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, run_hall, unfold
+from tests.pages.shortcuts import open_phone, sign_in_phone
 from tests.support.federations.busy_communes import AskedCommunes
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 
@@ -43,15 +44,17 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
         run_hall(tmp_path / "home", others=[mill.world, valley.world], warm=real_time_moot) as hall,
         Phones(browser, hall.url) as phones,
     ):
-        page, place = phones.of(mill.people[1], council="Mill"), hall.place(mill.world)
+        page, place = sign_in_phone(phones, mill.people[1]), hall.place(mill.world)
         no = page.locator("#our-answer").get_by_role("button", name="No", exact=True)
 
         def open_question(ballot):
             page.goto(f"{place}/question/{format_operation_id(ballot)}")
 
         lies = [{"effect": effect | lie} for lie in ({"ballot": other.hex()}, {"split": [[1, 1, "yes"]]})]
+        open_question(rules)
         for lie in (*lies, {"assent": [format_operation_id(yes)]}):
-            open_question(rules)
+            page.evaluate(CLEAR_REFUSALS)
+            expect(page.locator("#our-answer")).not_to_contain_text("This phone did not sign")
             page.evaluate(REPLY_WITH, {"assent": [], "back": [], **lie})
             no.click()
             expect(page.locator("#our-answer")).to_contain_text("This phone did not sign")
@@ -61,8 +64,7 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
             no.click()
             expect(page.locator("#our-answer")).to_contain_text("You said no")
             expect(page.locator("#signed details > span")).to_contain_text("You agreed: Answer “No” to “")
-        neighbour = phones.of(mill.people[2], council="Mill")
-        neighbour.goto(place)
+        neighbour = open_phone(phones, mill.people[2], place)
         card = neighbour.locator(f"#i{format_operation_id(other)[-16:]}")
         unfold(card)
         card.get_by_role("button", name="Abstain").click()
@@ -85,7 +87,8 @@ def test_one_press_votes_only_on_the_question_that_it_answers(browser, tmp_path,
         run_hall(tmp_path / "home", others=[home.world, asked.valley.world], warm=real_time_moot) as hall,
         Phones(browser, hall.url) as phones,
     ):
-        page, path = phones.of(home.people[1], council="Cedar"), f"/v1/councils/{format_operation_id(home.id)}/ballots"
+        page = sign_in_phone(phones, home.people[1])
+        path = f"/v1/councils/{format_operation_id(home.id)}/ballots"
         form, dialogs = page.locator("#our-answer"), []
         page.on("dialog", lambda dialog: (dialogs.append(dialog.message), dialog.dismiss()))
 

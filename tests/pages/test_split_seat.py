@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 from node.engine.serialization.key_offers import CouncilAddress
 from node.views.messages.phrases import format_epoch_code
 from tests.pages.halls import Phones, find_barriers, run_hall
+from tests.pages.shortcuts import open_phone
 from tests.support.councils.restored_councils import back_up, build_resume, carry_all, replace_teller
 from tests.support.federations.federation_ballots import FederationBallot
 from tests.support.federations.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
@@ -26,8 +27,7 @@ def test_one_press_agrees_to_the_whole_repair(browser, tmp_path, real_time_moot)
         run_hall(tmp_path / "home", others=[mill, valley.parent], warm=real_time_moot) as hall,
         Phones(browser, hall.url) as phones,
     ):
-        cyd = phones.of(valley.cyd, council="Mill Lane")
-        cyd.goto(hall.place(mill))
+        cyd = open_phone(phones, valley.cyd, hall.place(mill))
         expect(cyd.get_by_text("Mill Lane’s decisions do not count in The valley.")).to_be_visible()
         cyd.locator('main a[href$="/unheard"]').first.click()
         expect(cyd.get_by_text("Decided: Recall")).to_be_visible()
@@ -51,8 +51,7 @@ def test_delegates_tell_the_new_teller_from_an_impostor_by_its_code(browser, tmp
         run_hall(tmp_path / "home", others=[valley.parent], warm=real_time_moot) as hall,
         Phones(browser, hall.url) as phones,
     ):
-        page = phones.of(VALLEY[1], council="Mill Lane")
-        page.goto(hall.place(valley.parent))
+        page = open_phone(phones, VALLEY[1], hall.place(valley.parent))
         page.locator('main a[href$="/unheard"]').first.click()
         expect(page.get_by_role("button", name="I agree")).to_have_count(2)
         assert find_barriers(page) == []
@@ -71,8 +70,7 @@ def test_rescued_commune_reports_by_a_file_and_takes_a_new_invitation(browser, t
         run_hall(tmp_path / "mill", others=[mill], warm=real_time_moot) as hall,
         Phones(browser, hall.url, copies=0) as phones,
     ):
-        page = phones.of(people[0])
-        page.goto(f"{hall.place(mill)}/unheard")
+        page = open_phone(phones, people[0], f"{hall.place(mill)}/unheard")
         page.get_by_role("link", name="Paste a new invitation").click()
         page.get_by_label("Copy the whole text").fill(invitation.text())
         page.get_by_role("button", name="Read it").click()
@@ -88,8 +86,7 @@ def test_rescued_commune_reports_by_a_file_and_takes_a_new_invitation(browser, t
         run_hall(tmp_path / "valley", others=[parent], warm=real_time_moot) as hall,
         Phones(browser, hall.url, copies=0) as phones,
     ):
-        page = phones.of(VALLEY[1])
-        page.goto(f"{hall.place(parent)}/communes")
+        page = open_phone(phones, VALLEY[1], f"{hall.place(parent)}/communes")
         page.get_by_text("Someone has brought an application as a file").click()
         page.get_by_label("The file from their server").set_input_files(tmp_path / "mill.seat")
         page.get_by_role("button", name="Read it").click()

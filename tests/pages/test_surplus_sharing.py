@@ -13,6 +13,7 @@ from tests.attacks.councils import membership
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, run_hall
+from tests.pages.shortcuts import open_phone
 from tests.support.councils.small_councils import Person, World
 
 pytestmark = pytest.mark.long
@@ -49,8 +50,7 @@ def test_shares_come_first_and_a_changed_text_is_not_folded_away(browser: Browse
     with run_hall(tmp_path / "home", past=rate_tasks) as hall, Phones(browser, hall.url, copies=0) as phones:
         record_work(hall, ADA, "stove")
         record_work(hall, BEN, "roof")
-        ben = phones.of(BEN)
-        ben.goto(f"{hall.path}/effort")
+        ben = open_phone(phones, BEN, f"{hall.path}/effort")
         ben.get_by_label("How much?").fill("160 EUR")
         ben.get_by_role("button", name="Work out the shares").click()
         expect(ben.locator("#shares .value")).to_have_text(["€120.00", "€40.00"])
@@ -66,8 +66,7 @@ def test_shares_come_first_and_a_changed_text_is_not_folded_away(browser: Browse
 def test_tasks_are_rated_and_an_adopted_surplus_is_paid_out(phones: Phones, hall: RunningHall) -> None:
     record_work(hall, ADA, "stove")
     record_work(hall, BEN, "roof")
-    ada = phones.of(ADA)
-    ada.goto(f"{hall.path}/effort")
+    ada = open_phone(phones, ADA, f"{hall.path}/effort")
     ada.get_by_label("Which tasks?").fill("stove\nroof")
     ada.get_by_role("button", name="Ask everyone").click()
     expect(ada.get_by_role("heading", name="How hard is each task?")).to_be_visible()
@@ -97,7 +96,6 @@ def test_tasks_are_rated_and_an_adopted_surplus_is_paid_out(phones: Phones, hall
     pay.click()
     expect(ada.get_by_text("€10.50. Paid. Waiting for them to confirm.")).to_be_visible()
     expect(ada.get_by_text("€20.00. Another treasurer has to confirm this.")).to_be_visible()
-    ben = phones.of(BEN)
-    ben.goto(f"{hall.path}/till")
+    ben = open_phone(phones, BEN, f"{hall.path}/till")
     ben.get_by_role("button", name="Yes: The common fund paid you €10.50.").click()
     expect(ada.get_by_text("€10.50. Received.")).to_be_visible()

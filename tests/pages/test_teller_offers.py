@@ -4,6 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, run_adas_node, run_hall
+from tests.pages.shortcuts import open_phone
 
 pytestmark = pytest.mark.long
 
@@ -14,8 +15,7 @@ def test_members_sign_and_follow_an_overtaken_offer(browser, tmp_path):
         run_adas_node(tmp_path / "ada", hall) as own,
         Phones(browser, own.url) as phones,
     ):
-        ada = phones.of(ADA)
-        ada.goto(f"{own.path}/computers")
+        ada = open_phone(phones, ADA, f"{own.path}/computers")
         expect(ada.get_by_text("It is on.")).to_be_visible()
         ada.reload()
         ada.get_by_text("Is it on, but nothing takes effect?").click()
@@ -27,8 +27,7 @@ def test_members_sign_and_follow_an_overtaken_offer(browser, tmp_path):
         ada.get_by_role("button", name="Add my signature").click()
         expect(ada.get_by_text("Now it is up to the others.")).to_be_visible()
         phones.aside(ada)
-        ben = phones.of(BEN)
-        ben.goto(f"{own.path}/computers")
+        ben = open_phone(phones, BEN, f"{own.path}/computers")
         ben.get_by_role("button", name="Add my signature").click()
         follow = ben.get_by_role("button", name="Go back, and make the change")
         expect(follow).to_be_enabled()

@@ -6,6 +6,7 @@ import pytest
 from playwright.sync_api import Browser, expect
 
 from tests.pages.halls import ADA, BEN, CLEO, Phones, run_hall
+from tests.pages.shortcuts import open_phone
 from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.councils.small_councils import World
 
@@ -20,8 +21,7 @@ def write_mistakes(world: World) -> None:
 @pytest.mark.long
 def test_undo_leaves_no_second_reversal_and_reports_one_that_waits(browser: Browser, tmp_path: Path) -> None:
     with run_hall(tmp_path / "home", past=write_mistakes) as hall, Phones(browser, hall.url, copies=0) as phones:
-        ada = phones.of(ADA)
-        ada.goto(f"{hall.path}/money")
+        ada = open_phone(phones, ADA, f"{hall.path}/money")
         questions = ada.locator("form[data-act=notSo], form[data-act=so]").get_by_role("button", name="No")
         expect(questions).to_have_count(2)
         ada.locator("form[data-act=putRight] button").click()
