@@ -1,5 +1,6 @@
 """A region's councils with their nodes and one clock, and a diary of what people did."""
 
+import pickle
 from collections import Counter
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
@@ -7,13 +8,17 @@ from dataclasses import dataclass, field
 from functools import partial
 from itertools import count
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any, Final
+from unittest.mock import patch
 
+from node.engine.councils import state_cache
 from node.engine.councils.submission_result import Accepted, AlreadyStored
 from node.engine.councils.visitor_view import VisitorView
 from node.engine.federation.endorsement_ballots import EndorsementBallots
 from node.engine.home.keystore import NodeKeys
 from node.engine.serialization.key_offers import CouncilAddress
+from node.support import private_files
 from node.views.messages.federation.waiting_details import word_question
 from node.views.queries.federation.report_exchange import ReportExchange, write_report
 from protocol.council.rules import NEWEST_RULES
@@ -29,6 +34,9 @@ from tests.support.pages.page_client import PageClient, open_pages
 
 DELEGATES_PASS_ON: Final = "folkmoot/7"
 """The last rules under which a district's delegates open its ballots on a vote above. Later, its teller does."""
+_SIZES: Final = (3, 3, 3, 3)
+_DAYS: Final = (90, 90, 90, 90)
+_saved_regions: dict[tuple[str, str], bytes] = {}
 
 
 @dataclass
@@ -207,8 +215,43 @@ def build_instruction(parent: Tier, ballot: bytes, choice: Any) -> dict[str, Any
 @asynccontextmanager
 async def open_region(
     folder: Path,
-    sizes: Sequence[int] = (3, 3, 3, 3),
-    days: Sequence[int] = (90, 90, 90, 90),
+    sizes: Sequence[int] = _SIZES,
+    days: Sequence[int] = _DAYS,
+    reviewed: str = "",
+    rules: str = NEWEST_RULES,
+) -> AsyncIterator[Region]:
+    """Open a region as `found_region` does. One of the usual sizes and days is founded only once, and then copied."""
+    if (sizes, days) != (_SIZES, _DAYS):
+        async with found_region(folder, sizes, days, reviewed, rules) as region:
+            yield region
+        return
+    if (reviewed, rules) not in _saved_regions:
+        _saved_regions[reviewed, rules] = await _save_new_region(reviewed, rules)
+    region, files = pickle.loads(_saved_regions[reviewed, rules])
+    for name, data in files.items():
+        private_files.write(folder / name, data)
+    async with _open_nodes(folder, region.top) as (region.hall, region.laptop):
+        yield region
+
+
+async def _save_new_region(reviewed: str, rules: str) -> bytes:
+    """Return a pickle of a new region, and of the files of its stopped nodes."""
+    # The nodes save even small states, which they load faster than their logs.
+    with TemporaryDirectory() as folder, patch.object(state_cache, "_MIN_OPERATIONS", 1):
+        async with found_region(Path(folder), reviewed=reviewed, rules=rules) as region:
+            del region.hall, region.laptop
+        return pickle.dumps((region, _read_files(Path(folder))))
+
+
+def _read_files(folder: Path) -> dict[Path, bytes]:
+    return {one.relative_to(folder): one.read_bytes() for one in folder.rglob("*") if one.is_file()}
+
+
+@asynccontextmanager
+async def found_region(
+    folder: Path,
+    sizes: Sequence[int] = _SIZES,
+    days: Sequence[int] = _DAYS,
     reviewed: str = "",
     rules: str = NEWEST_RULES,
 ) -> AsyncIterator[Region]:
@@ -223,10 +266,17 @@ async def open_region(
         north = Tier("North", *communes[:3], reviewer=reviewers.get("North"))
         top = Tier("Riverland", north, Tier("South", communes[3]), days=14, reviewer=reviewers.get("Riverland"))
     terms = dict(zip(communes, days, strict=True)) | dict.fromkeys(reviewers.values(), max(days))
-    # Only a node that the region lists honours passes. It lacks the teller's key, so that it does not count.
-    world, keys = communes[0].world, NodeKeys(seed("node", top.name), seed("teller", "elsewhere"))
-    async with open_pages(folder / "hall", world, keys=keys) as hall, open_pages(folder / "laptop", world) as laptop:
+    async with _open_nodes(folder, top) as (hall, laptop):
         region = Region(top, hall, laptop)
         for tier in (*top.below, top):
             await region._found(tier, terms)
         yield region
+
+
+@asynccontextmanager
+async def _open_nodes(folder: Path, top: Tier) -> AsyncIterator[tuple[PageClient, PageClient]]:
+    world = top.list_communes()[0].world
+    # Only a node that the region lists honours passes. It lacks the teller's key, so that it does not count.
+    keys = NodeKeys(seed("node", top.name), seed("teller", "elsewhere"))
+    async with open_pages(folder / "hall", world, keys=keys) as hall, open_pages(folder / "laptop", world) as laptop:
+        yield hall, laptop

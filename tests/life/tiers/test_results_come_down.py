@@ -20,7 +20,7 @@ from tests.life.busy.phones import open_planned_ballot, sign, sign_motion
 from tests.life.predictions.terminal import build_listing, read_commands
 from tests.life.tiers import councils
 from tests.life.tiers.district_answers import answer_as_delegate, answer_as_member, open_vote
-from tests.life.tiers.region import build_instruction, open_region
+from tests.life.tiers.region import build_instruction, found_region, open_region
 from tests.network.councils import all_envelopes, connect_pairs, run_node_of, submit
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, build_adoption
 from tests.support.councils.small_councils import Person
@@ -192,7 +192,7 @@ async def test_a_region_that_shares_no_debate_reports_only_its_texts_down_the_ti
         return template(kind, name, *rest, **terms, **({"visibility": "members"} if name == "Riverland" else {}))
 
     monkeypatch.setattr(councils, "template_charter", build_charter)
-    async with open_region(tmp_path) as region:
+    async with found_region(tmp_path) as region:
         vote = open_vote(region.top, 7, {"rule": "approval/1", "options": ["Battery", "Van"]}, VOTE)
         await vote_for_van(region, vote)
         await enact_text(region)

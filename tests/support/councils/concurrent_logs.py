@@ -14,6 +14,7 @@ from tests.support.councils.operation_delivery import build_replica
 from tests.support.councils.real_charters import EarlyWitness
 from tests.support.councils.secret_ballots import RULES, MemoryKeys, encrypt_vote
 from tests.support.councils.small_councils import Person, Teller, small_charter
+from tests.support.harness.built_once import built_once
 from tests.vectors.council_histories import run_tellers
 
 ARRIVAL_INTERVAL = 5
@@ -23,6 +24,7 @@ MEETING_SIZE = 25
 _BALLOT_LENGTH = 3_600_000
 
 
+@built_once
 def found(size, tellers=1, **terms):
     """Return a council of `size` that admits by majority, its members, and the length of its log."""
     terms |= {

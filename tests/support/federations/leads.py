@@ -13,6 +13,7 @@ from tests.support.councils.restored_councils import carry_all
 from tests.support.councils.small_councils import Person, Teller, default_rules
 from tests.support.federations.endorsing_federations import TieredWorld, found_federation
 from tests.support.federations.federations import build_mandate
+from tests.support.harness.built_once import built_once
 from tests.vectors.council_histories import cast_in_ballot, run_tellers
 
 LEAD_RULES = "folkmoot/9"
@@ -23,6 +24,11 @@ WITHOUT_LEADS = "folkmoot/8"
 
 def found_commune(name, size, rules=LEAD_RULES, **terms):
     """Found a commune of `size` members, with the charter of the browser's setup and these other terms."""
+    return TieredWorld(*_admit_members(name, size, rules, terms))
+
+
+@built_once
+def _admit_members(name, size, rules, terms):
     people = [Person(f"{name} {number}") for number in range(size)]
     charter = replace(build_setup_charter(size, rules=[rules], **terms), name=name)
     world = QuorumWorld(people[0], charter, (Teller(name),))
@@ -32,7 +38,7 @@ def found_commune(name, size, rules=LEAD_RULES, **terms):
         world.move(world.founder, {"kind": "admit", "request": request}, (request,))
     world.epoch()
     assert len(world.council.head.members) == size
-    return TieredWorld(world, people)
+    return world, people
 
 
 def federate(*below, rules=LEAD_RULES, **terms):
