@@ -41,12 +41,12 @@ def count_forms(options: Sequence[str], several: float, forms: int, *, answers: 
     return counted
 
 
-@pytest.mark.parametrize("several", [0.2, 0.4, 0.7])
+@pytest.mark.parametrize("several", repetitions([0.4, 0.2, 0.7], quick=1, long=0))
 def test_nearly_all_forms_without_commas_in_options_are_counted(several: float) -> None:
     assert count_forms(PLAIN_OPTIONS, several, 300, answers=True) >= 285
 
 
-@pytest.mark.parametrize("several", [0, 0.2, 0.7])
+@pytest.mark.parametrize("several", repetitions([0, 0.7, 0.2], quick=2, long=0))
 def test_commas_in_options_give_no_wrong_totals(several: float) -> None:
     assert sum(count_forms(options, several, 30) for options in COMMA_OPTIONS) > 0
 

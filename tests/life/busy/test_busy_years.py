@@ -9,6 +9,7 @@ import trio
 from node.views.pending import unheard_seats
 from node.views.queries.federation.federation_margin import FederationMargin
 from tests.life.busy.stories import play_story
+from tests.support.harness.case_selection import select_cases
 from tests.support.harness.repetitions import repetitions
 
 pytestmark = pytest.mark.slow
@@ -59,7 +60,7 @@ FAULTY_PAGES = [
 ]
 
 
-@pytest.mark.parametrize("edit", repetitions(FAULTY_PAGES, quick=3, long=0))
+@pytest.mark.parametrize("edit", repetitions(FAULTY_PAGES, quick=1, long=0))
 def test_the_law_notices_a_faulty_page(monkeypatch, tmp_path, edit):
     seed, template, old, new, fault = edit
     get_template = jinja2.Environment.get_template
@@ -78,10 +79,10 @@ def test_the_law_notices_a_faulty_page(monkeypatch, tmp_path, edit):
 
 @pytest.mark.parametrize(
     ("seed", "owner", "name", "fault"),
-    [
-        (LOCKED_FEDERATION, unheard_seats, "describe_shortage", "Now does not warn of a dead end"),
-        (REPAIRED_FEDERATION, FederationMargin, "can_decide_on", "the pages hide a way out"),
-    ],
+    select_cases(
+        [(REPAIRED_FEDERATION, FederationMargin, "can_decide_on", "the pages hide a way out")],
+        in_ci=[(LOCKED_FEDERATION, unheard_seats, "describe_shortage", "Now does not warn of a dead end")],
+    ),
 )
 def test_the_law_notices_a_query_that_finds_nothing(monkeypatch, tmp_path, seed, owner, name, fault):
     monkeypatch.setattr(owner, name, lambda *_, **__: None)

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from node.support.gc_pause import paused_gc
+from tests.support.harness.repetitions import repetitions
 
 from .liveness import check_active_liars, check_silent_liars
 from .rounds import GOOD, Model, Violation
@@ -45,6 +46,14 @@ FAULTS = {
     ),
 }
 """A planted fault -> how to plant it, how many rounds pass before the network heals, and what has to be found."""
+IN_CI = (
+    "new proposals ignore the lock",
+    "a restart forgets the step",
+    "proposals are not examined",
+    "no time limit for proposals",
+    "precommits for nothing end a round at once",
+)
+"""One fault for each finding."""
 
 
 @pytest.fixture(autouse=True)
@@ -77,7 +86,7 @@ def check_everything(model, rounds):
     check_active_liars(model, pasts)
 
 
-@pytest.mark.parametrize("fault", FAULTS)
+@pytest.mark.parametrize("fault", repetitions(dict.fromkeys([*IN_CI, *FAULTS]), quick=0, long=len(IN_CI)))
 def test_a_planted_fault_is_found(fault):
     plant, rounds, finding = FAULTS[fault]
     with pytest.raises(Violation, match=finding):

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from tests.support.harness.case_selection import select_cases
 from tests.support.harness.repetitions import repetitions
 
 from . import planted_faults
@@ -53,16 +54,31 @@ FAULTS = [
         "words",
     ),
 ]
+FAULTS_IN_CI = (
+    planted_faults.endorse_without_answering,
+    planted_faults.let_a_minority_instruct,
+    planted_faults.forbid_a_text,
+    planted_faults.accept_any_question,
+)
+"""One for each law."""
+STORIES = {repr(story): pytest.param(story, id=plant.__name__) for plant, story, _ in FAULTS}
+"""The stories of the planted faults, each once."""
 
 
-@pytest.mark.parametrize("seed", repetitions(range(100), quick=10, long=0))
+@pytest.mark.parametrize("seed", repetitions(range(100), quick=5, long=0))
 def test_the_top_counts_what_most_communes_answered(seed):
     play_story(draw_story(seed))
 
 
-@pytest.mark.parametrize(("plant", "story", "law"), FAULTS, ids=[fault[0].__name__ for fault in FAULTS])
-def test_the_laws_find_a_planted_fault(plant, story, law):
+@pytest.mark.parametrize("story", STORIES.values())
+def test_the_story_of_a_planted_fault_keeps_the_laws_without_it(story):
     play_story(story)
+
+
+@pytest.mark.parametrize(
+    ("plant", "story", "law"), select_cases(FAULTS, in_ci=[one for one in FAULTS if one[0] in FAULTS_IN_CI])
+)
+def test_the_laws_find_a_planted_fault(plant, story, law):
     with plant(), pytest.raises(BrokenLaw) as broken:
         play_story(story)
     assert broken.value.law == law

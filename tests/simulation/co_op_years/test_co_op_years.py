@@ -5,6 +5,7 @@ import pytest
 from node.features.year.bank_book_queries import BankBook
 from protocol.council.accounting.book import Book
 from tests.support.councils.small_councils import default_rules
+from tests.support.harness.case_selection import select_cases
 from tests.support.harness.repetitions import repetitions
 
 from . import planted_faults
@@ -28,7 +29,7 @@ def play_with_all(seed, habits):
     return outcomes
 
 
-@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=0, long=2))
+@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=0, long=1))
 def test_a_year_keeps_the_laws(seed):
     play_with_all(seed, draw_habits(seed))
 
@@ -53,15 +54,19 @@ def test_a_script_needs_no_answers_where_the_banks_balance_decides(habits):
 
 @pytest.mark.parametrize(
     ("fault", "manner", "habits", "law"),
-    [
-        (planted_faults.overlook_cash_entries, "defaults", "refunds", "told"),
-        (planted_faults.leave_transfers_in_the_cash_box, "truthful", "typed", "right"),
-        (planted_faults.confuse_two_households, "truthful", "", "right"),
-        (planted_faults.keep_stderr_empty, "script", "refunds", "told"),
-        (planted_faults.keep_the_later_opening_balance, "truthful", "backwards", "opening"),
-        (planted_faults.count_open_lines_as_recorded, "defaults", "refunds", "match"),
-        (planted_faults.forget_payers, "truthful", "", "orderly"),
-    ],
+    select_cases(
+        [
+            (planted_faults.leave_transfers_in_the_cash_box, "truthful", "typed", "right"),
+            (planted_faults.keep_stderr_empty, "script", "refunds", "told"),
+        ],
+        in_ci=[
+            (planted_faults.overlook_cash_entries, "defaults", "refunds", "told"),
+            (planted_faults.confuse_two_households, "truthful", "", "right"),
+            (planted_faults.keep_the_later_opening_balance, "truthful", "backwards", "opening"),
+            (planted_faults.count_open_lines_as_recorded, "defaults", "refunds", "match"),
+            (planted_faults.forget_payers, "truthful", "", "orderly"),
+        ],
+    ),
 )
 def test_a_law_finds_a_planted_fault(fault, manner, habits, law):
     with fault():
@@ -69,7 +74,7 @@ def test_a_law_finds_a_planted_fault(fault, manner, habits, law):
     assert law in outcome.broken
 
 
-@pytest.mark.parametrize("seed", repetitions(range(40), quick=0, long=2))
+@pytest.mark.parametrize("seed", repetitions(range(40), quick=0, long=1))
 def test_a_year_that_is_closed_in_february_equals_its_books(seed):
     assert play_year_end(YearEnd(seed, draw_habits(seed) if seed else HABITS)).broken == {}
 
@@ -97,12 +102,14 @@ def play_with_restores(seed, manner, habits):
     return outcome
 
 
-@pytest.mark.parametrize("seed", repetitions(range(30), quick=0, long=2))
+@pytest.mark.parametrize("seed", repetitions(range(30), quick=0, long=1))
 def test_a_year_with_restores_keeps_the_laws(seed):
     assert play_with_restores(seed, list(TREASURERS)[seed % 3], draw_habits(seed) if seed else HABITS).broken == {}
 
 
-@pytest.mark.parametrize("fault", [planted_faults.overlook_twins, planted_faults.overlook_renamed_references])
+@pytest.mark.parametrize(
+    "fault", repetitions([planted_faults.overlook_twins, planted_faults.overlook_renamed_references], quick=0, long=1)
+)
 def test_a_year_with_restores_finds_a_planted_fault(fault):
     with fault():
         outcome = play_with_restores(0, "truthful", ["typed", "refunds"])

@@ -22,7 +22,7 @@ APPROVAL = replace(VOTE, is_approval=True)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", repetitions(range(0, 200, 5), quick=1, long=5))
+@pytest.mark.parametrize("first", repetitions(range(0, 200, 5), quick=1, long=2))
 def test_the_top_counts_what_the_members_meant(first):
     for seed in range(first, first + 5):
         check_story(*draw_story(seed))
@@ -133,13 +133,23 @@ STORIES = {
     "any choice fits": (replace(VOTE, subject="trees"), answer_with_a_word, "counted"),
     "older parents count": (replace(VOTE, above=("folkmoot/8", LEAD_RULES)), answer_yes, "counted"),
 }
+IN_CI = ("noes take no side", "a vote makes no epoch", "a full epoch goes on", "a secret no helps")
+"""One fault for each law."""
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("fault", FAULTS)
-def test_a_story_keeps_the_laws_until_a_fault_is_planted(fault):
-    setting, play, law = STORIES[fault]
+@pytest.mark.parametrize(
+    ("setting", "play"),
+    {(setting, play): pytest.param(setting, play, id=fault) for fault, (setting, play, _) in STORIES.items()}.values(),
+)
+def test_the_story_of_a_planted_fault_keeps_the_laws_without_it(setting, play):
     check_story(setting, play)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("fault", repetitions(dict.fromkeys([*IN_CI, *FAULTS]), quick=len(IN_CI), long=0))
+def test_a_law_finds_a_planted_fault(fault):
+    setting, play, law = STORIES[fault]
     with FAULTS[fault](), pytest.raises(BrokenLaw) as broken:
         check_story(setting, play)
     assert broken.value.law == law

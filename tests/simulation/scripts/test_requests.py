@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.support.harness.case_selection import select_cases
 from tests.support.harness.repetitions import repetitions
 
 from .laws import BrokenLaw
@@ -21,16 +22,20 @@ def test_the_requests_in_a_random_council_keep_the_laws(tmp_path, seed):
 
 @pytest.mark.parametrize(
     ("fault", "law", "scene", "seed"),
-    [
-        ("parts of names", "exact", "members", 0),
-        ("only ids", "accepted", "members", 0),
-        ("short options", "exact", "options", 1),
-        ("morning", "exact", "hours", 0),
-        ("no quotes", "corrected", "hours", 0),
-        ("latest version", "exact", "versions", 0),
-        ("signs first", "unsigned", "councils", 0),
-        ("void is done", "void", "void", 0),
-    ],
+    select_cases(
+        [
+            ("short options", "exact", "options", 1),
+            ("morning", "exact", "hours", 0),
+            ("latest version", "exact", "versions", 0),
+        ],
+        in_ci=[
+            ("parts of names", "exact", "members", 0),
+            ("only ids", "accepted", "members", 0),
+            ("no quotes", "corrected", "hours", 0),
+            ("signs first", "unsigned", "councils", 0),
+            ("void is done", "void", "void", 0),
+        ],
+    ),
 )
 def test_the_laws_find_a_planted_fault(tmp_path, fault, law, scene, seed):
     with FAULTS[fault](), pytest.raises(BrokenLaw) as broken:

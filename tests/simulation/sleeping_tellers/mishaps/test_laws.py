@@ -4,6 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from tests.support.harness.case_selection import select_cases
+from tests.support.harness.repetitions import repetitions
+
 from . import planted_faults as faults
 from . import test_assemblies, test_outages
 from .laws import check
@@ -56,6 +59,10 @@ FAULTS = [
     ),
     (faults.accept_contested_closes, LIAR, "confirmed"),
 ]
+STORIES = {repr(story): pytest.param(story, id=plant.__name__) for plant, story, _ in FAULTS}
+"""The stories of the planted faults, each once."""
+PLANTED_IN_CI = (faults.take_votes_after_the_latest_end, faults.forget_times_in_a_restore)
+"""One for each law that has none in `test_outages.py`."""
 EXCEPTIONS = [
     *test_outages.EXCEPTIONS,
     *test_assemblies.EXCEPTIONS,
@@ -90,16 +97,22 @@ HARMLESS = {
 }
 
 
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("seed", repetitions(range(12), quick=0, long=6))
 def test_a_random_story_keeps_the_laws(seed):
     verdict = check(draw_story(seed))
     assert verdict.name in ("held", "excepted", "repeated"), verdict.details
 
 
-@pytest.mark.parametrize(("plant", "story", "law"), FAULTS, ids=[plant.__name__ for plant, _, _ in FAULTS])
-def test_a_law_finds_a_planted_fault(plant, story, law, monkeypatch):
+@pytest.mark.parametrize("story", STORIES.values())
+def test_the_story_of_a_planted_fault_keeps_the_laws_without_it(story):
     verdict = check(story)
     assert verdict.name == "held", verdict.details
+
+
+@pytest.mark.parametrize(
+    ("plant", "story", "law"), select_cases(FAULTS, in_ci=[one for one in FAULTS if one[0] in PLANTED_IN_CI])
+)
+def test_a_law_finds_a_planted_fault(plant, story, law, monkeypatch):
     plant(monkeypatch)
     assert check(story).name == law
 

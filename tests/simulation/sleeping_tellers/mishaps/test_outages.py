@@ -4,6 +4,8 @@ from dataclasses import replace
 
 import pytest
 
+from tests.support.harness.case_selection import select_cases
+
 from . import planted_faults as faults
 from .laws import check
 from .story import DAY, HOUR, MINUTE, SECOND, Act, Outage, Story
@@ -108,11 +110,29 @@ EXCEPTIONS = [
 ]
 
 
-@pytest.mark.parametrize(("plant", "story", "result", "law"), FAULTS, ids=[plant.__name__ for plant, *_ in FAULTS])
-def test_a_law_finds_a_planted_fault(plant, story, result, law, monkeypatch):
+STORIES = {repr(story): pytest.param(story, result, id=plant.__name__) for plant, story, result, _ in FAULTS}
+"""The stories of the planted faults, each once."""
+PLANTED = [(plant, story, law) for plant, story, _, law in FAULTS]
+PLANTED_IN_CI = (
+    faults.overlook_stalls,
+    faults.go_by_signed_times_in_overtime,
+    faults.extend_after_a_short_break,
+    faults.extend_without_a_reason,
+)
+"""One for each law."""
+
+
+@pytest.mark.parametrize(("story", "result"), STORIES.values())
+def test_an_outage_or_a_wrong_clock_changes_no_result(story, result):
     verdict = check(story)
     assert verdict.name == "held", verdict.details
     assert verdict.diary.outcome.result == result
+
+
+@pytest.mark.parametrize(
+    ("plant", "story", "law"), select_cases(PLANTED, in_ci=[one for one in PLANTED if one[0] in PLANTED_IN_CI])
+)
+def test_a_law_finds_a_planted_fault(plant, story, law, monkeypatch):
     plant(monkeypatch)
     assert check(story).name == law
 

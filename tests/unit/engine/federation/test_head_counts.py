@@ -48,6 +48,7 @@ from tests.support.federations.leads import LEAD_RULES, WITHOUT_LEADS, build_ans
 from tests.support.federations.passed_arguments import repeat
 from tests.support.federations.towers import set_clocks
 from tests.support.harness.planted_code import plant
+from tests.support.harness.repetitions import repetitions
 from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.vectors.council_histories import build_listening_teller, run_tellers
 
@@ -209,7 +210,7 @@ FAULTS = {
 }  # fmt: skip
 
 
-@pytest.mark.parametrize("fault", FAULTS)
+@pytest.mark.parametrize("fault", repetitions(FAULTS, quick=2, long=0))
 async def test_law_finds_a_planted_fault(tmp_path, capsys, fault):
     with FAULTS[fault](), pytest.raises(AssertionError) as failure:
         await check_law(tmp_path, capsys, [])
