@@ -1,5 +1,5 @@
 """Tests in every browser engine: a member's typical visit to the council's pages, and differences between
-the engines.
+the engines. CI leaves out Chromium where other files take the same steps in it.
 """
 
 import json
@@ -14,6 +14,7 @@ from node.engine.home.recovery_words import seed_to_words
 from node.web.notifications.web_push import encrypt_message
 from protocol.ids import parse_operation_id
 from protocol.keys import derive_public_key
+from tests.pages.conftest import ENGINES
 from tests.pages.halls import ADA, BEN, CLEO, PhonePool, Phones, RunningHall, expect, launch_firefox, unfold
 from tests.pages.idle_waits import NothingLeftToDo, idle_limit
 from tests.pages.push_service import PushService
@@ -24,6 +25,7 @@ from tests.pages.test_keyboard import tab_to
 from tests.pages.test_phone_copies import COUNT_COPIES
 from tests.pages.test_web_push import RECORD_SUBSCRIPTIONS
 from tests.pages.webkit import Browser as WebKit
+from tests.support.harness.repetitions import repetitions
 from tests.support.pages.phone_votes import send_vote
 
 pytestmark = pytest.mark.long
@@ -112,6 +114,20 @@ _USE_STORAGE_UNTIL_LEFT = """async () => {
 }"""
 
 
+def in_every_engine(*, ci: list[str]) -> pytest.MarkDecorator:
+    """Run a test in every engine, like the mark `engines`, but in CI only in those of `ci`."""
+    cases = []
+    for case in repetitions(dict.fromkeys([*ci, "chromium", *ENGINES]), quick=0, long=len(ci)):
+        (engine,) = case.values
+        if engine == "chromium":
+            cases.append(pytest.param("browser", marks=case.marks, id=engine))
+            continue
+        program = ENGINES[engine]
+        skip = pytest.mark.skipif(not shutil.which(program), reason=f"{program} is not installed")
+        cases.append(pytest.param(engine, marks=[*case.marks, pytest.mark.xdist_group("engines"), skip]))
+    return pytest.mark.parametrize("phones", cases, indirect=True)
+
+
 @pytest.fixture(scope="module")
 def push_service() -> Iterator[PushService]:
     with PushService() as service:
@@ -125,7 +141,7 @@ def firefox(playwright: Playwright, push_service: PushService) -> Iterator[Brows
         yield browser
 
 
-@pytest.mark.engines
+@in_every_engine(ci=["firefox", "webkit"])
 def test_member_signs_in_votes_and_comments(
     phones: Phones, hall: RunningHall, browser: Browser, pocket: PhonePool
 ) -> None:
@@ -189,7 +205,7 @@ def test_member_signs_in_votes_and_comments(
     assert cleo.evaluate(COUNT_COPIES) == 1, "only that of the council that the server lacks stays"
 
 
-@pytest.mark.engines
+@in_every_engine(ci=["firefox", "webkit"])
 def test_secret_vote_is_encrypted_on_the_phone(phones: Phones, hall: RunningHall) -> None:
     uma = phones.of(UMA, council="Birch Close")
     uma.goto(hall.asks("Do we ask Tom to leave?", world=hall.others["Birch Close"], secret=True))
@@ -202,7 +218,7 @@ def test_secret_vote_is_encrypted_on_the_phone(phones: Phones, hall: RunningHall
     assert bytes(uma.evaluate(derive_key, list(seed))) == derive_public_key(seed)
 
 
-@pytest.mark.engines
+@in_every_engine(ci=["firefox", "webkit"])
 def test_app_asks_for_confirmation_in_every_browser_engine(phones: Phones, hall: RunningHall) -> None:
     """The app runs with the member's session, finds the functions of `moot.js`, and reads the existing entries."""
     page = """<!doctype html><script type="module">import { list, say } from "/moot.js";
@@ -217,7 +233,7 @@ while (await say("note", `Word ${(await list()).length + 1}`));</script>"""
     expect(question).to_be_hidden()
 
 
-@pytest.mark.engines
+@in_every_engine(ci=["webkit"])
 def test_a_pasted_list_loses_its_bullets_once_and_gets_them_back(phones: Phones, hall: RunningHall) -> None:
     """Only WebKit sends `beforeinput` for the text that the page itself inserts."""
     ben = phones.of(BEN)
@@ -233,7 +249,7 @@ def test_a_pasted_list_loses_its_bullets_once_and_gets_them_back(phones: Phones,
     expect(field).to_have_value("- Pizza\n- Soup")
 
 
-@pytest.mark.engines
+@in_every_engine(ci=["chromium", "webkit"])
 def test_storage_reports_each_failure_recovers_and_closes_its_connections(phones: Phones) -> None:
     phone = phones.new()
     phones.aside(phone)
@@ -242,7 +258,7 @@ def test_storage_reports_each_failure_recovers_and_closes_its_connections(phones
     assert phone.evaluate(_FAIL_AND_RECOVER) == {"reads": [failed, recovered] * 4, "shared": 1, "open": 0}
 
 
-@pytest.mark.engines
+@in_every_engine(ci=["chromium", "webkit"])
 def test_a_missing_button_fails_with_the_words_of_the_page(phones: Phones) -> None:
     phone = phones.new()
     phone.evaluate("document.body.innerHTML = '<button>Send it</button>'")

@@ -10,6 +10,7 @@ from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, inte
 from tests.pages.messages import send_message
 from tests.pages.shortcuts import sign_in_phone
 from tests.pages.test_search import build_png
+from tests.support.harness.repetitions import covered_by
 
 pytestmark = pytest.mark.long
 
@@ -29,6 +30,10 @@ WITHOUT_FIELD_SIZING = """{
   document.adoptedStyleSheets = [sheet];
   CSS.supports = (...words) => words[0] !== "field-sizing" && supports(...words);
 }"""
+WITH_BLANK_CANVAS = """() => {
+  CanvasRenderingContext2D.prototype.getImageData = (x, y, width, height) => new ImageData(width, height);
+}"""
+"""A script that imitates a browser which resists fingerprinting."""
 
 
 def choose_picture(page: Page, width: int, height: int) -> None:
@@ -63,7 +68,7 @@ def test_every_chosen_or_pasted_photo_is_sent_once(phones: Phones, hall: Running
     expect(ben.locator("#attaching")).to_be_hidden()
 
 
-def test_long_pictures_stay_readable_or_are_refused(phones: Phones, hall: RunningHall) -> None:
+def test_pictures_stay_readable_or_are_refused(phones: Phones, hall: RunningHall) -> None:
     ben = open_composer(sign_in_phone(phones, BEN), hall, "Gutters for the coop")
     for size in ((1080, 12_000), (6000, 500), (1080, 2400)):
         choose_picture(ben, *size)
@@ -72,6 +77,12 @@ def test_long_pictures_stay_readable_or_are_refused(phones: Phones, hall: Runnin
     choose_picture(ben, 20, 65_000)
     ben.locator("#composer button.do").click()
     expect(ben.locator("#composer")).to_contain_text("too long to stay readable")
+    ben.get_by_label("image.png").uncheck()
+    ben.evaluate(WITH_BLANK_CANVAS)
+    choose_picture(ben, 90, 60)
+    ben.locator("#composer button.do").click()
+    expect(ben.locator("#composer")).to_contain_text("privacy settings would spoil the picture")
+    expect(ben.locator(".msg")).to_have_count(1)
 
 
 def test_composer_grows_and_shrinks_without_field_sizing(phones: Phones, hall: RunningHall) -> None:
@@ -86,6 +97,7 @@ def test_composer_grows_and_shrinks_without_field_sizing(phones: Phones, hall: R
     expect(field).to_have_js_property("clientHeight", one_line)
 
 
+@covered_by("tests/pages/test_composer.py::test_pictures_stay_readable_or_are_refused")
 @pytest.mark.xdist_group("engines")
 @pytest.mark.skipif(not shutil.which("firefox-esr"), reason="firefox-esr is not installed")
 def test_firefox_that_makes_up_pixels_refuses_the_photo(playwright: Playwright, hall: RunningHall) -> None:

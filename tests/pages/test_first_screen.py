@@ -11,6 +11,7 @@ from protocol.time_units import DAY_MS
 from tests.pages.halls import Phones, find_barriers, request_to_join, run_hall, store_keys
 from tests.support.councils.small_councils import Person, World
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
+from tests.support.harness.repetitions import repetitions
 from tests.support.nodes.homes import run_in_thread
 from tests.support.pages.local_browser import Browser as Here
 
@@ -67,11 +68,13 @@ def assert_above_tabs(phone: Page, *parts: Locator) -> None:
         assert 0 <= box["y"] < box["y"] + box["height"] <= tabs["y"], part
 
 
-@pytest.mark.parametrize(
-    ("commune", "locale", "answers"),
-    [("Mill", "de", ("Ja", "Nein")), ("Barn", "en", ("Yes", "No")), ("Barn", "de", ("Ja", "Nein"))],
-)
-def test_whole_text_and_both_answers_are_on_the_first_screen(phones, commune, locale, answers):
+SCREENS = [("Barn", "de", ("Ja", "Nein")), ("Barn", "en", ("Yes", "No")), ("Mill", "de", ("Ja", "Nein"))]
+"""The fullest comes first: it has the longest text that a card shows, among German words."""
+
+
+@pytest.mark.parametrize("screen", repetitions(SCREENS, quick=0, long=1), ids=lambda one: "-".join(one[:2]))
+def test_whole_text_and_both_answers_are_on_the_first_screen(phones, screen):
+    commune, locale, answers = screen
     phone = open_first_screen(phones, commune, locale)
     card = phone.locator("#turns .turn[open]")
     text = card.locator(".diff .said").first
