@@ -26,12 +26,14 @@ pytestmark = [pytest.mark.slow, pytest.mark.long]
 
 
 @contextmanager
-def run_app_try(folder: Path, command: str) -> Iterator[dict[str, str]]:
+def run_app_try(folder: Path, command: str, moot: PreloadedMoot) -> Iterator[dict[str, str]]:
     """Run `moot app try FILE` until the block ends; yield the address that it prints for each of three neighbours."""
     words = command.split()
     assert words[:3] == ["moot", "app", "try"]
     root = str(GUIDES.parents[1])
-    program = [sys.executable, "-P", "-m", "cli", *words[1:], "--json"]  # The preloaded one would not get Ctrl+C.
+    # Only its nodes are preloaded, since a preloaded command would not get Ctrl+C.
+    start = f"import sys, cli; sys.executable = {moot.python!r}; cli.main(sys.argv[1:])"
+    program = [sys.executable, "-P", "-c", start, *words[1:], "--json"]
     with subprocess.Popen(
         program, cwd=folder, env={"PYTHONPATH": root, "HOME": str(folder), "TZ": MIDDAY_ZONE}, stdout=subprocess.PIPE
     ) as running:
@@ -86,7 +88,9 @@ def check_lot(app: FrameLocator) -> None:
     expect(app.get_by_role("listitem")).to_have_count(0)
 
 
-def test_guide_leads_from_an_empty_file_to_a_working_app(tmp_path: Path, window: BrowserContext) -> None:
+def test_guide_leads_from_an_empty_file_to_a_working_app(
+    tmp_path: Path, window: BrowserContext, real_time_moot: PreloadedMoot
+) -> None:
     guide = (GUIDES / "apps.md").read_text()
     page, pending_page = re.finditer(r"```html\n(.*?)```", guide, re.DOTALL)
     command = re.search(r"(?m)^\$ (moot app try .*)$", guide)
@@ -94,7 +98,7 @@ def test_guide_leads_from_an_empty_file_to_a_working_app(tmp_path: Path, window:
     assert page[1] == (EXAMPLES / "cakes.html").read_text()
     file = tmp_path / command[1].split()[-1]
     file.write_text(page[1])
-    with run_app_try(tmp_path, command[1]) as addresses:
+    with run_app_try(tmp_path, command[1], real_time_moot) as addresses:
         (bens, ben), (cleos, cleo) = (
             open_as_neighbour(window, addresses["Ben"]),
             open_as_neighbour(window, addresses["Cleo"]),
