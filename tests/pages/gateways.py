@@ -11,8 +11,6 @@ import sys
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
-import pytest
-
 from node.engine.home.keystore import NodeKeys
 from node.runtime.demo.village import free_ports
 from tests.pages.halls import SETTINGS, RunningHall, run_hall
@@ -20,7 +18,7 @@ from tests.pages.other_councils import found_kiln_lane
 from tests.support.councils.small_councils import World, seed
 from tests.support.nodes.node_processes import ROOT, NodeProcess
 from tests.support.services.certificate_authority import run_authority
-from tests.warm_moot import PreloadedMoot, start_preloaded_moot
+from tests.warm_moot import PreloadedMoot
 
 PROGRAM = f"{ROOT / 'tests' / 'loopback_dns'}:{ROOT}"
 """The PYTHONPATH of a node: the program, and a module that resolves the host names of these tests."""
@@ -81,32 +79,23 @@ def offer_name(gate: NodeProcess, name: str) -> list[str]:
 
 
 @contextlib.contextmanager
-def start_warm_moot(folder: Path, patch: pytest.MonkeyPatch) -> Iterator[PreloadedMoot]:
-    """Start and yield a preloaded `moot` that resolves the host names of these tests."""
-    patch.setenv("PYTHONPATH", PROGRAM)
-    with start_preloaded_moot(folder) as preloaded:
-        patch.setenv(_WARM_MOOT_VARIABLE, preloaded.moot)
-        yield preloaded
-
-
-@contextlib.contextmanager
 def run_gateway_and_hall(
     folder: Path,
+    warm: PreloadedMoot,
     seconds: int = 90 * 86_400,
     others: Sequence[World] = (),
     past: Callable[[World], None] = lambda world: None,
 ) -> Iterator[tuple[NodeProcess, RunningHall]]:
     """Run a gateway and a council's web server behind it, and yield both.
 
+    warm: the fixture `resolving_moot`.
     seconds: how long the web server's certificates are valid.
     others: more councils on the web server.
     past: writes the council's history.
     """
     phone_port, hall_port = free_ports(2)
     with (
-        pytest.MonkeyPatch.context() as patch,
         run_authority(folder / "authority", phone_port, seconds) as url,
-        start_warm_moot(folder, patch) as warm,
         run_gateway(folder / "gate", phone_port, warm=warm) as gate,
         run_hall(
             folder / "hall",

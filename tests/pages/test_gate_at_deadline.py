@@ -23,8 +23,13 @@ from tests.support.assemblies.assembly_pages import ROOF
 from tests.support.assemblies.small_assemblies import CYD, DAY, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import Person, World, wire
 from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import covered_by
+from tests.warm_moot import PreloadedMoot
+
+pytestmark = [pytest.mark.long, pytest.mark.xdist_group("names")]
 
 WAITING = "The count is waiting for the gate"
+WARNING = "lost the connection to its gate"
 
 
 def allow_short_votes(world: World) -> None:
@@ -44,11 +49,12 @@ def is_reachable(hall: RunningHall) -> bool:
     return True
 
 
-@pytest.mark.long
-def test_vote_waits_for_a_gate_that_is_away_for_thirty_hours(browser: Browser, tmp_path: Path) -> None:
+def test_vote_waits_for_a_gate_that_is_away_for_thirty_hours(
+    browser: Browser, tmp_path: Path, resolving_moot: PreloadedMoot
+) -> None:
     with (
-        run_gateway_and_hall(tmp_path, past=allow_short_votes) as (gate, hall),
-        use_clock(hall.node.warm.clock) as clock,
+        run_gateway_and_hall(tmp_path, resolving_moot, past=allow_short_votes) as (gate, hall),
+        use_clock(resolving_moot.clock) as clock,
         Phones(browser, hall.url, copies=0) as far,
         Phones(browser, f"http://localhost:{load_config(hall.node.home).settings.hall_port}", copies=0) as near,
     ):
@@ -75,6 +81,7 @@ def test_vote_waits_for_a_gate_that_is_away_for_thirty_hours(browser: Browser, t
 
         ada = near.of(ADA)
         ada.goto(address.replace(hall.url, near.url))
+        expect(ada.get_by_text(WARNING)).to_have_count(0)
         vote(ada, "Yes")
         client.wait(None, lambda: read().voted or None, 60)
         others = [far.of(BEN), far.of(CLEO)]
@@ -92,6 +99,7 @@ def test_vote_waits_for_a_gate_that_is_away_for_thirty_hours(browser: Browser, t
             clock.pass_by(30 * 3600)
             ada.reload()
             expect(ada.get_by_text(WAITING)).to_be_visible()
+            expect(ada.get_by_text(WARNING)).to_be_visible()
             assert WAITING in " ".join(moot(hall.node.home, "ballot", "show", ballot).split())
             waited = run_moot(hall.node.home, "ballot", "show", ballot, "--wait", "certified", "--seconds", "1")
             assert waited.returncode == 1
@@ -107,15 +115,20 @@ def test_vote_waits_for_a_gate_that_is_away_for_thirty_hours(browser: Browser, t
         assert not read().brief.adopted
 
 
-@pytest.mark.long
-@pytest.mark.xdist_group("waiting")
-def test_assembly_waits_for_its_gate_and_counts_the_votes_that_waited(tmp_path: Path) -> None:
+@covered_by(
+    "tests/pages/test_gate_at_deadline.py::test_vote_waits_for_a_gate_that_is_away_for_thirty_hours",
+    "tests/unit/engine/tellers/test_cut_off_assembly.py::test_new_gate_is_waited_for",
+    "tests/unit/features/test_assembly_pages.py::test_every_page_of_a_vote_says_that_its_count_waits_for_the_gate",
+)
+def test_assembly_waits_for_its_gate_and_counts_the_votes_that_waited(
+    tmp_path: Path, resolving_moot: PreloadedMoot
+) -> None:
     us = AssemblyCouncil(clock=time.time_ns() // 1_000_000 - 16 * DAY, vote=60)
     call = us.call(ROOF, after=16 * DAY - 10 * MINUTE)
     us.reach(call)
     us.tellers.clear()  # From now on, the node signs as the teller.
     council = us.world.council.id
-    with run_gateway_and_hall(tmp_path, others=[us.world]) as (gate, hall):
+    with run_gateway_and_hall(tmp_path, resolving_moot, others=[us.world]) as (gate, hall):
         name = format_operation_id(council)
         client = Client(load_config(hall.node.home))
         room = replace(hall, url=f"http://localhost:{load_config(hall.node.home).settings.hall_port}")
@@ -148,7 +161,7 @@ def test_assembly_waits_for_its_gate_and_counts_the_votes_that_waited(tmp_path: 
             return send_request(room, "GET", address, **sign_in_headers(room, ADA)).said.decode()
 
         assert vote(hall, ADA, "yes")
-        assert "lost the connection to its gate" not in read_chairs_page()
+        assert WARNING not in read_chairs_page()
         outage = read().deadline / 1000 - 10
         assert any(time.time() >= outage for _ in pace_attempts(time.monotonic() + 90))
         os.kill(gate.pid, signal.SIGSTOP)
@@ -158,7 +171,7 @@ def test_assembly_waits_for_its_gate_and_counts_the_votes_that_waited(tmp_path: 
             page = send_request(room, "GET", f"/c/{name}/b/{ballot}", **headers["Ben"]).said.decode()
             assert WAITING in page
             attempts = pace_attempts(time.monotonic() + 120)
-            assert any("lost the connection to its gate" in read_chairs_page() for _ in attempts)
+            assert any(WARNING in read_chairs_page() for _ in attempts)
         finally:
             os.kill(gate.pid, signal.SIGCONT)
         assert any(vote(hall, CYD, "no") for _ in pace_attempts(time.monotonic() + 70))

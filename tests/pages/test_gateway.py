@@ -28,8 +28,9 @@ from tests.pages.reviewing_councils import QUIN, found_review_councils
 from tests.pages.votes import expect_sent
 from tests.support.nodes.node_processes import NodeProcess
 from tests.support.pages.stored_words import STORE_UNUSED_KEY
+from tests.warm_moot import PreloadedMoot
 
-pytestmark = [pytest.mark.long]
+pytestmark = [pytest.mark.long, pytest.mark.xdist_group("names")]
 
 
 def run_doctor(home: Path, check: str = "gate") -> list[str]:
@@ -74,12 +75,12 @@ def move_node(node: NodeProcess, home: Path) -> None:
 
 
 def test_phones_find_the_hall_after_moves_of_gateway_and_hall(
-    browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, resolving_moot: PreloadedMoot
 ) -> None:
     names = tmp_path / "names"
     monkeypatch.setenv("NAMES", str(names))
     with (
-        run_gateway_and_hall(tmp_path, others=found_review_councils()) as (gate, hall),
+        run_gateway_and_hall(tmp_path, resolving_moot, others=found_review_councils()) as (gate, hall),
         Phones(browser, hall.url, copies=0) as phones,
     ):
         wait_for_mandate(Client(load_config(hall.node.home)), hall)  # Its delivery adds lines to the node's log.
@@ -131,11 +132,13 @@ def test_phones_find_the_hall_after_moves_of_gateway_and_hall(
         shut_down_gateway(gate, hall)
 
 
-def test_hall_with_its_own_domain_can_change_gateways(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_hall_with_its_own_domain_can_change_gateways(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, resolving_moot: PreloadedMoot
+) -> None:
     own, names, beside = "hall.mill.test", tmp_path / "names", "gate.beside.test 127.0.0.2\n127.0.0.1\n"
     names.write_text(f"{own} 192.0.2.9\n{beside}")
     monkeypatch.setenv("NAMES", str(names))
-    with run_gateway_and_hall(tmp_path) as (gate, hall):
+    with run_gateway_and_hall(tmp_path, resolving_moot) as (gate, hall):
         port, home = int(hall.url.rpartition(":")[2]), hall.node.home
         with run_gateway(tmp_path / "beside", port, "beside.test", "127.0.0.2", hall.node.warm) as other:
 

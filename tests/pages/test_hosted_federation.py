@@ -13,7 +13,6 @@ from node.engine.home.recovery_words import seed_to_words
 from node.engine.storage.store import Store
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.editor import propose_text, sign_text
-from tests.pages.gateways import start_warm_moot
 from tests.pages.halls import PhonePool, Phones, open_pending_item, put_phone_away, wait_until_done, wait_until_idle
 from tests.pages.signatures import split_address
 from tests.pages.valleys import (
@@ -41,7 +40,7 @@ from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.hosts import HostHome, host_council
 from tests.warm_moot import PreloadedMoot
 
-pytestmark = [pytest.mark.long, pytest.mark.slow]
+pytestmark = [pytest.mark.long, pytest.mark.slow, pytest.mark.xdist_group("names")]
 
 
 class HostedCommune(Commune):
@@ -130,11 +129,11 @@ def start_with_words(lea: Page) -> None:
     expect(lea.get_by_role("heading", name="We now decide in Valley too.")).to_be_visible()
 
 
-def test_communes_on_two_hosts_start_a_federation(browser: Browser, tmp_path: Path) -> None:
-    with contextlib.ExitStack() as stack:
-        moot = stack.enter_context(start_warm_moot(tmp_path, stack.enter_context(pytest.MonkeyPatch.context())))
-        stack.enter_context(use_clock(moot.clock))
-        hill, dock = host_communes(stack, browser, tmp_path, moot, LEA)
+def test_communes_on_two_hosts_start_a_federation(
+    browser: Browser, tmp_path: Path, resolving_moot: PreloadedMoot
+) -> None:
+    with use_clock(resolving_moot.clock), contextlib.ExitStack() as stack:
+        hill, dock = host_communes(stack, browser, tmp_path, resolving_moot, LEA)
         hill.phones.copies = 0
         dock.phones.copies = 0
         lea, invitation = found_on_phone(hill)
@@ -157,12 +156,10 @@ def test_communes_on_two_hosts_start_a_federation(browser: Browser, tmp_path: Pa
     "tests/unit/web/pages/test_matters.py::test_common_council_sees_which_communes_handed_up_what",
     "tests/unit/web/pages/test_matters.py::test_text_keeps_its_subject_when_it_is_changed_or_put_to_a_vote",
 )
-def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path) -> None:
-    with contextlib.ExitStack() as stack:
-        moot = stack.enter_context(start_warm_moot(tmp_path, stack.enter_context(pytest.MonkeyPatch.context())))
-        stack.enter_context(use_clock(moot.clock))
-        hill, dock = host_communes(stack, browser, tmp_path, moot, LEA, MAX, UMA)
-        elder = stack.enter_context(run_commune(tmp_path, moot, browser, "Elder", KIM, JON, EVA))
+def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path, resolving_moot: PreloadedMoot) -> None:
+    with use_clock(resolving_moot.clock), contextlib.ExitStack() as stack:
+        hill, dock = host_communes(stack, browser, tmp_path, resolving_moot, LEA, MAX, UMA)
+        elder = stack.enter_context(run_commune(tmp_path, resolving_moot, browser, "Elder", KIM, JON, EVA))
         dock.phones.copies = elder.phones.copies = 0
         lea, invitation = found_on_phone(hill)
         put_phone_away(lea)

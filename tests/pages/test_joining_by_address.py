@@ -14,7 +14,6 @@ from node.engine.home.config import Config
 from node.engine.home.recovery_words import seed_to_words, words_to_seed
 from node.testing import LOOPBACK
 from node.views.schemas import CouncilLine
-from tests.pages.gateways import start_warm_moot
 from tests.pages.halls import Phones
 from tests.pages.laptops import open_laptop
 from tests.pages.valleys import (
@@ -131,16 +130,18 @@ def test_a_delegate_joins_in_four_steps_and_votes_above(
         assert confirmed == {"Hill": 1}
 
 
-def test_a_member_of_a_hosted_council_joins(browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.xdist_group("names")
+def test_a_member_of_a_hosted_council_joins(
+    browser: Browser, tmp_path: Path, resolving_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch
+) -> None:
     host, label = HostHome(tmp_path / "host"), "hjkhjkhjkh"
     trio.run(host_council, host, label, found_commune("Hill", *PEOPLE["Hill"]), 3)
     address = f"{label}.{host.domain}:{host.port}"
     monkeypatch.setenv("SSL_CERT_FILE", str(host.path / "gate" / "wildcard" / "certificate.pem"))
     with (
-        start_warm_moot(tmp_path, monkeypatch) as moot,
-        host.running(moot),
+        host.running(resolving_moot),
         Phones(browser, f"https://{address}", copies=0) as phones,
-        open_laptop(tmp_path / "laptop", moot) as laptop,
+        open_laptop(tmp_path / "laptop", resolving_moot) as laptop,
     ):
         lea = phones.of(LEA, council="Hill")
         assert "can now sign for you in Hill" in laptop.join(address, LEA.seed, lea)

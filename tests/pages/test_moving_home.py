@@ -8,7 +8,6 @@ from playwright.sync_api import Browser, Locator, Page, expect
 
 from tests.network.test_moving_group import GardenGroup
 from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
-from tests.pages.gateways import start_warm_moot
 from tests.pages.halls import Phones, admit_member, find_barriers, put_phone_away, unfold
 from tests.pages.tabs import open_us_row
 from tests.pages.test_groups import start_group
@@ -16,8 +15,9 @@ from tests.support.councils.small_councils import Teller, World, small_charter
 from tests.support.harness.clocks import use_clock
 from tests.support.nodes.hosted_rooms import MILL
 from tests.support.nodes.hosts import DOMAIN
+from tests.warm_moot import PreloadedMoot
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.xdist_group("names")]
 NARROW = {"width": 360, "height": 740}
 
 
@@ -45,16 +45,12 @@ def answer_for_group(card: Locator, button: str) -> None:
 
 
 def test_hosted_council_moves_to_its_own_computer(
-    browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    browser: Browser, tmp_path: Path, resolving_moot: PreloadedMoot
 ) -> None:
     world = World(charter=small_charter(durations={"notice": 0, "discussion": 0}), named=True)
     admit_member(world, BEN, [ADA])
     admit_member(world, CLEO, [ADA, BEN])
-    with (
-        start_warm_moot(tmp_path, monkeypatch) as moot,
-        use_clock(moot.clock),
-        closing(MoveScenario(tmp_path, moot, world)) as move,
-    ):
+    with use_clock(resolving_moot.clock), closing(MoveScenario(tmp_path, resolving_moot, world)) as move:
         move.start()
         url = f"https://{MILL}.{DOMAIN}:{move.host.port}"
         with Phones(browser, url, copies=0) as phones:

@@ -1,4 +1,4 @@
-"""On real nodes with four tiers, members answer in a browser, and the top counts that against all their delegates."""
+"""Members answer the top of four tiers in a browser, and real nodes count that against all their delegates."""
 
 import json
 import os
@@ -10,6 +10,7 @@ from functools import partial
 from itertools import pairwise
 
 import pytest
+import trio
 from playwright.sync_api import expect
 
 from node.engine.home.config import load_config
@@ -18,11 +19,12 @@ from node.runtime.run import read_clock
 from protocol.ids import format_operation_id
 from tests.pages.halls import SETTINGS, PhonePool, Phones, find_barriers, open_pending_item, put_phone_away
 from tests.pages.large_council import Computer
-from tests.pages.valleys import press_button
+from tests.pages.valleys import press_button, run_hall
 from tests.support.councils.small_councils import seed, wire
 from tests.support.federations.answering_towers import FERRY, TEXT, AnsweringTower
 from tests.support.federations.towers import DAY
 from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.homes import CHEAP, PASSPHRASE
 from tests.support.pages.phone_keys import KEEP
 
@@ -65,6 +67,41 @@ def check_own_trace(node, moot, who):
     return json.loads(done.stdout)
 
 
+def test_delegate_and_member_answer_a_vote_whose_log_the_hall_lacks(browser, tmp_path, real_time_moot):
+    tower = AnsweringTower(tmp_path, 4, start=read_clock() - DAY)
+    tower.open_vote()
+    trio.run(tower.pass_down)
+    district = tower.tiers[1]
+    delegate, member, _ = tower.home.people
+    with run_hall(tmp_path, real_time_moot, browser, tower.home.world, district.world) as mill:
+        mill.phones.copies = 0
+        phone = mill.of(delegate)
+        phone.evaluate(KEEP, [f"above {format_operation_id(district.id)}", list(delegate.device_seed(5))])
+        open_pending_item(mill.open(delegate), "in District")
+        answer(phone, "No")
+        expect(phone.locator("#wishes")).to_contain_text("In District: 1 of 1 for “No”")
+        put_phone_away(phone)
+        phone = mill.of(member)
+        expect(phone.locator("#turns .turn", has_text=FERRY)).to_have_count(1)
+        open_pending_item(phone, FERRY)
+        expect(phone.locator("main")).to_contain_text(TEXT)
+        assert find_barriers(phone) == []
+        answer(phone, "Yes")
+        expect(phone.locator("#wishes")).to_contain_text("Your answer: Yes")
+        expect(phone.locator("#signed")).to_contain_text(re.compile(r"A ferry\?.*a copy of its title"))
+        motions = mill.hall.ask("GET", f"/v1/councils/{mill.find_council()}/motions")
+        (told,) = (one["effect"] for one in motions if one["kind"] == "instruct" and one["state"] == "open")
+        assert (told["parent"], told["ballot"]) == (district.id.hex(), tower.vote.hex())
+        assert told["split"] == [[1, 1, "yes"]]
+
+
+@covered_by(
+    "tests/pages/test_passed_questions.py::test_delegate_and_member_answer_a_vote_whose_log_the_hall_lacks",
+    "tests/simulation/answers/test_answers.py::test_five_tiers_answer_in_seven_and_a_half_days_against_all_delegates",
+    "tests/unit/web/pages/test_passed_questions.py::test_tellers_report_the_tiers_and_the_result_whose_logs_are_not_here",
+    "tests/network/test_leading_answers.py::test_three_of_seven_approve_a_text_and_overrule_their_delegate_two_tiers_up",
+    "tests/network/test_five_tiers.py::test_a_delegate_acts_in_five_tiers_until_she_is_recalled",
+)
 def test_the_top_counts_the_members_answer_whatever_the_delegates_do(browser, tmp_path, warm_moot):
     with use_clock(warm_moot.clock) as clock, ExitStack() as stack:
         tower = AnsweringTower(tmp_path, 4, start=read_clock() - DAY)

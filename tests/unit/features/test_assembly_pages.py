@@ -2,7 +2,9 @@
 
 import html
 import re
+from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -149,6 +151,10 @@ async def test_every_page_of_a_vote_says_that_its_count_waits_for_the_gate(tmp_p
         assert "Voting is still open." in await hall.page(BEN, paths[1])
         assert "You can change your answer until the count." in plain_page_text(await hall.page(BEN, paths[2]))
         assert "The result of a vote is waiting for" not in plain_page_text(await hall.page(BEN))
+        for is_cut_off in (False, True):
+            hall.hall.local = replace(hall.hall.local, gate_client=SimpleNamespace(is_cut_off=is_cut_off))
+            hall.node.service.signal_change()
+            assert ("lost the connection to its gate" in await hall.page(ADA, paths[0])) is is_cut_off
 
 
 async def test_a_proxy_answers_for_others_unless_they_vote_themselves(tmp_path: Path) -> None:
