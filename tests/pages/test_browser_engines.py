@@ -141,6 +141,15 @@ def firefox(playwright: Playwright, push_service: PushService) -> Iterator[Brows
         yield browser
 
 
+@pytest.mark.engines
+def test_the_administrators_page_opens_without_a_press(phones: Phones, hall: RunningHall) -> None:
+    ada = phones.new(service_workers="allow")
+    ada.goto(f"{hall.url}/keeper#program")
+    expect(ada.get_by_text("This is version")).to_be_visible()
+    ada.goto(f"{hall.url}/wall")
+    expect(ada.get_by_role("heading", name="Your meeting will appear here.")).to_be_visible()
+
+
 @in_every_engine(ci=["firefox", "webkit"])
 def test_member_signs_in_votes_and_comments(
     phones: Phones, hall: RunningHall, browser: Browser, pocket: PhonePool

@@ -9,6 +9,8 @@ from playwright.sync_api import Browser, Page, Request, Route, expect
 from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.pages.halls import BEN, CLEO, KEEP, Phones, RunningHall, intercept_next, run_hall
+from tests.pages.shortcuts import open_phone, sign_in_phone
+from tests.pages.signatures import sign_votes, split_address
 from tests.pages.votes import expect_queued, expect_sent
 from tests.support.pages.intercepted_requests import take
 
@@ -45,8 +47,7 @@ def vote(phone: Page, answer: str) -> None:
 
 def test_ballot_works_if_the_connection_breaks_after_a_queued_vote_was_sent(phones: Phones, hall: RunningHall) -> None:
     first, second = hall.asks("Do we oil the gate?"), hall.asks("Do we paint the gate?")
-    ben = phones.of(BEN, fresh=True)
-    ben.goto(first)
+    ben = open_phone(phones, BEN, first)
     ben.route("**/operations", lambda route: route.abort())
     vote(ben, "Yes")
     expect_queued(ben)
@@ -73,25 +74,22 @@ def test_helpers_home_page_starts_although_the_paper_votes_did_not_load(browser:
 
 def test_updates_go_on_after_the_browser_has_stopped_one(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we grease the pump?")
-    ben, cleo = phones.of(BEN, fresh=True), phones.of(CLEO)
-    for phone in (ben, cleo):
-        phone.goto(address)
-        expect(phone.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
+    ben = open_phone(phones, BEN, address)
+    expect(ben.get_by_role("button", name="Vote", exact=True)).to_be_enabled()
     stop_next_request(ben, address, lambda: hall.proposes(CLEO, "A new handle", "For the pump."))
-    vote(cleo, "Yes")
+    sign_votes(hall.node, *split_address(address), [(CLEO, "yes")])
     expect(ben.locator("#main")).to_contain_text("1 of 3 voted")
 
 
 def test_update_that_was_asked_for_during_a_failing_one_is_made(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we clear the gutter?")
-    ben = phones.of(BEN, fresh=True)
-    ben.goto(address)
+    ben = open_phone(phones, BEN, address)
     intercept_next(ben, address, lambda route: route.abort())
     assert ben.evaluate(UPDATE_TWICE) == [True, True]
 
 
 def test_recovery_sheet_says_that_its_words_did_not_load(phones: Phones) -> None:
-    ben = phones.of(BEN, fresh=True)
+    ben = sign_in_phone(phones, BEN)
     ben.evaluate("async () => (await import(`${STATIC}/browser_storage.js`)).keep('words', new Uint8Array(32))")
     intercept_next(ben, "**/english.txt", lambda route: route.abort())
     with ben.expect_event("requestfailed", lambda request: request.url.endswith("/english.txt")):

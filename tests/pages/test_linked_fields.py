@@ -6,6 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.pages.halls import BEN
+from tests.pages.shortcuts import open_phone
 
 pytestmark = pytest.mark.slow
 LONG = "Flowers for the yard, for the stairs and for the kitchen, and all spending"
@@ -23,8 +24,7 @@ def test_only_a_remit_from_a_link_grows(hall, phones):
 
 @pytest.mark.parametrize(("page", "name"), [("committee", "called"), ("hours", "what")])
 def test_a_line_is_repeated_while_it_does_not_fit(hall, phones, page, name):
-    ben = phones.of(BEN, fresh=True)
-    ben.goto(f"{hall.path}/{page}?{urlencode({name: LONG})}")
+    ben = open_phone(phones, BEN, f"{hall.path}/{page}?{urlencode({name: LONG})}")
     if page == "hours":
         ben.locator("label:has([name=did])").first.click()
     whole = ben.locator("[data-full-text]")

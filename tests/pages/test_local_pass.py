@@ -11,15 +11,6 @@ from tests.support.pages.local_browser import Browser as Here
 REFUSAL = "This page only opens on the server itself."
 
 
-@pytest.mark.engines
-def test_the_administrators_page_opens_without_a_press(phones: Phones, hall: RunningHall) -> None:
-    ada = phones.new(service_workers="allow")
-    ada.goto(f"{hall.url}/keeper#program")
-    expect(ada.get_by_text("This is version")).to_be_visible()
-    ada.goto(f"{hall.url}/wall")
-    expect(ada.get_by_role("heading", name="Your meeting will appear here.")).to_be_visible()
-
-
 @pytest.mark.parametrize("failure", ["port", "cookie"])
 def test_a_browser_that_gets_no_pass_is_told_the_second_port(phones: Phones, hall: RunningHall, failure: str) -> None:
     first = urlsplit(hall.url).port

@@ -21,7 +21,14 @@ from tests.pages.tabs import open_tab
 from tests.pages.votes import expect_queued, expect_sent
 from tests.pages.waiting import wait_until
 from tests.support.harness.repetitions import covered_by
-from tests.support.pages.offline_phones import KEPT, nothing_waits, phone_with_worker, restart_node, wait_until_cached
+from tests.support.pages.offline_phones import (
+    KEPT,
+    nothing_waits,
+    open_stored_page,
+    phone_with_worker,
+    restart_node,
+    wait_until_cached,
+)
 from tests.support.pages.phone_votes import cast_of
 from tests.support.pages.served_html import fetch_html
 
@@ -69,7 +76,7 @@ def question(hall: RunningHall) -> Iterator[Ask]:
 
 
 def test_page_that_did_not_pass_through_the_worker_is_stored_too(phones: Phones, hall: RunningHall) -> None:
-    phone = phone_with_worker(phones)
+    phone = open_stored_page(phones, f"{hall.path}/begin")
     tools = phone.context.new_cdp_session(phone)
     tools.send("Network.enable")
     tools.send("Network.setBypassServiceWorker", {"bypass": True})
@@ -197,13 +204,13 @@ def test_offline_answers_are_sent_automatically_and_signing_out_leaves_no_pages(
 
 
 def test_stored_pages_of_other_people_and_old_scripts_are_not_shown(phones: Phones, hall: RunningHall) -> None:
-    ben = phone_with_worker(phones)
+    ben = open_stored_page(phones, f"{hall.path}/begin")
     ben.goto(f"{hall.path}/letters")
     ben.goto(f"{hall.path}/decided")
     wait_until_cached(ben, f"{hall.path}/decided")
     assert f"{hall.path}/letters" not in ben.evaluate(KEPT), "whoever reads a letter can ask to come in"
     ben.evaluate("caches.open('hall older').then((cache) => cache.put('/static/older/page.js', new Response('')))")
-    ben.goto(hall.path)
+    ben.reload()
     wait_until(ben, f"() => ({KEPT})().then((found) => !found.some((one) => one.includes('older')))")
     phones.sign_in(ben, CLEO)
     ben.context.set_offline(True)
@@ -240,7 +247,7 @@ def test_quick_question_written_offline_is_kept_as_a_draft(phones: Phones, hall:
 
 
 def test_shared_computer_stores_no_pages_with_data(phones: Phones, hall: RunningHall) -> None:
-    ben = phone_with_worker(phones)
+    ben = open_stored_page(phones, f"{hall.path}/begin")
     phones.aside(ben)
     ben.evaluate("""async () => {
       const [{ kept, keep, clear }, { signIn }] = await Promise.all(["browser_storage", "submit_operation"].map((name) => import(`${STATIC}/${name}.js`)));
@@ -380,10 +387,8 @@ def test_waiting_answer_is_shown_in_place_and_can_be_undone(phones: Phones, hall
 def test_member_signs_out_while_the_hall_is_off(phones: Phones, hall: RunningHall) -> None:
     """When the council's server is on again, it still knows the session, so the phone must end it then."""
     vote = hall.asks("Do we heat with wood?")
-    ben = phone_with_worker(phones)
-    ben.goto(vote)
+    ben = open_stored_page(phones, vote)
     expect(ben.locator("form[data-act=vote] .send button")).to_be_enabled()
-    wait_until_cached(ben, vote)
     ben.context.set_offline(True)
     ben.goto(f"{hall.url}/off")  # At this address, the page does not keep trying the server.
     expect(ben.get_by_role("heading", name="The server cannot be reached.")).to_be_visible()
@@ -444,9 +449,7 @@ def test_two_windows_send_waiting_answers_once_and_keep_drafts(
 ) -> None:
     comments = f"/v1/councils/{format_operation_id(hall.world.council.id)}/operations?kind=comment.write"
     ask, before = question(), len(hall.node.ask("GET", comments))
-    ben = phone_with_worker(phones)
-    ben.goto(f"{hall.path}/quick/{ask}")
-    wait_until_cached(ben, ben.url)
+    ben = open_stored_page(phones, f"{hall.path}/quick/{ask}")
     ben.context.set_offline(True)
     ben.get_by_label("Your comment").fill("I can drive")
     ben.get_by_role("button", name="Send").click()
@@ -464,13 +467,11 @@ def test_two_windows_send_waiting_answers_once_and_keep_drafts(
 
 
 def test_members_words_do_not_choose_what_a_phone_stores(hall: RunningHall, phones: Phones) -> None:
-    phone = phone_with_worker(phones, BEN)
     letters = f"{hall.path}/letters"
     text = f'See www.a.test and src="/static/0123456789ab/../..{letters.removeprefix(hall.url)}"'
     address = hall.proposes(CLEO, "See /static/0123456789ab/plan.pdf", text)
-    phone.goto(address)
-    for stored in (address, f"{hall.url}/rescue"):
-        wait_until(phone, f"() => ({KEPT})().then((found) => found.includes({stored!r}))")
+    phone = open_stored_page(phones, address)
+    wait_until_cached(phone, f"{hall.url}/rescue")
     assert letters not in phone.evaluate(KEPT)
 
 
@@ -494,10 +495,8 @@ def answer_as_proxy(hall: RunningHall, status: int) -> Iterator[None]:
 
 def test_stored_page_opens_while_a_proxy_answers_for_the_node(browser: Browser, own: RunningHall) -> None:
     vote = own.asks("Do we heat with wood?")
-    phone = phone_with_worker(Phones(browser, own.url))
+    phone = open_stored_page(Phones(browser, own.url, copies=0), vote)
     with contextlib.closing(phone.context):
-        phone.goto(vote)
-        wait_until_cached(phone, vote)
         own.node.end(signal.SIGTERM)
         for status in (502, 503, 504, 521, 530):  # The last two are Cloudflare's.
             with answer_as_proxy(own, status):

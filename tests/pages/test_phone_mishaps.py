@@ -25,12 +25,13 @@ from tests.pages.halls import (
 from tests.pages.messages import send_message
 from tests.pages.other_councils import IDA, JON, KIM, found_council_of_three
 from tests.pages.raw_requests import post_json, sign_in_headers
+from tests.pages.shortcuts import open_phone, sign_in_phone
 from tests.pages.signing_out import choose_pin
 from tests.pages.tabs import open_tab
 from tests.pages.votes import expect_queued
 from tests.pages.waiting import wait_for_app
 from tests.support.councils.small_councils import Person
-from tests.support.pages.offline_phones import count_operations, nothing_waits, phone_with_worker, wait_until_cached
+from tests.support.pages.offline_phones import count_operations, nothing_waits, open_stored_page, wait_until_cached
 from tests.support.pages.phone_votes import cast_of
 from tests.support.pages.stored_words import check_press_waits_for_paper
 
@@ -83,7 +84,7 @@ def dump_storage(phone):
 
 
 def test_the_rescue_page_outlasts_an_interrupted_update(phones, hall):
-    ben = phone_with_worker(phones)
+    ben = open_stored_page(phones, f"{hall.path}/begin")
     wait_until_cached(ben, f"{hall.url}/rescue")
     phones.aside(ben)
     (worker,) = ben.context.service_workers
@@ -98,8 +99,7 @@ def test_the_rescue_page_outlasts_an_interrupted_update(phones, hall):
 
 def test_pressing_i_will_bring_it_twice_without_a_connection_still_says_so(phones, hall):
     hall.node.say(ADA, hall.world.council.id, "list.add", {"to": "bringing", "title": 0}, ["Salad"])
-    ben = phones.of(BEN)
-    ben.goto(f"{hall.path}/list/bringing")
+    ben = open_phone(phones, BEN, f"{hall.path}/list/bringing")
     ben.context.set_offline(True)
     for _ in range(2):
         ben.get_by_role("button", name="I’ll bring it: Salad").click()
@@ -125,8 +125,7 @@ def test_the_last_tick_is_sent_if_an_earlier_one_may_have_arrived(phones):
 
 
 def test_waiting_messages_keep_their_order_when_the_clock_is_corrected(phones, hall):
-    ben = phones.of(BEN)
-    ben.goto(hall.proposes(ADA, "A porch swing", "Of oak."))
+    ben = open_phone(phones, BEN, hall.proposes(ADA, "A porch swing", "Of oak."))
     ben.context.set_offline(True)
     ben.clock.set_system_time(time.time() + 600)
     send_message(ben, "At six.")
@@ -362,8 +361,7 @@ def test_pairing_waits_until_the_words_of_a_withdrawn_request_are_on_paper(phone
 
 
 def test_a_hidden_answer_is_gone_even_if_the_copies_cannot_be_deleted(phones):
-    ben = phones.of(BEN)
-    phones.aside(ben)
+    ben = sign_in_phone(phones, BEN)
     stored = ben.evaluate("""async () => {
       const { clear, keep, kept } = await import(`${STATIC}/browser_storage.js`);
       await keep("vote on a tree", { isSealed: true, words: "Quince" });
@@ -375,16 +373,14 @@ def test_a_hidden_answer_is_gone_even_if_the_copies_cannot_be_deleted(phones):
 
 
 def test_a_quotation_keeps_no_direction_mark_of_a_name(phones):
-    ben = phones.of(BEN)
-    phones.aside(ben)
+    ben = sign_in_phone(phones, BEN)
     quote = "async (text) => new (await import(`${STATIC}/effect_formats.js`)).EffectFormats().formatProse(text)"
     assert ben.evaluate(quote, "Ask \u200e\u2068ليلى\u2069") == ben.evaluate(quote, "Ask ليلى")
 
 
 def test_a_pin_that_was_typed_for_one_answer_signs_no_other(phones, hall):
     address = hall.asks("Which soup on Friday?", "approval/1", ["Lentil", "Leek"])
-    cleo = phones.of(CLEO)
-    cleo.goto(f"{hall.path}/paper")
+    cleo = open_phone(phones, CLEO, f"{hall.path}/paper")
     cleo.get_by_text("Someone with 24 recovery words").click()
     cleo.get_by_label("Their 24 recovery words").fill(seed_to_words(BEN.seed))
     cleo.get_by_label("A 4-digit PIN that only they know").first.fill("1618")
@@ -403,8 +399,7 @@ def test_a_pin_that_was_typed_for_one_answer_signs_no_other(phones, hall):
 
 def test_a_hidden_vote_that_stays_after_signing_out_does_not_name_its_answer(phones, hall):
     address = hall.asks("Which tree?", "approval/1", ["Quince", "Medlar"], hidden=True)
-    ben = phones.of(BEN)
-    ben.goto(address)
+    ben = open_phone(phones, BEN, address)
     ben.get_by_role("checkbox", name="Quince").check()
     ben.context.route("**/operations", lambda route: route.abort())
     ben.get_by_role("button", name="Vote", exact=True).click()
@@ -421,7 +416,7 @@ def test_a_hidden_vote_that_stays_after_signing_out_does_not_name_its_answer(pho
 
 def test_a_hidden_answer_is_not_stored_after_another_tab_has_signed_out(phones, hall):
     address = hall.asks("Which hedge?", "approval/1", ["Hazel", "Privet"], hidden=True)
-    ben = phones.of(BEN)
+    ben = sign_in_phone(phones, BEN)
     ben.add_init_script("BroadcastChannel.prototype.addEventListener = () => {}")  # This tab has not heard of it yet.
     ben.goto(address)
     ben.get_by_role("checkbox", name="Hazel").check()
@@ -447,8 +442,9 @@ def test_a_hidden_answer_is_not_stored_after_another_tab_has_signed_out(phones, 
 
 
 def test_a_ranking_reads_out_a_name_with_dollar_signs_as_it_is(phones, hall):
-    ben = phones.of(BEN)
-    ben.goto(hall.asks("Where do we eat?", "schulze-winning/1", ["Bistro ($$)", "Canteen ($)", "At home"]))
+    ben = open_phone(
+        phones, BEN, hall.asks("Where do we eat?", "schulze-winning/1", ["Bistro ($$)", "Canteen ($)", "At home"])
+    )
     ben.get_by_role("button", name="Bistro").click()
     assert "Bistro ($$)" in ben.locator("#told").text_content()
 
@@ -465,8 +461,7 @@ def test_example_apps_leave_out_what_members_have_hidden(phones, hall, name, wor
     hiding = {"on": rude, "hidden": True, "reason": 0}
     for who in (ADA, BEN):
         hall.node.say(who, council, "talk.hide", hiding, ["Rude."], [format_operation_id(rude)])
-    ben = phones.of(BEN)
-    ben.goto(f"{hall.path}/a/{format_operation_id(app)}")
+    ben = open_phone(phones, BEN, f"{hall.path}/a/{format_operation_id(app)}")
     shown = wait_for_app(ben).locator("body")
     expect(shown).to_contain_text("Something kind")
     assert "Something rude" not in shown.inner_text()

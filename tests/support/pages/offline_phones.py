@@ -6,6 +6,7 @@ from playwright.sync_api import Page
 
 from protocol.ids import format_operation_id
 from tests.pages.halls import BEN, SETTINGS, Phones, RunningHall
+from tests.pages.shortcuts import open_phone
 from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import Person
 
@@ -20,6 +21,16 @@ def phone_with_worker(phones: Phones, who: Person = BEN) -> Page:
     """Return a signed-in phone with a service worker, which has stored the first page."""
     phone = phones.of(who, fresh=True, service_workers="allow")
     wait_until_cached(phone, phone.url)
+    return phone
+
+
+def open_stored_page(phones: Phones, address: str) -> Page:
+    """Return Ben's new phone, whose service worker has stored the page at `address`.
+
+    That is cheaper than `phone_with_worker`, since the first page makes the worker fetch eight more.
+    """
+    phone = open_phone(phones, BEN, address, service_workers="allow")
+    wait_until_cached(phone, address)
     return phone
 
 
