@@ -417,8 +417,13 @@ def _examine_faults(config: Config, answer: NodeAnswer) -> Iterator[Finding]:
 def _get_program_time() -> float:
     """Return when the program was last changed on this computer, in ms since 1970."""
     program = Path(__file__).parents[3]
+    files: list[str] = []
+    for part in ("node", "protocol"):
+        for folder, inner, names in os.walk(program / part):  # `Path.rglob` would double the time of `moot doctor`.
+            inner[:] = [name for name in inner if name != "__pycache__"]
+            files += (os.path.join(folder, name) for name in names if name.endswith(".py"))
     # Use the ctime, since some ways of copying a file keep the mtime of the original.
-    return max(file.stat().st_ctime for part in ("node", "protocol") for file in (program / part).rglob("*.py")) * 1000
+    return max(map(os.path.getctime, files)) * 1000
 
 
 def _has_member_nodes(client: Client, line: CouncilLine, own_key: str) -> bool:
