@@ -1,9 +1,10 @@
 """JavaScript programs take a council into a common council and decide there, together with programs in Python."""
 
 import json
+import os
 import shutil
 from dataclasses import dataclass
-from pathlib import Path
+from subprocess import PIPE, Popen
 
 import pytest
 from folkmoot import Person
@@ -11,7 +12,7 @@ from folkmoot.testing import people
 
 from node.runtime.demo.village import Home
 from scripts.npm import assemble
-from tests.support.nodes.example_programs import QUICK, export_key, run_program
+from tests.support.nodes.example_programs import QUICK, export_key
 
 pytestmark = [
     pytest.mark.long,
@@ -19,39 +20,60 @@ pytestmark = [
     pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the package is for it"),
 ]
 
-CALL = """
+CALLS = """
+import { createInterface } from "node:readline";
 import { Program } from "./folkmoot/program.js";
-const [key, method, values] = process.argv.slice(1);
-const program = await Program.open(key);
-const [sent, send] = [[], fetch];
-globalThis.fetch = (url, request) => {
-  if (typeof request.body === "string") sent.push(...Object.keys(JSON.parse(request.body)));
-  return send(url, request);
-};
-const outcome = await program[method](...JSON.parse(values)).then(
-  (result) => ({ result: result instanceof Uint8Array ? [...result] : (result ?? null) }),
-  (error) => ({ error: `${error.rule ?? error.name}: ${error.message}` }),
-);
-console.log(JSON.stringify({ ...outcome, sent }));
+const send = fetch;
+for await (const line of createInterface({ input: process.stdin })) {
+  const [method, values] = JSON.parse(line);
+  globalThis.fetch = send;
+  const program = await Program.open(process.argv[1]);
+  const sent = [];
+  globalThis.fetch = (url, request) => {
+    if (typeof request.body === "string") sent.push(...Object.keys(JSON.parse(request.body)));
+    return send(url, request);
+  };
+  const outcome = await program[method](...values).then(
+    (result) => ({ result: result instanceof Uint8Array ? [...result] : (result ?? null) }),
+    (error) => ({ error: `${error.rule ?? error.name}: ${error.message}` }),
+  );
+  console.log(JSON.stringify({ ...outcome, sent }));
+}
 """
+
+
+@pytest.fixture
+def open_script(tmp_path):
+    """A function that returns a `Script` for a person and a council. Its process has to end by itself afterwards."""
+    assemble(tmp_path / "folkmoot")
+    processes = []
+
+    def start(person, council):
+        key = export_key(person, council, tmp_path / f"{len(processes)}.key")
+        command = ["node", "--input-type=module", "-e", CALLS, key]
+        environment = {**os.environ, "MOOT_HOME": str(person.home)}
+        processes.append(Popen(command, cwd=tmp_path, env=environment, stdin=PIPE, stdout=PIPE, text=True))
+        return Script(person, council, processes[-1])
+
+    yield start
+    for process in processes:
+        process.communicate()
+    assert {process.returncode for process in processes} <= {0}
 
 
 @dataclass
 class Script:
-    """Calls the methods of a JavaScript `Program`, each in a new process."""
+    """Calls the methods of a JavaScript `Program`, which is opened anew for each call."""
 
     person: Person
     council: str
-    key: Path
-
-    def __post_init__(self):
-        export_key(self.person, self.council, self.key)
+    process: Popen
 
     def run(self, method, values, options):
-        words = (CALL, self.key, method, json.dumps([*values, options]))
-        done = run_program("node", "--input-type=module", "-e", *words, folder=self.key.parent, home=self.person.home)
-        assert done.returncode == 0, done.stderr
-        return json.loads(done.stdout)
+        print(json.dumps([method, [*values, options]]), file=self.process.stdin, flush=True)
+        line = self.process.stdout.readline()
+        assert line, "the script has failed"
+        return json.loads(line)
 
     def __call__(self, method, *values, **options):
         outcome = self.run(method, values, options)
@@ -73,12 +95,11 @@ class Script:
         assert self.list_signed() == before
 
 
-def test_a_yes_names_the_closing_that_is_attached(tmp_path):
-    assemble(tmp_path / "folkmoot")
+def test_a_yes_names_the_closing_that_is_attached(open_script):
     with people("ana", "ben") as (ana, ben):
         mill = ana.found("Mill", ben, **QUICK)
         python = ben.at(mill)
-        script = Script(ben, mill, tmp_path / "mill.key")
+        script = open_script(ben, mill)
         text = python.propose("Our year", "All is well.")
         python.sign("book.close", on=text, balances=bytes(32))
         key = python.get(f"/terms/{text}")["attached"]
@@ -90,13 +111,12 @@ def test_a_yes_names_the_closing_that_is_attached(tmp_path):
         script("vote", ballot, "yes", attached=key)
 
 
-def test_a_council_federates_instructs_endorses_and_recalls(tmp_path):
-    assemble(tmp_path / "folkmoot")
+def test_a_council_federates_instructs_endorses_and_recalls(open_script):
     with people("ana", "ben") as (ana, ben):
         mill = ana.found("Mill", ben, ballots={"quorum": "at_least:1/5"}, **QUICK)
         last_word = {"threshold": "at_least:2/3", "notice": 0}
         valley = ana.found("Valley", template="federation", endorsement=last_word, **QUICK)
-        founder, python, script = ana.at(valley), ana.at(mill), Script(ben, mill, tmp_path / "mill.key")
+        founder, python, script = ana.at(valley), ana.at(mill), open_script(ben, mill)
 
         invitation, offers = founder.invite_councils(), [ben.stand(mill, valley), ana.stand(mill, valley)]
         script.refuses("offer:", "federate", offers[0])
@@ -117,7 +137,7 @@ def test_a_council_federates_instructs_endorses_and_recalls(tmp_path):
         assert [one["until"] - one["since"] for one in python.get("/mandates")] == [30 * 86_400_000]
         founder.wait_for(ana.leave(valley))
 
-        delegate = Script(ben, valley, tmp_path / "valley.key")
+        delegate = open_script(ben, valley)
         ballot = delegate(
             "openBallot", "Which wood?", lasts="1d", options=["Oak", "Ash"], rule="score", settings={"best": 5}
         )
@@ -151,11 +171,10 @@ def test_a_council_federates_instructs_endorses_and_recalls(tmp_path):
         assert [one["person"] for one in python.get("/mandates")[0]["delegates"]] == [ana.id]
 
 
-def test_fields_and_hidden_choices_are_converted_and_checked_before_signing(tmp_path):
-    assemble(tmp_path / "folkmoot")
+def test_fields_and_hidden_choices_are_converted_and_checked_before_signing(open_script):
     with people("ana", "ben") as (ana, ben):
         mill = ana.found("Mill", **QUICK)
-        python, script = ana.at(mill), Script(ana, mill, tmp_path / "mill.key")
+        python, script = ana.at(mill), open_script(ana, mill)
         text = python.propose("A bench", "Of larch.")
         adoption = {"kind": "adopt", "proposal": text, "version": text}
         for error, effect in {
@@ -184,12 +203,11 @@ def test_fields_and_hidden_choices_are_converted_and_checked_before_signing(tmp_
         assert {one["person"] for one in python.get("/roll")} == {ana.id, ben.id}
 
 
-def test_a_substitute_continues_the_term_in_both_languages(tmp_path):
-    assemble(tmp_path / "folkmoot")
+def test_a_substitute_continues_the_term_in_both_languages(open_script):
     with people("ana", "ben") as (ana, ben):
         mill = ana.found("Mill", ben, mandates={"terms": 1}, rules="folkmoot/9", **QUICK)
         valley = ana.found("Valley", template="federation", **QUICK)
-        python, script = ana.at(mill), Script(ben, mill, tmp_path / "mill.key")
+        python, script = ana.at(mill), open_script(ben, mill)
         python.wait_for(python.assent(script("federate", ana.at(valley).invite_councils())))
         offers = [ben.stand(mill, valley), ana.stand(mill, valley)]
         script.refuses("mandate-term:", "mandate", offers, sameTerm=True)

@@ -5,12 +5,12 @@ from folkmoot import Refused
 from folkmoot.testing import people
 
 from node.runtime.demo.village import PASSPHRASE, Home
-from scripts.npm import assemble
 from tests.interop import test_javascript_deciding as javascript
 from tests.support.nodes.example_programs import QUICK
 from tests.walkthroughs.terminal import Step, Terminal
 
 pytestmark = javascript.pytestmark
+open_script = javascript.open_script
 
 
 def found_tiers(ana, ben, cleo):
@@ -29,8 +29,7 @@ def found_tiers(ana, ben, cleo):
     return mill, valley, region
 
 
-def test_texts_go_up_and_votes_are_answered(tmp_path):
-    assemble(tmp_path / "folkmoot")
+def test_texts_go_up_and_votes_are_answered(open_script, real_time_moot):
     with people("ana", "ben", "cleo") as (ana, ben, cleo):
         (mill, valley, region), moot = found_tiers(ana, ben, cleo), Home("hall", ana.home).moot_as
         up = ("propose", "--up", "Seeds", "-c")
@@ -40,7 +39,7 @@ def test_texts_go_up_and_votes_are_answered(tmp_path):
         moot("ben", *up, mill)
         moot("cleo", *up, valley)
         text = ana.at(mill).propose_up(ana.at(mill).propose("Tools", "We lend."), parent=region)
-        script = javascript.Script(ben, valley, tmp_path / "valley.key")
+        script = open_script(ben, valley)
         copy = script("proposeUp", text)
         assert ben.at(valley).propose_up(text) == copy
         cleo.at(region).propose_up(copy)
@@ -54,7 +53,7 @@ def test_texts_go_up_and_votes_are_answered(tmp_path):
         grit, salt = (ana.at(mill).propose_up(ana.at(mill).propose(title, "In winter.")) for title in ("Grit", "Salt"))
         delegate.propose_up(grit, matter="roads")
         script("proposeUp", salt, matter="roads")
-        terminal = Terminal(ana.home, {"ana": PASSPHRASE, "ben": PASSPHRASE})
+        terminal = Terminal(ana.home, {"ana": PASSPHRASE, "ben": PASSPHRASE}, warm=real_time_moot)
         terminal.run(Step("moot --as ben propose --up Sand --text 'In winter.' --matter roads -c Mill"))
         assert terminal.screen.index("Sign this?") < terminal.screen.index("passphrase")
         assert [one["effect"]["matter"] for one in delegate.get("/motions") if one["kind"] == "adopt"] == ["Roads"] * 3

@@ -1,6 +1,9 @@
 """Tests of what the commands and the library tell the people of a new federation, with real nodes."""
 
 import re
+import sys
+from contextlib import ExitStack
+from unittest import mock
 
 import pytest
 from folkmoot import Person
@@ -10,13 +13,19 @@ from node.engine.home.config import load_config
 from tests.support.nodes.homes import PASSPHRASE, Home
 from tests.support.nodes.two_computers import wait_until
 
-pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("first_federation")]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.xdist_group("first_federation"),
+    pytest.mark.usefixtures("preloaded_commands"),
+]
 
 
 @pytest.fixture(scope="module")
-def valley():
+def valley(real_time_moot):
     """Yield the home, Ben as a member of Mill, and Ben as its delegate in Valley."""
-    with people("otto") as (otto,):
+    with ExitStack() as stack:
+        with mock.patch.object(sys, "executable", real_time_moot.python):
+            (otto,) = stack.enter_context(people("otto"))
         ana, ben, cleo, dan = (
             Person.create(name, otto.home, passphrase=PASSPHRASE, patience=90) for name in ("ana", "ben", "cleo", "dan")
         )

@@ -62,6 +62,7 @@ def test_the_guide_begins_with_the_readmes_program_and_shows_the_examples_as_the
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("preloaded_commands")
 def test_recipe_for_verifying_accepts_only_the_known_tellers_and_ids(capsys: pytest.CaptureFixture[str]) -> None:
     recipe: dict[str, Any] = {}
     exec(read_python("verify.py"), recipe)

@@ -88,7 +88,8 @@ def test_the_library_example_makes_lea_the_delegate(capsys: pytest.CaptureFixtur
 
 
 @pytest.mark.long
-def test_the_delegates_transcript_is_what_moot_prints() -> None:
+@pytest.mark.usefixtures("preloaded_commands")
+def test_the_delegates_transcript_is_what_moot_prints(real_time_moot: PreloadedMoot) -> None:
     with people("lea", "otto") as (lea, otto):
         hill = lea.found("Hill", size={"min": 1, "reason": "a test"})
         valley = otto.found("Valley", template="federation")
@@ -101,7 +102,7 @@ def test_the_delegates_transcript_is_what_moot_prints() -> None:
         member.wait_for(member.instruct(ford, "no", reason="The cattle cross there."))
         (load_config(lea.home).keys_dir / "otto.key").unlink()  # Lea's laptop has only her own key.
 
-        laptop = Terminal(lea.home, {"lea": PASSPHRASE})
+        laptop = Terminal(lea.home, {"lea": PASSPHRASE}, warm=real_time_moot)
         free, instructed = parse_steps(GUIDES / "delegates.md", "text")[-2:]
         for step, code in (free, 0), (instructed, 1):
             shown = laptop.run(step, code)
