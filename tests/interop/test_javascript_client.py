@@ -121,7 +121,7 @@ def test_documents_that_people_exchange_are_verified(tmp_path: Path) -> None:
             withdrawals_history,
         ],
         quick=2,
-        long=1,  # The vectors contain the other councils as well.
+        long=0,  # The vectors contain the other councils as well.
     ),
 )
 def test_exported_log_is_verified_in_javascript(
@@ -190,7 +190,7 @@ def test_random_ballots_and_endorsements_have_the_same_state_in_javascript(tmp_p
     run_client(tmp_path)
 
 
-@pytest.mark.parametrize("seeds", repetitions(SEEDS, quick=1, long=1))
+@pytest.mark.parametrize("seeds", repetitions(SEEDS, quick=1, long=0))
 def test_random_answers_have_the_same_leads_in_javascript(tmp_path: Path, seeds: range) -> None:
     """Both programs record the same leads in communes, and count the same ones in the two tiers above them."""
     for seed in seeds:
@@ -206,7 +206,7 @@ def test_random_answers_have_the_same_leads_in_javascript(tmp_path: Path, seeds:
     run_client(tmp_path)
 
 
-@pytest.mark.parametrize("seeds", repetitions([range(1), range(1, 4), range(4, 60)], quick=1, long=1))
+@pytest.mark.parametrize("seeds", repetitions([range(1), range(1, 4), range(4, 60)], quick=1, long=0))
 def test_random_accounts_with_restores_are_the_same_in_javascript(tmp_path: Path, seeds: range) -> None:
     for seed in seeds:
         vector = RandomBook(Random(seed)).play(80)

@@ -83,7 +83,7 @@ def draw_item_sets(random: Random) -> tuple[list[Pair], list[Pair]]:
     return ours, theirs
 
 
-@pytest.mark.parametrize("seeds", repetitions([range(40), range(40, 200)], quick=0, long=1))
+@pytest.mark.parametrize("seeds", repetitions([range(15), range(15, 200)], quick=0, long=1))
 def test_transcripts_are_byte_for_byte_those_of_the_reference(reference: Reference, seeds: range) -> None:
     for seed in seeds:
         random = Random(seed)
@@ -91,8 +91,9 @@ def test_transcripts_are_byte_for_byte_those_of_the_reference(reference: Referen
         exchange(reference, draw_item_sets(random), limits)
 
 
-def test_second_implementation_accepts_our_messages(reference: Reference) -> None:
-    for seed in range(50):
+@pytest.mark.parametrize("seeds", repetitions([range(15), range(15, 50)], quick=0, long=1))
+def test_second_implementation_accepts_our_messages(reference: Reference, seeds: range) -> None:
+    for seed in seeds:
         random = Random(1000 + seed)
         limits = random.choice(((0, 0), (MIN_FRAME, 0), (6000, MIN_FRAME)))
         exchange(reference, draw_item_sets(random), limits, by="nostr-tools")

@@ -2,6 +2,8 @@
 
 import { createPrivateKey, createPublicKey, sign as cryptoSign, verify as cryptoVerify } from "node:crypto";
 
+import { hash } from "./bytes.mjs";
+
 const domain = (name) => Buffer.from(`folkmoot ${name} 1\n`, "ascii");
 
 export const DOMAINS = Object.fromEntries(
@@ -35,8 +37,16 @@ export const keyOf = (seed) => createPublicKey(privateKey(seed)).export({ format
 
 export const sign = (seed, name, message) => cryptoSign(null, Buffer.concat([name, message]), privateKey(seed));
 
+const verdicts = new Map(); // Many vectors contain the same operations.
+
 export const verify = (key, name, message, signature) => {
   if (key.length !== 32 || signature.length !== 64) return false;
+  const id = hash(key, signature, name, message).toString("latin1");
+  if (!verdicts.has(id)) verdicts.set(id, isValid(key, name, message, signature));
+  return verdicts.get(id);
+};
+
+const isValid = (key, name, message, signature) => {
   if (littleEndian(signature.subarray(32)) >= L || SMALL_ORDER.has(yOf(signature.subarray(0, 32)))) return false;
   if (yOf(key) >= P || SMALL_ORDER.has(yOf(key))) return false;
   try {

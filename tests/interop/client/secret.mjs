@@ -46,8 +46,17 @@ const sum = (points) => points.reduce(add, ZERO);
 
 const multiples = new WeakMap(); // point -> its multiples from 0 to 15
 
-/** Return the sum of scalar * point over all pairs. They share the doublings, with a window of four bits. */
+const combinationCache = new Map(); // Many vectors contain the same proofs.
+
+/** Return the sum of scalar * point over all pairs. */
 const combine = (scalars, points) => {
+  const name = [...scalars, ...points.flat()].map((number) => number.toString(16)).join();
+  if (!combinationCache.has(name)) combinationCache.set(name, computeCombination(scalars, points));
+  return combinationCache.get(name);
+};
+
+/** The pairs share the doublings, with a window of four bits. */
+const computeCombination = (scalars, points) => {
   const digits = scalars.map((scalar) => [...mod(scalar, L).toString(16).padStart(64, "0")].map((digit) => parseInt(digit, 16)));
   const tables = points.map((point) => {
     if (!multiples.has(point)) multiples.set(point, Array(14).fill(point).reduce((all) => [...all, add(all.at(-1), point)], [ZERO, point]));
