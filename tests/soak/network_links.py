@@ -145,7 +145,7 @@ class _Namespaces(threading.Thread):
         return self.listens(other)
 
     def command(self, place: int, words: Sequence[str]) -> list[str]:
-        return ["ip", "netns", "exec", self._get_namespace_name(place), *words]
+        return ["ip", "netns", "exec", self._get_namespace_name(place), "env", "WARM_MOOT_NAMESPACES=1", *words]
 
     def at(self, place: int, work: Callable[[], T]) -> T:
         results: list[T] = []

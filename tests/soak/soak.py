@@ -21,6 +21,7 @@ from tests.network.councils import HALL, all_envelopes, keys_of
 from tests.soak.network_links import SimulatedNetwork
 from tests.support.councils.small_councils import Person, Teller, World
 from tests.support.nodes.node_processes import InvariantError, NodeProcess
+from tests.warm_moot import PreloadedMoot
 
 __all__ = ["InvariantError", "Report", "Soak"]
 
@@ -75,9 +76,12 @@ class Soak:
 
     clocks: whether some nodes have clocks that are an hour behind or ahead of the others, and that jump. seed:
     determines everything that does not depend on the machine.
+    warm: a `moot` that starts at once, for the members' nodes that have the computer's clock.
     """
 
-    def __init__(self, places: SimulatedNetwork, folder: Path, seed: int, *, clocks: bool) -> None:
+    def __init__(
+        self, places: SimulatedNetwork, folder: Path, seed: int, *, clocks: bool, warm: PreloadedMoot | None = None
+    ) -> None:
         self.report = Report(places.sort, clocks)
         self._places = places
         self._chance = random.Random(seed)
@@ -93,6 +97,9 @@ class Soak:
             NodeProcess(folder / f"node-{n}", keys_of(owners[n]), places, n, self._clock_offsets.get(n))
             for n in range(NODES)
         ]
+        for node in self._nodes[1:]:
+            if node.place not in self._clock_offsets:
+                node.warm = warm
         for node in self._nodes:
             others = [other.place for other in self._nodes if other is not node]
             node.settle(

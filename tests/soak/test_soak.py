@@ -1,4 +1,4 @@
-"""Run the soak test for up to a minute; `make soak` runs it for as long as you like."""
+"""Run the soak test briefly; `make soak` runs it for as long as you like."""
 
 import logging
 from pathlib import Path
@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.harness.repetitions import repetitions
+from tests.warm_moot import PreloadedMoot
 
 from .network_links import can_use_namespaces, create_namespaces, create_proxies
 from .soak import NODES, Report, Soak, can_fake_clocks
@@ -23,16 +24,21 @@ def has_met_every_fault(report: Report) -> bool:
     return has_leapt and report.kills > 0 and report.cuts > 0 and report.accepted > 50 and report.epochs > 6
 
 
-ENDS = {"each fault once": has_met_every_fault, "a whole minute": lambda _: False}
+ENDS = {"each fault once": (2.5, has_met_every_fault), "a whole minute": (1.0, lambda _: False)}
+"""The most minutes of a run, and what ends it earlier. On a busy computer, one round can take a minute."""
 
 
 @pytest.mark.parametrize("length", repetitions(ENDS, quick=0, long=1))
 @pytest.mark.slow
 @pytest.mark.long
-def test_seven_nodes_on_bad_connections_lose_no_accepted_operation(tmp_path: Path, length: str) -> None:
+def test_seven_nodes_on_bad_connections_lose_no_accepted_operation(
+    tmp_path: Path, real_time_moot: PreloadedMoot, length: str
+) -> None:
+    minutes, is_enough = ENDS[length]
     network = create_namespaces if can_use_namespaces() else create_proxies
     with network(NODES) as places:
-        report = Soak(places, tmp_path, 1, clocks=can_fake_clocks()).run(1.0, 1, PATIENCE, is_enough=ENDS[length])
+        soak = Soak(places, tmp_path, 1, clocks=can_fake_clocks(), warm=real_time_moot)
+        report = soak.run(minutes, 1, PATIENCE, is_enough=is_enough)
     logging.getLogger(__name__).info("%s", report.data())
     assert report.rounds
     assert report.kills
