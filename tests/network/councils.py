@@ -2,6 +2,7 @@
 
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -9,9 +10,10 @@ import trio
 
 from node.engine.councils.submission_result import Accepted, AlreadyStored
 from node.engine.home.keystore import NodeKeys
+from node.engine.p2p.retry_interval import RetryIntervals
 from node.runtime.run import Node
 from node.support.peer_addresses import parse_address
-from node.testing import address, node_at, settled
+from node.testing import QUICK, address, node_at, settled
 from protocol.council.council import Council
 from protocol.log.operation import Content, Draft, select_inline_contents
 from tests.support.councils.small_councils import Person, Teller, World, attachment, seed, wire
@@ -19,6 +21,7 @@ from tests.support.councils.small_councils import Person, Teller, World, attachm
 __all__ = [
     "GUARD",
     "HALL",
+    "HURRIED",
     "all_envelopes",
     "connect_pairs",
     "council_at",
@@ -33,6 +36,8 @@ GUARD = 120
 """The time in seconds after which a test fails because it is stuck; nothing else depends on it."""
 
 HALL = Teller("hall")
+HURRIED = replace(QUICK, every=RetryIntervals().every)
+"""The intervals for nodes whose clock hurries, which would otherwise spend most of their time on regular syncs."""
 
 
 def make_people(count: int) -> list[Person]:

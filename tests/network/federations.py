@@ -12,7 +12,7 @@ from tests.support.councils.small_councils import Teller
 from tests.support.federations.endorsing_federations import TieredWorld
 from tests.support.federations.federations import VALLEY
 
-from .councils import all_envelopes, connect_pairs, council_at, run_node_of, submit, write_operation
+from .councils import HURRIED, all_envelopes, connect_pairs, council_at, run_node_of, submit, write_operation
 
 __all__ = ["decide", "decide_answer", "list_answered_seats", "open_endorsement", "run_federation_nodes"]
 
@@ -27,11 +27,11 @@ async def run_federation_nodes(folder: Path, above: TieredWorld) -> AsyncIterato
     above: the federation.
     """
     async with AsyncExitStack() as stack:
-        hall = await stack.enter_async_context(run_node_of(folder, Teller("valley 0")))
+        hall = await stack.enter_async_context(run_node_of(folder, Teller("valley 0"), pace=HURRIED))
         await submit(hall, all_envelopes(above.world))
         nodes = []
         for child in above.below:
-            node = await stack.enter_async_context(run_node_of(folder, child.world.teller))
+            node = await stack.enter_async_context(run_node_of(folder, child.world.teller, pace=HURRIED))
             await submit(node, [*all_envelopes(child.world), *all_envelopes(above.world)])
             nodes.append(node)
         await connect_pairs(*((node, hall) for node in nodes))

@@ -9,6 +9,11 @@ from functools import partial
 from itertools import count
 from typing import Any
 
+import msgspec
+
+from node.views.messages.ways import describe_single_points
+from node.views.schemas.ways import WaysAnswer
+
 from .lab import Computer, Lab, run_together
 from .lab_councils import QUICK, found_common_council, grant_seats, join_parent
 
@@ -128,11 +133,13 @@ class Valley:
 
     def wait_for_forecast(self, sentence: str) -> None:
         """Wait until `moot doctor` says this about the ways in in every home with this release."""
+
+        def is_told(home: Computer) -> bool:
+            answer = msgspec.convert(home.post(f"{self._path}/ways", b"{}"), WaysAnswer)  # far cheaper than the command
+            return sentence in describe_single_points(answer) and sentence in ask_doctor(home)
+
         for home in self.homes:
             if home.program is None:
                 self.lab.wait_until(
-                    lambda home=home: sentence in ask_doctor(home),
-                    f"{home.name} is told: {sentence}",
-                    hurry=True,
-                    interval=0.8,
+                    partial(is_told, home), f"{home.name} is told: {sentence}", hurry=True, interval=0.8
                 )

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 
+import cli
 from node.cli.commands.demo import verify_at
 from node.errors import Refused
 from node.runtime.demo.deadlines import MissedDeadline, keep_deadline
@@ -31,13 +32,33 @@ def run_moot(*words: str, home: Path, program: Sequence[str]) -> "subprocess.Com
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_proposal_of_a_commune_is_in_force_once_two_endorse_it(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
-    with warm_moot.clock.hurrying():
-        done = run_moot(
-            "demo", "--json", "--keep", str(tmp_path / "homes"), home=tmp_path / "own", program=[warm_moot.moot]
-        )
-    assert done.returncode == 0, done.stderr
-    facts = json.loads(done.stdout)
+def test_proposal_of_a_commune_is_in_force_once_two_endorse_it(
+    tmp_path: Path, village_clock: Clock, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    """The story is played once, for `--json`. The command without that option gets its lines and results again."""
+    lines: list[str] = []
+
+    def play(village, tell, verify):
+        return play_ferry_story(village, lambda line: (lines.append(line), tell(line)), verify)
+
+    def replay(village, tell, verify):
+        for line in lines:
+            tell(line)
+        return facts
+
+    def run_demo(story, *options: str) -> str:
+        monkeypatch.setattr("node.runtime.demo.federation_story.play_ferry_story", story)
+        with pytest.raises(SystemExit) as end:
+            cli.main(["demo", *options])
+        printed = capsys.readouterr()
+        assert end.value.code == 0, printed.err
+        return printed.out
+
+    monkeypatch.setenv("MOOT_HOME", str(tmp_path / "own"))
+    monkeypatch.setattr("node.runtime.demo.village.interrupt_on_termination", lambda: None)  # This is pytest's process.
+    with village_clock.hurrying():
+        facts = json.loads(run_demo(play, "--json", "--keep", str(tmp_path / "homes")))
+    check_short_story(run_demo(replay))
     assert [node["name"] for node in facts["nodes"]] == ["Mill", "Barn", "Quay", "River Watch"]
     assert len({node["state_digest"] for node in facts["nodes"]}) == 1
     assert {node["state"] for node in facts["nodes"]} == {"in force"}
@@ -53,13 +74,9 @@ def test_proposal_of_a_commune_is_in_force_once_two_endorse_it(tmp_path: Path, w
     assert not list((tmp_path / "homes").glob("*/run.json")), "every node has ended"
 
 
-@pytest.mark.slow
-@pytest.mark.long
-def test_story_is_short_and_ends_with_the_verdict(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
-    with warm_moot.clock.hurrying():
-        done = run_moot("demo", home=tmp_path / "own", program=[warm_moot.moot])
-    assert done.returncode == 0, done.stderr
-    words = done.stdout.rpartition("Three communes")[2].split()  # A busy computer may have started again.
+def check_short_story(printed: str) -> None:
+    """Check that the story is short, and ends with the verdict."""
+    words = printed.rpartition("Three communes")[2].split()  # A busy computer may have started again.
     assert len(words) < 650
     rest = " ".join(words)
     for event in ("overruled", "recalls her", "switches it off", "the reviewer", "proves nothing", "| Genuine:"):
@@ -71,27 +88,30 @@ def test_story_is_short_and_ends_with_the_verdict(tmp_path: Path, warm_moot: Pre
 
 @pytest.mark.slow
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("last_step", "missed_step"),
-    [("Ben puts her text", "Mill decides to vote yes"), ("Her substitute Finn", "Just before the count")],
-)
-def test_story_says_that_a_deadline_was_missed_and_starts_again(
-    tmp_path: Path, village_clock: Clock, last_step: str, missed_step: str
-) -> None:
+def test_story_says_that_a_deadline_was_missed_and_starts_again(tmp_path: Path, village_clock: Clock) -> None:
+    """The first attempt is late at the end of the vote, and the second one at its beginning."""
+    last_steps = ["Her substitute Finn", "Ben puts her text"]
     lines: list[str] = []
+    endings: list[str] = []
 
     def tell(line: str) -> None:
-        if "Ben puts her text" in line and any(last_step in earlier for earlier in lines):
-            raise KeyboardInterrupt  # The tests above play the rest.
-        if last_step in line:
-            village_clock.pass_by(120)
-        lines.append(line)
+        if "The councils have missed the deadline" in " ".join(line.split()) and lines:
+            endings.append(" ".join(" ".join(lines).split()))
+            lines.clear()
+            if not last_steps:
+                raise KeyboardInterrupt  # The test above plays the rest.
+        elif lines:
+            lines.append(line)
+        elif last_steps[0] in line:
+            del last_steps[0]
+            village_clock.pass_by(600)
+            lines.append(line)
 
     with closing(DemoNetwork(tmp_path)) as village, pytest.raises(KeyboardInterrupt):
         play_ferry_story(village, tell, verify_at)
-    story = " ".join(" ".join(lines).split())
-    assert "The councils have missed the deadline" in story
-    assert missed_step not in story
+    first, second = endings
+    assert "Just before the count" not in first
+    assert "Mill decides to vote yes" not in second
 
 
 def test_step_that_succeeds_too_late_misses_the_deadline(clock: Clock) -> None:

@@ -1,5 +1,6 @@
 """Tests of what the administrator of a server with hosted councils can do, with real nodes and phones."""
 
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from io import BytesIO
@@ -9,6 +10,7 @@ from zipfile import ZipFile
 
 import pytest
 
+from node.client.cancellation import pace_attempts
 from node.engine.storage.store import Store
 from node.runtime.demo.hosted_phone import HostedPhone
 from node.runtime.demo.people import Neighbour
@@ -35,10 +37,14 @@ def fetch_host_status(host: HostHome) -> Any:
     return host.moot("gate", "list", "--json").json["host"]
 
 
-def wait_for_two_people(host: HostHome) -> None:
-    """Wait until the only hosted council has two members, which means that its teller has admitted Ben."""
-    while fetch_host_status(host)["councils"][0]["people"] < 2:
-        pass
+def wait_for_councils(host: HostHome, condition: Callable[[list[Any]], bool]) -> None:
+    """Wait until the list of hosted councils meets a condition."""
+    assert any(condition(fetch_host_status(host)["councils"]) for _ in pace_attempts())
+
+
+def wait_for_two_people(host: HostHome, place: int = 0) -> None:
+    """Wait until the hosted council at this place in the list has two members, so its teller has admitted Ben."""
+    wait_for_councils(host, lambda councils: councils[place]["people"] >= 2)
 
 
 def count_operations(host: HostHome) -> int:
@@ -64,8 +70,8 @@ async def test_a_restored_host_counts_nothing_while_the_old_one_may_run(
         (problem, *_) = fetch_host_status(new)["problems"]
         assert problem.startswith("This server was restored from a backup. No council opens until")
         assert count_operations(new) == len(world.said), "nothing was counted"
-        while len(fetch_host_status(new)["councils"]) > 1:
-            pass  # a room without a council is not backed up, so the host removes it
+        # A room without a council is not backed up, so the host removes it.
+        wait_for_councils(new, lambda councils: len(councils) == 1)
         assert new.moot("gate", "restored").code == 1, "it asks whether the old server is off"
     with new.running(warm_moot):  # a restart does not count as confirmation
         assert fetch_host_status(new)["problems"][0] == problem
@@ -164,8 +170,7 @@ async def test_group_can_be_started_while_strangers_start_many(tmp_path: Path, w
         friend.join(ana.invite(1))
         ana.admit_applicants()
         friend.wait_until_admitted(60)
-        while fetch_host_status(host)["councils"][-1]["people"] < 2:
-            pass
+        wait_for_two_people(host, -1)
         rooms = [start_group(host, link, f"127.0.1.{number}") for number in range(1, 13)]
         assert [one["address"] for one in fetch_host_status(host)["councils"]] == [
             host.phone(MILL).origin,
