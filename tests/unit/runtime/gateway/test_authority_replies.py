@@ -20,6 +20,7 @@ from node.errors import Refused
 from node.runtime.gateway.acme_account import AcmeAccount
 from node.runtime.gateway.renewal_info import get_certificate_id, update_renewal_time
 from node.runtime.gateway.tls_certificate import find_renewal_time, get_wait_seconds, obtain_certificate
+from tests.support.services.root_certificates import drop_root_certificates
 
 NAME = "hall.mill.test"
 HOUR = 3600
@@ -66,7 +67,9 @@ class Authority:
 
 
 @pytest.fixture
-def authority() -> Iterator[Authority]:
+def authority(monkeypatch: pytest.MonkeyPatch) -> Iterator[Authority]:
+    drop_root_certificates(monkeypatch)
+
     class Answer(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             self.rfile.read(int(self.headers.get("Content-Length", 0)))

@@ -21,6 +21,8 @@ from tests.pages.halls import ADA, BEN, SETTINGS, admit_member, run_hall
 from tests.pages.raw_requests import post_json, sign_in_headers
 from tests.support.councils.small_councils import World
 from tests.support.pages.page_client import open_pages
+from tests.support.services.root_certificates import drop_root_certificates
+from tests.warm_moot import PreloadedMoot
 
 SENDER = "hall@mill.example"
 OK = b"250 2.0.0 Ok"
@@ -79,7 +81,8 @@ class ScriptedMailServer(socketserver.ThreadingTCPServer):
 
 
 @pytest.fixture
-def smtp() -> Iterator[ScriptedMailServer]:
+def smtp(monkeypatch: pytest.MonkeyPatch) -> Iterator[ScriptedMailServer]:
+    drop_root_certificates(monkeypatch)
     with ScriptedMailServer() as server:
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         yield server
@@ -124,9 +127,11 @@ def test_only_a_refusal_that_blames_the_mailbox_counts_against_it(
 
 
 @pytest.mark.long
-def test_doctor_reports_a_refused_sender(tmp_path: Path, smtp: ScriptedMailServer) -> None:
+def test_doctor_reports_a_refused_sender(
+    tmp_path: Path, smtp: ScriptedMailServer, real_time_moot: PreloadedMoot
+) -> None:
     settings = f'{SETTINGS}mail_server = "smtp://{smtp.host}"\nmail_from = "{SENDER}"\n'
-    with run_hall(tmp_path / "home", settings) as hall:
+    with run_hall(tmp_path / "home", settings, warm=real_time_moot) as hall:
         path = f"{hall.path.removeprefix(hall.url)}/mail"
         for smtp.after_rcpt, smtp.after_data in ((NOT_OWNED, OK), (OK, b"554 5.7.1 Message rejected")):
             assert post_json(hall, path, {"address": "ben@home.example"}, **sign_in_headers(hall, BEN)).status == 400
