@@ -1,17 +1,15 @@
 """Programs and pages open ballots with the node's checks, so that none that would be declined gets into the log."""
 
-import sys
 from collections.abc import Iterator
-from contextlib import ExitStack
 from datetime import timedelta
 from pathlib import Path
 
 import pytest
 from folkmoot import Person, Program, Refused
-from folkmoot.testing import people
 
 from tests.support.assemblies.small_assemblies import ADA, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import attachment, wire
+from tests.support.nodes.preloaded_people import preloaded_people
 from tests.support.pages.page_client import open_pages
 from tests.warm_moot import PreloadedMoot
 
@@ -21,10 +19,7 @@ QUICK = {"notice": 0, "discussion": 0, "grace": 1}
 
 @pytest.fixture(scope="module")
 def three(real_time_moot: PreloadedMoot) -> Iterator[list[Person]]:
-    with ExitStack() as stack:
-        with pytest.MonkeyPatch.context() as patch:
-            patch.setattr(sys, "executable", real_time_moot.python)
-            all_three = stack.enter_context(people("ana", "ben", "cleo"))
+    with preloaded_people(real_time_moot, "ana", "ben", "cleo") as all_three:
         yield all_three
 
 

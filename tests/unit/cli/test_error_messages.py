@@ -6,12 +6,14 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
 from node.engine.home.keystore import Keystore
 from node.runtime.demo.village import Home as NodeProcess
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread, two_members
+from tests.warm_moot import PreloadedMoot
 
 WAIT = ("--wait", "--seconds", PATIENCE)
 FOUND = ("council", "found", "--name", "Mill", "--template", "working-group")
@@ -33,13 +35,14 @@ def mill(home: Home) -> Home:
 
 
 @pytest.fixture
-def mill_for_phones(tmp_path: Path) -> Iterator[Home]:
+def mill_for_phones(tmp_path: Path, real_time_moot: PreloadedMoot) -> Iterator[Home]:
     """Like `mill`, but the node has a web address."""
     home = Home(tmp_path / "home")
     with home.config.settings_path.open("a") as settings:
         settings.write('hall = "laptop.localhost"\n')
     node = NodeProcess("Laptop", home.path)
-    node.start()
+    with mock.patch.object(sys, "executable", real_time_moot.python):
+        node.start()
     try:
         node.wait_until_ready()
         home.person("ana")
@@ -92,7 +95,6 @@ def test_text_that_is_not_utf8_is_refused(mill: Home) -> None:
         assert "not UTF-8 text" in run_refused(mill, *words)
 
 
-@pytest.mark.slow
 @pytest.mark.slow
 @pytest.mark.parametrize(("columns", "drawn"), [("40", False), ("80", True)])
 def test_a_qr_code_is_drawn_only_in_a_wide_enough_terminal(mill_for_phones: Home, columns: str, drawn: bool) -> None:

@@ -5,10 +5,10 @@ from collections.abc import Iterator
 
 import pytest
 from folkmoot import Person
-from folkmoot.testing import people
 
 from tests.support.nodes.example_programs import QUICK
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE
+from tests.support.nodes.preloaded_people import preloaded_people
 from tests.walkthroughs.terminal import Step, Terminal
 
 pytestmark = pytest.mark.slow
@@ -17,7 +17,7 @@ pytestmark = pytest.mark.slow
 @pytest.fixture
 def hall(real_time_moot) -> Iterator[tuple[Person, Person, Terminal]]:
     """Ana, Ben, and a terminal of the computer that they share."""
-    with people("keeper") as (keeper,):
+    with preloaded_people(real_time_moot, "keeper") as (keeper,):
         ana = Person.create("ana", keeper.home, passphrase=PASSPHRASE, patience=60)
         ben = Person.create("ben", keeper.home, passphrase=PASSPHRASE, patience=60)
         yield ana, ben, Terminal(keeper.home, {"ana": PASSPHRASE, "ben": PASSPHRASE}, warm=real_time_moot)

@@ -20,6 +20,7 @@ NAME = "laptop.localhost"
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("preloaded_commands")
 def test_commands_know_the_address_behind_a_proxy(
     tmp_path: Path, request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -213,9 +213,9 @@ def test_a_hint_uses_only_names_that_are_unique_and_safe() -> None:
 
 
 @pytest.mark.slow
-def test_only_a_terminal_gets_short_states_and_names(tmp_path: Path) -> None:
+def test_only_a_terminal_gets_short_states_and_names(tmp_path: Path, real_time_moot) -> None:
     with run_in_thread(tmp_path / "home") as node:
-        home, terminal = node.home, Terminal(node.home.path, {})
+        home, terminal = node.home, Terminal(node.home.path, {}, warm=real_time_moot)
         home.person("ana")
         for name in ("Mill", "Barn"):
             home.sign("council", "found", "--name", name, "--min", "1", "--reason", "few")

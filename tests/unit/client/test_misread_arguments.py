@@ -5,13 +5,13 @@ import shutil
 
 import pytest
 from folkmoot import Refused
-from folkmoot.testing import people
 
 from node.client.signer import submit_operation
 from scripts.npm import assemble
 from tests.support.councils.small_councils import Person, World
 from tests.support.nodes.example_programs import QUICK, export_key, run_program
 from tests.support.nodes.homes import Home
+from tests.support.nodes.preloaded_people import preloaded_people
 
 pytestmark = pytest.mark.slow
 
@@ -39,8 +39,8 @@ program.close();
 
 
 @pytest.fixture(scope="module")
-def mill():
-    with people("ana") as (ana,):
+def mill(real_time_moot):
+    with preloaded_people(real_time_moot, "ana") as (ana,):
         yield ana, ana.at(ana.found("Mill", **QUICK))
 
 

@@ -5,11 +5,11 @@ from collections.abc import Iterator
 
 import pytest
 from folkmoot import Reader, Refused
-from folkmoot.testing import people
 
 from node.cli.terminal.formatting import short_id
 from scripts.npm import assemble
 from tests.support.nodes.example_programs import QUICK, run_program
+from tests.support.nodes.preloaded_people import preloaded_people
 from tests.walkthroughs.test_programs_guide import read_python
 
 pytestmark = pytest.mark.slow
@@ -23,9 +23,9 @@ reader.close();
 
 
 @pytest.fixture(scope="module")
-def mill():
+def mill(real_time_moot):
     """Ana, her program in Mill, and the id of its only ballot."""
-    with people("ana") as (ana,):
+    with preloaded_people(real_time_moot, "ana") as (ana,):
         program = ana.at(ana.found("Mill", **QUICK))
         yield ana, program, program.open_ballot("A bench?", lasts="1d")
 
@@ -50,8 +50,8 @@ def test_short_ids_work_or_are_refused_with_advice(mill) -> None:
         program.comment(short_id(ballot), "Of oak?")
 
 
-def test_the_recipe_for_seats_prints_each_change_once(monkeypatch: pytest.MonkeyPatch, capsys) -> None:
-    with people("ana", "ben") as (ana, ben):
+def test_the_recipe_for_seats_prints_each_change_once(monkeypatch: pytest.MonkeyPatch, capsys, real_time_moot) -> None:
+    with preloaded_people(real_time_moot, "ana", "ben") as (ana, ben):
         mill = ben.found("Mill", **QUICK)
         valley = ana.found("Valley", template="federation", **QUICK)
         founder = ana.at(valley)

@@ -16,7 +16,11 @@ from tests.simulation.restores.computer import replace_folder
 from tests.support.backups.home_scenes import MILL, held_in, ids, ok, start, store, talk, used_host
 from tests.support.nodes.hosts import HostHome
 
-pytestmark = [pytest.mark.long, pytest.mark.skipif(not shutil.which("rsync"), reason="rsync is not installed")]
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(not shutil.which("rsync"), reason="rsync is not installed"),
+    pytest.mark.usefixtures("preloaded_commands"),
+]
 
 GUIDE = Path(__file__).parents[4] / "docs" / "guides" / "host.md"
 
@@ -51,7 +55,7 @@ class Server:
         # These nights can be less than a second apart, and rsync compares whole seconds by default.
         script = f"""
             rsync() {{ command rsync --modify-window=-1 "$@"; }}
-            moot() {{ {shlex.quote(sys.executable)} -m cli "$@"; }}
+            moot() {{ {shlex.quote(sys.executable)} -P -m cli "$@"; }}
             date() {{ command date -d "2027-03-01 {self._hours}:00" "$@"; }}
             {block}"""
         environment = {**os.environ, "MOOT_HOME": str(self.host.path)}
