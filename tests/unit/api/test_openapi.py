@@ -104,7 +104,9 @@ def test_random_requests_get_documented_responses(home: RunningNode) -> None:
     _fuzz_all_routes(home, ["council-ballots.json", "council-book.json"], 2, 1)
 
 
-@pytest.mark.parametrize("times", repetitions((5, 25), quick=0, long=1))
-def test_random_requests_get_documented_responses_for_every_vector(home: RunningNode, times: int) -> None:
-    files = sorted((*FOLDER.glob("council-*.json"), *FOLDER.glob("federation*.json")))
-    _fuzz_all_routes(home, [file.name for file in files], times, 2)
+@pytest.mark.parametrize("is_thorough", repetitions((False, True), quick=0, long=1))
+def test_random_requests_get_documented_responses_for_more_vectors(home: RunningNode, is_thorough: bool) -> None:
+    """Loading a council takes longer than the requests to it, so CI leaves out the longest histories."""
+    councils = [file for file in FOLDER.glob("council-*.json") if is_thorough or file.stat().st_size < 160_000]
+    files = sorted((*councils, *FOLDER.glob("federation*.json")))
+    _fuzz_all_routes(home, [file.name for file in files], 25 if is_thorough else 5, 2)

@@ -235,8 +235,8 @@ def build_house():
 @pytest.mark.trio
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed")
 @pytest.mark.parametrize("build", [build_federation, build_house])
-@pytest.mark.parametrize("page_languages", repetitions([["en"], list(list_languages())], quick=0, long=1), ids=" ".join)
-async def test_effects_that_differ_in_any_field_read_differently_everywhere(tmp_path, capsys, build, page_languages):
+@pytest.mark.parametrize("languages", repetitions([["en"], list(list_languages())], quick=0, long=1), ids=" ".join)
+async def test_effects_that_differ_in_any_field_read_differently_everywhere(tmp_path, capsys, build, languages):
     home, parents, cases = build()
     names, effects = zip(*cases, strict=True)
     assert list_alike(names, map(encode, effects)) == []
@@ -254,12 +254,11 @@ async def test_effects_that_differ_in_any_field_read_differently_everywhere(tmp_
             "minutes": [format_report_text(build_minutes(answer)) for answer in answers],
             "printed minutes": [format_report_html(build_minutes(answer)) for answer in answers],
         }
-        for language in list_languages():
+        for language in languages:
             said = await read_presses(pages, PEOPLE[2], [[id] for id in ids], language)
             assert all(one.is_readable for one in said)
             words[f"dialog {language}"] = ["\n".join(one.dialog) for one in said]
             words[f"receipt {language}"] = ["\n".join(one.receipt) for one in said]
-        for language in page_languages:
             words[f"page {language}"] = [await read_page(pages, id, language) for id in ids]
 
     assert {place: alike for place, texts in words.items() if (alike := list_alike(names, texts))} == {}
