@@ -92,7 +92,9 @@ def test_a_vote_against_the_instruction_is_asked_at_a_terminal_and_refused_to_sc
 
 
 @needs_agent
-def test_a_member_and_delegate_signs_with_the_agent(valley: TwoComputers, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_member_and_delegate_signs_with_the_agent(
+    valley: TwoComputers, monkeypatch: pytest.MonkeyPatch, real_time_moot
+) -> None:
     def run_as_ben(*words: str) -> str:
         done = valley.mill.moot("--as", "ben", *words)
         return done.err if done.code else "signed"
@@ -122,7 +124,7 @@ def test_a_member_and_delegate_signs_with_the_agent(valley: TwoComputers, monkey
         valley.heard()
         valley.asks("A ferry?", runs="1h")
         cast = Step("moot --as ben ballot cast 'A ferry' yes -c valley", ["Sign this? [y/N]: y"])
-        assert "Sign this? [y/N]: y\nYou voted" in Terminal(valley.mill.path, {}).run(cast)
+        assert "Sign this? [y/N]: y\nYou voted" in Terminal(valley.mill.path, {}, warm=real_time_moot).run(cast)
         wait_until(
             valley.above,
             lambda: "voted yes" in valley.look("ballot", "show", "A ferry", "-c", "valley", at=valley.above),
@@ -133,7 +135,7 @@ def test_a_member_and_delegate_signs_with_the_agent(valley: TwoComputers, monkey
         agent.run_ssh_add("-x")
         assert "ssh-agent is locked" in run_as_ben(*propose)
         assert "ssh-agent is locked" in valley.no("ben", "ballot", "cast", "A ferry", "no", "-c", "The valley")
-        terminal = Terminal(valley.mill.path, {"ben": PASSPHRASE})
+        terminal = Terminal(valley.mill.path, {"ben": PASSPHRASE}, warm=real_time_moot)
         assert "your key file signs instead" in terminal.run(Step("moot --as ben comment Soup --text Yes -c mill"))
         valley.sign("ben", "device", "revoke", device, "-c", "mill", "--drop", *WAIT)
         assert "no terminal" in run_as_ben(*propose)

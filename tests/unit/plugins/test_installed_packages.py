@@ -52,6 +52,8 @@ def test_the_seed_library_works_across_a_node_without_it(
             home.prepare(port)
             with monkeypatch.context() as patch:
                 patch.setenv("PYTHONPATH", os.pathsep.join(map(str, path)))
+                if not path:
+                    patch.setattr(sys, "executable", real_time_moot.python)
                 home.start()
         monkeypatch.setattr(sys, "executable", real_time_moot.python)  # Only the nodes load plug-ins.
         for name, home in village.homes.items():
@@ -106,7 +108,7 @@ def has_members(home: Home, council: str, count: int) -> bool:
 @pytest.mark.xdist_group("installed plug-ins")
 def test_the_guides_example_and_a_created_plugin_pass_their_tests(projects: Path) -> None:
     done = subprocess.run(
-        [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", f"--basetemp={projects / 'run'}", "--import-mode=importlib", "lend", "lifts"],
+        [sys.executable, "-m", "pytest", "-q", "--disable-plugin-autoload", "-p", "no:cacheprovider", f"--basetemp={projects / 'run'}", "--import-mode=importlib", "lend", "lifts"],
         cwd=projects, env=os.environ | {"PYTHONPATH": str(projects / "site")}, capture_output=True, text=True, check=False,
     )  # fmt: skip
     assert "2 passed" in done.stdout, done.stdout + done.stderr
