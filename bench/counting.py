@@ -24,9 +24,9 @@ __all__ = ["run", "table"]
 def run(quick: bool) -> dict[str, Any]:
     """Return the times to count elections by three rules, in ms, the best of several.
 
-    quick: use a tenth of the ballots.
+    quick: use a fiftieth of the ballots.
     """
-    size, times = (10, 1) if quick else (1, 9)
+    size, times = (50, 1) if quick else (1, 9)
     ward = _make_ward(5_000 // size)
     options = _make_option_ranking(1_000 // size, 20)
     budget = _make_budget(3_000 // size, 50)

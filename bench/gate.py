@@ -30,7 +30,6 @@ from tests.support.services.tls_certificates import create_certificate
 __all__ = ["run", "table"]
 
 _HALL_NAME: Final = "hall.test"
-_IDLE: Final = 1_000
 _STATIC_LINK: Final = re.compile(r'(?:src|href)="(/static/[^"]+\.(?:css|js|svg))"')
 
 
@@ -38,21 +37,21 @@ def run(quick: bool) -> dict[str, Any]:
     """Return the measurements for both ways to reach the members' pages, through the gate (a public server that
     forwards connections) and directly.
 
-    quick: use fewer phones.
+    quick: use fewer phones and idle connections.
 
     `kept` and `new`: the median seconds for a page on a connection that is kept open and on a new one. `crowd`: the
     seconds until all `phones` that connect at once have the page, with `again` retries. `kilobytes`: the size of a
-    page. `memory`: that of the gate, in bytes. `silent` and `slow`: the memory that 1,000 connections add to it that
+    page. `memory`: that of the gate, in bytes. `silent` and `slow`: the memory that `idle` connections add to it that
     send nothing, or all but the end of their first message, and the seconds for a `page` through the gate meanwhile.
     """
-    times, phones = (1, 2) if quick else (50, 250)
+    times, phones, idle = (1, 2, 20) if quick else (50, 250, 1_000)
     with TemporaryDirectory() as folder, _run_gate_and_hall(Path(folder)) as (gate, ways):
-        result: dict[str, Any] = {"phones": phones, "ways": {}}
+        result: dict[str, Any] = {"phones": phones, "idle": idle, "ways": {}}
         pages = {name: _make_page_loader(hall) for name, hall in ways.items()}
         result["kilobytes"] = _measure_page_size(ways["gate"]) / 1000
         port, baseline = int(ways["gate"].url.rpartition(":")[2]), gate.memory()
         for name, payload in (("silent", b""), ("slow", _make_client_hello()[:-1])):
-            with _hold_idle_connections(port, payload):
+            with _hold_idle_connections(port, payload, idle):
                 result[name] = {
                     "page": median(pages["gate"]() for _ in range(times)),
                     "memory": gate.memory() - baseline,
@@ -80,7 +79,7 @@ def table(result: dict[str, Any]) -> str:
         for name, row in result["ways"].items()
     ]
     lines += [
-        f"{_IDLE} {name} connections cost the gate {result[name]['memory'] / 1e6:.1f} MB; a new page takes {result[name]['page'] * 1000:.1f} ms then"
+        f"{result['idle']} {name} connections cost the gate {result[name]['memory'] / 1e6:.1f} MB; a new page takes {result[name]['page'] * 1000:.1f} ms then"
         for name in ("silent", "slow")
     ]
     return "\n".join(
@@ -192,12 +191,12 @@ def _make_client_hello() -> bytes:
 
 
 @contextmanager
-def _hold_idle_connections(port: int, payload: bytes) -> Iterator[None]:
-    """Open 1,000 connections to this port, from 250 addresses, that send the bytes `payload` and nothing more. They
+def _hold_idle_connections(port: int, payload: bytes, count: int) -> Iterator[None]:
+    """Open `count` connections to this port, from 250 addresses, that send the bytes `payload` and nothing more. They
     stay open until the end of the block.
     """
     with ExitStack() as stack:
-        for number in range(_IDLE):
+        for number in range(count):
             sock = stack.enter_context(socket.socket())
             sock.bind((f"127.0.2.{number % 250 + 1}", 0))
             sock.connect(("127.0.0.1", port))

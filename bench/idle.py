@@ -24,7 +24,7 @@ __all__ = ["run", "table"]
 COUNCILS = 5
 _PASSPHRASE = "not a secret"
 _SETTINGS = 'listen = ["/ip4/127.0.0.1/tcp/0"]\nmdns = false\napi_port = 0\n'
-_MOOT = (sys.executable, "-c", "import cli; cli.main()")
+_MOOT = ("-P", "-m", "cli")
 _ROOT = Path(__file__).parents[1]
 
 
@@ -82,7 +82,7 @@ class _RunningNode:
         options = ("--passphrase-fd", str(reader)) if signs else ()
         try:
             done = subprocess.run(
-                [*_MOOT, *args, *options],
+                [sys.executable, *_MOOT, *args, *options],
                 env=_build_environment(self.home),
                 pass_fds=[reader],
                 capture_output=True,
@@ -124,7 +124,8 @@ def _node(home: Path) -> Iterator[_RunningNode]:
     home.mkdir(mode=0o700)
     (home / "settings.toml").write_text(_SETTINGS)
     Keystore(home / "people", cost=HashingCost(1, 8192)).create(home.name, _PASSPHRASE.encode())
-    node = subprocess.Popen([*_MOOT, "node", "run"], env=_build_environment(home), stdout=subprocess.PIPE, text=True)
+    command = [sys.executable, *_MOOT, "node", "run"]
+    node = subprocess.Popen(command, env=_build_environment(home), stdout=subprocess.PIPE, text=True)
     assert node.stdout is not None
     try:
         assert node.stdout.readline().startswith("Node started")

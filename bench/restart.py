@@ -29,7 +29,7 @@ def run(quick: bool) -> dict[str, Any]:
     `ratio`: the time for only reading and hashing the same rows over that for the start: 1 would be a start that costs
     nothing else. `comments`: the same for comments, each with a text. `cpu_seconds`: the CPU time in `seconds`.
     """
-    count = 2_500 if quick else 100_000  # A node saves the state of a council from 2,000 operations on.
+    count = 2_100 if quick else 100_000  # A node saves the state of a council from 2,000 operations on.
     return {**_measure(count, texts=False), "comments": _measure(count, texts=True)}
 
 

@@ -48,18 +48,16 @@ def run(quick: bool) -> dict[str, Any]:
     """
     count = 200 if quick else 7_000  # no examiner starts for fewer operations
     laps = 1 if quick else LAPS
-    return {
-        **_measure(count, "plain", 1, laps),
-        "two_cores": _measure(count, "plain", 2, laps),
-        "comments": _measure(count, "texts", 1, laps),
-    }
+    one_core, two_cores = _measure(count, "plain", (1, 2), laps)
+    (comments,) = _measure(count, "texts", (1,), laps)
+    return {**one_core, "two_cores": two_cores, "comments": comments}
 
 
-def _measure(count: int, kind: str, cores: int, laps: int) -> dict[str, Any]:
+def _measure(count: int, kind: str, core_counts: tuple[int, ...], laps: int) -> list[dict[str, Any]]:
     with TemporaryDirectory() as folder, run_peer("serve", f"{folder}/server", str(count), kind) as server:
         assert server.stdout is not None
         offer = json.loads(server.stdout.readline())
-        return trio.run(_fetch, Path(folder), offer, cores, server.pid, laps)
+        return [trio.run(_fetch, Path(folder), offer, cores, server.pid, laps) for cores in core_counts]
 
 
 async def _fetch(folder: Path, offer: dict[str, Any], cores: int, server: int, laps: int) -> dict[str, Any]:
@@ -80,7 +78,7 @@ async def _fetch(folder: Path, offer: dict[str, Any], cores: int, server: int, l
         peer_key = await host.dial(offer["address"])
         gc.freeze()  # like a node after its start
         for lap in range(laps):
-            store = Store(folder / f"fresh{lap}.db")
+            store = Store(folder / f"fresh{cores}-{lap}.db")
             service = CouncilService(store, lambda: 0, village.node(1), signature_pool=signature_pool)
             await service.fetch_council(village.id, [(village.node(0), ())])
             verify(sample[:half])

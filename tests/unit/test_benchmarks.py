@@ -5,6 +5,7 @@ import math
 import re
 import subprocess
 import sys
+from functools import cache
 from importlib import import_module
 from pathlib import Path
 
@@ -22,9 +23,11 @@ from tests.support.harness.repetitions import covered_by
 ROOT = Path(__file__).parents[2]
 TWO_AGES = ("book", "years")
 """Benchmarks that repeat one measurement for one year and for ten."""
-IN_THIS_PROCESS = ("old_federation", "pages", "secret", "texts")
-"""Benchmarks that can use what the tests have loaded. Others change the process, such as the cores that it uses."""
-WITH_PRELOADED_NODES = ("copies", "hall", "heard", "loading", "meeting", "phones")
+IN_NEW_PROCESS = ("certificate", "federation", "gossip", "homes", "ingest", "rooms", "spread")
+"""Benchmarks that change or multiply their process, or have real deadlines. The rest use what the tests have loaded."""
+WITH_BROWSERS = ("copies", "loading", "meeting")
+"""Benchmarks that start Playwright, which may already run in this process."""
+WITH_PRELOADED_NODES = ("commands", "demo", "hall", "heard", "idle", "phones")
 MARKS = dict.fromkeys(("rooms", "spread"), pytest.mark.xdist_group("waiting"))
 USE_PRELOADED_NODES = """
 import sys
@@ -42,9 +45,17 @@ sys.exit(main(sys.argv[2:]))
 """
 
 
+@cache
+def build_commune():
+    """Return the commune of a quick run of `years`, which no test may change."""
+    return Commune(1, 0.001)
+
+
 @pytest.mark.slow
-def test_years_gets_an_answer_from_every_page_and_every_route_of_the_api(tmp_path):
+@pytest.mark.xdist_group("years")
+def test_years_gets_an_answer_from_every_page_and_every_route_of_the_api(tmp_path, monkeypatch):
     """If a new route fails here, give its placeholder a value in `bench/_asked.py`, or list it there as unused."""
+    monkeypatch.setattr(years, "Commune", lambda *_: build_commune())
     result = years._create_and_measure(tmp_path / "home", 1, quick=True)
     assert {"…/p/{proposal}", "API …/proposals/{proposal}"} <= result["pages"].keys()
     assert "the first after a comment" in "".join(years._lines(result, result))
@@ -52,16 +63,18 @@ def test_years_gets_an_answer_from_every_page_and_every_route_of_the_api(tmp_pat
 
 
 @pytest.mark.slow
+@pytest.mark.xdist_group("years")
 def test_the_councils_of_benchmarks_have_the_rules_of_new_councils_and_all_their_members():
-    councils = [Commune(1, 0.001).council, BenchCouncil(3).council, secret._SimulatedCouncil(4).council]
+    councils = [build_commune().council, BenchCouncil(3).council, secret._SimulatedCouncil(4).council]
     assert {one.charter.behaviour.version for one in councils} == {NEWEST_RULES}
     assert [len(one.head.members) for one in councils] == [45, 3, 4]
 
 
 @pytest.mark.slow
+@pytest.mark.xdist_group("years")
 def test_the_house_rules_of_years_have_the_stated_size():
     """One more comment is on the talk that follows them."""
-    council = Commune(1, 0.001).council
+    council = build_commune().council
     rules = find_revised_proposal(council)
     assert len(rules.versions) == 20
     assert len(council.beside.suggestions(*rules.versions)) == 50
@@ -110,16 +123,21 @@ def check_result(name, result):
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=MARKS.get(name, ())) for name in list_benchmarks() if name not in TWO_AGES]
 )
-def test_a_quick_run_gives_the_figures_that_the_benchmark_describes(name, request):
+def test_a_quick_run_gives_the_figures_that_the_benchmark_describes(name, request, monkeypatch):
     if name == "homes" and not IS_AVAILABLE:
         pytest.skip("needs root, ip, nft and conntrack")
-    if name in IN_THIS_PROCESS:
-        result = import_module(f"bench.{name}").run(quick=True)
-    elif name in WITH_PRELOADED_NODES:
+    if name in IN_NEW_PROCESS:
+        result = run_in_new_process(name)
+    elif name in WITH_BROWSERS:
         moot = request.getfixturevalue("real_time_moot")
         result = run_in_new_process(name, ("-c", USE_PRELOADED_NODES, moot.folder))
     else:
-        result = run_in_new_process(name)
+        module = import_module(f"bench.{name}")
+        monkeypatch.chdir(ROOT)
+        if name in WITH_PRELOADED_NODES:
+            request.getfixturevalue("preloaded_commands")
+            monkeypatch.setattr("tests.pages.halls.default_moot", request.getfixturevalue("real_time_moot"))
+        result = module.run(quick=True)
     check_result(name, result)
 
 
