@@ -36,7 +36,7 @@ DELEGATES_PASS_ON: Final = "folkmoot/7"
 """The last rules under which a district's delegates open its ballots on a vote above. Later, its teller does."""
 _SIZES: Final = (3, 3, 3, 3)
 _DAYS: Final = (90, 90, 90, 90)
-_saved_regions: dict[tuple[str, str], bytes] = {}
+_saved_regions: dict[tuple[tuple[int, ...], str, str], bytes] = {}
 
 
 @dataclass
@@ -220,25 +220,26 @@ async def open_region(
     reviewed: str = "",
     rules: str = NEWEST_RULES,
 ) -> AsyncIterator[Region]:
-    """Open a region as `found_region` does. One of the usual sizes and days is founded only once, and then copied."""
-    if (sizes, days) != (_SIZES, _DAYS):
+    """Open a region as `found_region` does. One with the usual `days` is founded only once, and then copied."""
+    if days != _DAYS:
         async with found_region(folder, sizes, days, reviewed, rules) as region:
             yield region
         return
-    if (reviewed, rules) not in _saved_regions:
-        _saved_regions[reviewed, rules] = await _save_new_region(reviewed, rules)
-    region, files = pickle.loads(_saved_regions[reviewed, rules])
+    key = (tuple(sizes), reviewed, rules)
+    if key not in _saved_regions:
+        _saved_regions[key] = await _save_new_region(*key)
+    region, files = pickle.loads(_saved_regions[key])
     for name, data in files.items():
         private_files.write(folder / name, data)
     async with _open_nodes(folder, region.top) as (region.hall, region.laptop):
         yield region
 
 
-async def _save_new_region(reviewed: str, rules: str) -> bytes:
+async def _save_new_region(sizes: Sequence[int], reviewed: str, rules: str) -> bytes:
     """Return a pickle of a new region, and of the files of its stopped nodes."""
     # The nodes save even small states, which they load faster than their logs.
     with TemporaryDirectory() as folder, patch.object(state_cache, "_MIN_OPERATIONS", 1):
-        async with found_region(Path(folder), reviewed=reviewed, rules=rules) as region:
+        async with found_region(Path(folder), sizes, reviewed=reviewed, rules=rules) as region:
             del region.hall, region.laptop
         return pickle.dumps((region, _read_files(Path(folder))))
 

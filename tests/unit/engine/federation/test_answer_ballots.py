@@ -35,6 +35,7 @@ from tests.support.federations.answering_tiers import (
     run_tower,
     seat_tiers,
 )
+from tests.support.harness.built_once import built_once
 from tests.support.harness.step_counter import count_instructions
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
@@ -48,10 +49,18 @@ HASTY = {"notice": 2 * 86_400}
 """The terms of a top tier whose tellers accept a vote that is too short for the tiers below."""
 
 
+@built_once
+def build_tiers(terms):
+    tiers = seat_tiers(found_tiers(*terms))
+    for tier in tiers:
+        tier.tasks = []  # They cannot be pickled, and the nodes start their own.
+    return tiers
+
+
 @pytest.fixture
 def run(tmp_path):
     """Run tiers with these terms, from the lowest up."""
-    return lambda *terms: run_tower(tmp_path, seat_tiers(found_tiers(*terms)))
+    return lambda *terms: run_tower(tmp_path, build_tiers(terms))
 
 
 def list_choices(tier, question):
