@@ -20,15 +20,15 @@ from tests.support.federations.leads import LEAD_RULES, build_answer
 from tests.support.federations.towers import DAY, build_tower
 from tests.support.harness.clocks import use_clock
 
-from .councils import all_envelopes, connect_pairs, council_at, run_node_of, submit, write_operation
+from .councils import HURRIED, all_envelopes, connect_pairs, council_at, run_node_of, submit, write_operation
 
 pytestmark = [pytest.mark.slow, pytest.mark.long]
 PEOPLE = ("Ada", "Ben", "Cleo", "Dan", "Eve", "Finn", "Gus")
 TOP_DEVICE = 6
 PATIENCE = 3600
 """The seconds on the hurrying clock after which a test is stuck."""
-WARM_UP = 60_000
-"""How long before a deadline the nodes start, in ms. A teller that is off at that time extends the ballot."""
+WARM_UP = 90_000
+"""How long before a deadline the nodes start, in ms. A teller that is off in the last minute extends the ballot."""
 
 
 def build_asking_tiers():
@@ -57,7 +57,7 @@ async def run_tellers(folder, tiers):
         stack.enter_context(trio.fail_after(PATIENCE))
         nodes = []
         for tier in tiers:
-            nodes.append(await stack.enter_async_context(run_node_of(folder, tier.world.teller)))
+            nodes.append(await stack.enter_async_context(run_node_of(folder, tier.world.teller, pace=HURRIED)))
             await submit(nodes[-1], all_envelopes(tier.world))
         await connect_pairs(*pairwise(nodes))
         yield nodes
