@@ -18,6 +18,28 @@ __all__ = ["check_files", "read_texts", "run_with_scripts"]
 _RUNNER = """
 import { checkFile } from "./proof_file.js";
 import { Report } from "./proof_report.js";
+// Files share most of their keys, signatures and hashed parts. Each distinct input is still really checked.
+const inputIds = new WeakMap();
+function identify(value) {
+  if (ArrayBuffer.isView(value)) return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("hex");
+  if (value instanceof ArrayBuffer) return Buffer.from(value).toString("hex");
+  return inputIds.get(value) ?? value;
+}
+function remember(name, deliver) {
+  const real = crypto.subtle[name].bind(crypto.subtle);
+  const results = new Map();
+  crypto.subtle[name] = async (...inputs) => {
+    const id = JSON.stringify(inputs.map(identify));
+    if (!results.has(id)) results.set(id, real(...inputs));
+    return deliver(await results.get(id), id);
+  };
+}
+remember("digest", (hash) => hash.slice(0));
+remember("verify", (isValid) => isValid);
+remember("importKey", (key, id) => {
+  inputIds.set(key, id);
+  return key;
+});
 const chunks = [];
 for await (const chunk of process.stdin) chunks.push(chunk);
 const { texts, files, seals } = JSON.parse(Buffer.concat(chunks));
