@@ -6,7 +6,7 @@ from urllib.parse import parse_qsl, urlsplit
 
 from playwright.sync_api import Error
 
-from tests.pages.halls import find_barriers, load_axe, wait_until_idle
+from tests.pages.halls import load_axe, run_axe, wait_until_idle
 
 RAW_DATA = re.compile(
     r"bafy\w{6}|z6Mk\w{4}|12D3Koo\w|did:key|\b[0-9a-f]{16,}"  # ids and keys
@@ -20,10 +20,10 @@ _READ_SENTENCES = """() => {
 }"""
 _LIST_LINKS = """() => [...document.querySelectorAll("a[href]:not([download])")]
   .filter((link) => link.origin === location.origin).map((link) => link.href.split("#")[0])"""
-_FETCH = "(at) => fetch(at).then((r) => [r.status, r.headers.get('content-type')])"
+_FETCH = "(at) => fetch(at).then((reply) => reply.status)"
 _REPLACED = re.compile("Execution context was destroyed|axe is not defined|Failed to fetch")
-_LEADS_HOME = "/words"
-"""The home page has a hidden link to this page, whose script leads back unless the phone stores recovery words."""
+_ONLY_FETCHED = re.compile(r"/contents/\d+$|^/words$")
+"""Attached files, and a page whose script leads back to the home page unless the phone stores recovery words."""
 _PAGES_PER_SUBJECT = 3
 """Votes, proposals and the like look different in each state."""
 
@@ -39,20 +39,17 @@ def crawl(phone):
     phone.set_viewport_size({"width": 320, "height": 640})
     # Chromium compiles such a script only once, but one that `find_barriers` evaluates again on each page.
     phone.add_init_script(f"self.loadAxe = () => {{ {load_axe()}\n }}")
-    waiting, seen, faults = deque([phone.url]), {}, {}
+    waiting, seen, faults = deque([phone.url.partition("#")[0]]), {}, {}
     while waiting:
         address = waiting.popleft()
         alike = seen.setdefault(kind := _get_kind(address), set())
         if address in alike or len(alike) == (_PAGES_PER_SUBJECT if re.search(r"/[bmp]/\*$", kind[0]) else 1):
             continue
         alike.add(address)
-        status, media = _repeat_if_replaced(_fetch, phone, address)
-        if status != 200:
-            faults[address] = [f"status {status}"]
-        elif urlsplit(address).path == _LEADS_HOME:
-            faults[address] = []
-        elif media.startswith("text/html"):
-            phone.goto(address)
+        is_opened = not _ONLY_FETCHED.search(urlsplit(address).path)
+        status = phone.goto(address).status if is_opened else _repeat_if_replaced(_fetch, phone, address)
+        faults[address] = [] if status == 200 else [f"status {status}"]
+        if is_opened and status == 200:
             faults[address], links = _repeat_if_replaced(_inspect, phone)
             waiting += links
     return faults
@@ -70,15 +67,17 @@ def _repeat_if_replaced(step, phone, *args):
 
 
 def _fetch(phone, address):
-    """Return the status and the media type of an address."""
+    """Return the status of an address."""
     return phone.evaluate(_FETCH, address)
 
 
 def _inspect(phone):
-    """Return the faults of the phone's page, and its links."""
-    wait_until_idle(phone)
+    """Return the faults of the phone's page, and its links.
+
+    `goto` has waited for its start. Another wait would load Playwright's large script for locators into each page.
+    """
     phone.evaluate("loadAxe()")
-    faults = find_barriers(phone)
+    faults = run_axe(phone)
     links = phone.evaluate(_LIST_LINKS)
     if phone.evaluate("document.documentElement.scrollWidth > 320"):
         faults.append("too wide")
