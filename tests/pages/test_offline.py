@@ -440,6 +440,10 @@ def test_stored_page_shows_its_date_and_hides_expired_items(phones: Phones, hall
     ben.evaluate("scrollTo(0, document.body.scrollHeight)")
     expect(ben.locator("#off")).to_be_in_viewport()
     ben.goto(vote)
+    expect(ben.locator("#off")).to_contain_text("This is how things were on ")
+    expect(ben.get_by_role("button", name="Vote", exact=True)).to_have_count(1)  # It may be in overtime.
+    ben.clock.set_fixed_time(stored + timedelta(days=7))
+    ben.goto(vote)
     expect(ben.get_by_text("This has ended.")).to_be_visible()
     expect(ben.get_by_role("button", name="Vote", exact=True)).to_have_count(0)
 
