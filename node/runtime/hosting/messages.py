@@ -10,9 +10,9 @@ CreateRoom, RemoveRoom ...  ->
 
 gateway                         room
 a connection                ->  with the client token and the bytes that were read already
-Tick                        ->  every second, so that the room also notices a stall of the gateway
-Rest                        ->  end if there is nothing to do
-GiveWay                     ->  ask to be deleted if there is at most one member
+`HostListening`             ->  every second, so that the room also notices a stall of the gateway
+`REST`                      ->  end if there is nothing to do
+`GIVE_WAY`                  ->  ask to be deleted if there is at most one member
                             <-  RoomState, WitnessRequest, RestRequest, RemovalRequest
 closes its side             ->  ends
 """
@@ -28,6 +28,10 @@ from node.runtime.hosting.outgoing_connections import LocalHostAddress
 from node.runtime.hosting.wake_record import WakeRecord
 
 MAX_MESSAGE_BYTES: Final = 1 << 16
+REST: Final = b"rest"
+"""The message that asks the process of a hosted council to end if it has nothing to do, since memory is short."""
+GIVE_WAY: Final = b"give way"
+"""The message that asks a hosted council to request its own deletion if it has at most one member."""
 
 
 class Message(msgspec.Struct, frozen=True, tag=True):
@@ -147,20 +151,6 @@ class RoomEnded(Message, frozen=True):
     is_lost: bool = False
 
 
-class Tick(Message, frozen=True):
-    """Report to a hosted council how the host has listened."""
-
-    listening: HostListening
-
-
-class Rest(Message, frozen=True):
-    """Request that the process of a hosted council end if it has nothing to do, since memory is short."""
-
-
-class GiveWay(Message, frozen=True):
-    """Request that a hosted council ask for its own deletion if it has at most one member."""
-
-
 class RoomState(Message, frozen=True):
     """Report the state of a hosted council.
 
@@ -203,13 +193,12 @@ class RemovalRequest(Message, frozen=True):
     """Request by a hosted council to be deleted.
 
     The reason is that no one founded the council in time, that it was closed or unused for too long, or that the host
-    asked for it with `GiveWay`.
+    asked for it with `GIVE_WAY`.
     """
 
 
 LauncherRequest = StartRoom | CreateRoom | RemoveRoom | KillRoom | ListRooms
 LauncherReport = RoomFound | AllFound | RoomCreated | RoomRemoved | RoomEnded
-HostMessage = Tick | Rest | GiveWay
 RoomReport = RoomState | WitnessRequest | RestRequest | RemovalRequest
 
 

@@ -32,16 +32,14 @@ from node.runtime.gateway.tls_client_hello import ClientHelloParser
 from node.runtime.hosting.counting_duty import CountingDuty
 from node.runtime.hosting.lost_rooms import LOST_EXIT_CODE
 from node.runtime.hosting.messages import (
+    GIVE_WAY,
     MAX_MESSAGE_BYTES,
-    GiveWay,
-    HostMessage,
+    REST,
     RemovalRequest,
-    Rest,
     RestRequest,
     RoomReport,
     RoomState,
     StartRoom,
-    Tick,
     WitnessRequest,
 )
 from node.runtime.hosting.outgoing_connections import OutgoingConnections
@@ -138,16 +136,12 @@ class HostChannel(trio.abc.Listener[PhoneConnection]):
                 return PhoneConnection(phone, data[:TOKEN_LENGTH].decode(), data[TOKEN_LENGTH:])
 
     def _handle_message(self, data: bytes) -> None:
-        message: HostMessage = msgspec.json.decode(data, type=HostMessage)
-        match message:
-            case Tick(listening):
-                self.note_tick(listening)
-            case Rest():
-                self.is_memory_short = True
-                self._notify()
-            case GiveWay():
-                self.gives_way = True
-                self._notify()
+        if data.startswith(b"{"):
+            self.note_tick(msgspec.json.decode(data, type=HostListening))
+            return
+        self.is_memory_short |= data == REST
+        self.gives_way |= data == GIVE_WAY
+        self._notify()
 
     def ask_witnesses(self, since: int) -> None:
         """Send a `WitnessRequest` without waiting."""
@@ -324,13 +318,13 @@ def _listen_through_host(node: Node, phones: HostChannel, start: StartRoom, prev
     A rest is no break, since each connection ends it. A crash is one, and so is a start that comes later than planned.
     """
     if previous is None or previous.running:
-        node.last_minute.watch.note_rest(until=0)
+        node.last_minute.note_rest(until=0)
     elif previous.count is not None:
-        node.last_minute.watch.note_rest(until=previous.count)
-    node.last_minute.watch.ask_host = phones.ask_witnesses
-    phones.note_tick = node.last_minute.watch.note_host
+        node.last_minute.note_rest(until=previous.count)
+    node.last_minute.ask_host = phones.ask_witnesses
+    phones.note_tick = node.last_minute.note_host
     if start.listening is not None:
-        node.last_minute.watch.note_host(start.listening)
+        node.last_minute.note_host(start.listening)
 
 
 def _accept_node(

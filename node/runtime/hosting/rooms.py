@@ -20,17 +20,17 @@ from node.errors import Refused
 from node.runtime.hosting.free_memory import measure_free_memory
 from node.runtime.hosting.health import FULL_DISK
 from node.runtime.hosting.messages import (
+    GIVE_WAY,
     MAX_MESSAGE_BYTES,
+    REST,
     AllFound,
     CreateRoom,
-    GiveWay,
     KillRoom,
     LauncherReport,
     LauncherRequest,
     ListRooms,
     RemovalRequest,
     RemoveRoom,
-    Rest,
     RestRequest,
     RoomCreated,
     RoomEnded,
@@ -39,7 +39,6 @@ from node.runtime.hosting.messages import (
     RoomReport,
     RoomState,
     StartRoom,
-    Tick,
     WitnessRequest,
     create_socket_pair,
 )
@@ -273,7 +272,7 @@ class Rooms:
         received: the bytes that were already read from its connection.
         """
         if _is_from_outside(phone):
-            self._last_minute.watch.note_call()
+            self._last_minute.note_phone(is_through_gate=False)
         label = self._find_label(name)
         for _ in range(_MAX_ATTEMPTS):
             room = None if label in self._lost else await self._wake(label)
@@ -392,7 +391,7 @@ class Rooms:
             if room is None or label not in self.registry.list_lonely():
                 continue
             with contextlib.suppress(OSError):  # The process has just ended.
-                room.line.send(msgspec.json.encode(GiveWay()))
+                room.line.send(GIVE_WAY)
             with trio.move_on_after(_END_SECONDS):
                 await room.ended.wait()
             async with self._removing:  # Wait until its data folder is deleted.
@@ -464,7 +463,7 @@ class Rooms:
                 others = sorted(self._awake.values(), key=lambda room: room.last_phone)
                 for room in others[: 1 + len(others) // 4]:
                     with contextlib.suppress(OSError):  # The process has just ended, or is busy.
-                        room.line.send(msgspec.json.encode(Rest()))
+                        room.line.send(REST)
                 with trio.move_on_after(_MEMORY_CHECK_SECONDS):
                     await self._ended.wait()
 
@@ -484,7 +483,7 @@ class Rooms:
             if listening.is_reached:
                 for label in list(self._cut_off):
                     self.wake_soon(label)
-            tick = msgspec.json.encode(Tick(listening))
+            tick = msgspec.json.encode(listening)
             for room in self._awake.values():
                 with contextlib.suppress(OSError):  # The process has just ended, or is stalled itself.
                     room.line.send(tick)
@@ -543,7 +542,7 @@ class Rooms:
                                 self.registry.record_move(label)
                                 room.end()
                     case WitnessRequest(since):
-                        self._last_minute.watch.ask_for_rooms(since)
+                        self._last_minute.ask_for_rooms(since)
                     case RestRequest(phones) if phones == room.phones:
                         room.end()
                     case RemovalRequest() if not room.is_ending:

@@ -144,7 +144,7 @@ def use_clock(clock: Clock | None = None) -> Iterator[Clock]:
         "monotonic_ns": lambda: clock.since_start(time.CLOCK_MONOTONIC),  # Or the computer would seem to have slept.
     }
     # A teller would take each jump for a break, and keep a vote open after its deadline.
-    no_stalls = mock.patch("node.engine.tellers.witness_watch._STALL_MS", float("inf"))
+    no_stalls = mock.patch("node.engine.tellers.last_minute._STALL_MS", float("inf"))
     # Browsers keep the real time, and nothing confirms the date of a node that starts after a jump.
     no_disputes = mock.patch("node.engine.tellers.member_clocks.MAX_MEMBER_OFFSET_MS", float("inf"))
     no_gaps = mock.patch("node.engine.tellers.clock.Clock.find_unconfirmed_gap", return_value=None)

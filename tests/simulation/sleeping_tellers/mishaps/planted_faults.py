@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from node.engine.tellers import closing_rule, last_minute, member_clocks, witness_watch
+from node.engine.tellers import closing_rule, last_minute, member_clocks
 from node.engine.tellers.arrival_times import ArrivalTimes
 from node.engine.tellers.clock import Clock
 from node.engine.tellers.closing_rule import Closing
@@ -90,11 +90,11 @@ def close_before_nodes_have_redialled(patch: pytest.MonkeyPatch) -> None:
 
 
 def overlook_stalls(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(witness_watch, "_STALL_MS", DAY)
+    patch.setattr(last_minute, "_STALL_MS", DAY)
 
 
 def overlook_the_hosts_stalls(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(witness_watch.WitnessWatch, "note_host", lambda *_: None)
+    patch.setattr(LastMinute, "note_host", lambda *_: None)
 
 
 def overlook_the_phones_gate(patch: pytest.MonkeyPatch) -> None:

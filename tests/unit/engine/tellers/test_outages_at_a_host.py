@@ -44,12 +44,12 @@ class Server:
         await hall.start()
         hosted = hall.last_minute = self._listen(hall.host, hall.service, hall.store, rests=True)
         hall.teller.check_connection = hosted.check_connection
-        hosted.watch.ask_host = lambda since: self.listener.watch.ask_for_rooms(since)
+        hosted.ask_host = lambda since: self.listener.ask_for_rooms(since)
 
         def tick(*, has_run: bool = False) -> None:
             self.listener.tick(has_run=has_run)
             message = msgspec.json.encode(self.listener.measure_for_rooms())
-            hosted.watch.note_host(msgspec.json.decode(message, type=HostListening))
+            hosted.note_host(msgspec.json.decode(message, type=HostListening))
             LastMinute.tick(hosted, has_run=has_run)
 
         hosted.tick = tick
@@ -73,7 +73,7 @@ class Server:
             case "witness is local":
                 self.local_peers.add(WITNESS)
             case "call":
-                self.listener.watch.note_call()
+                self.listener.note_phone(is_through_gate=False)
             case "host restarts":
                 self.listener.save()
                 self.restart()
@@ -81,7 +81,7 @@ class Server:
             case "council has crashed" | "council wakes":
                 await self.wake_council()
                 if event == "council has crashed":
-                    self.hall.last_minute.watch.note_rest(until=0)
+                    self.hall.last_minute.note_rest(until=0)
             case _:
                 raise ValueError(event)
 
