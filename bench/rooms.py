@@ -2,7 +2,8 @@
 memory, the first page, and votes that end all at once.
 
 The host, its councils and the phones run on loopback. Memory is the proportional set size, in which memory that several
-processes share counts once. The votes end in the same minute, and a minute before that everything is killed.
+processes share counts once. The votes end in the same minute, and a minute before that everything is killed. The
+councils allow no extensions, since they would otherwise wait for votes after that outage.
 """
 
 import os
@@ -35,8 +36,8 @@ def run(quick: bool) -> dict[str, Any]:
 
     `asleep` and `awake`: bytes of memory for the whole host, and for each council that is awake. `cpu`: the share of a
     core while all sleep. `first` and `slowest`: the median and the longest time until the first page of a sleeping
-    council, in seconds. `results`: how many of the votes were counted, `extended`: how many were extended, and `late`:
-    the seconds from the end of the votes until the last result has been read.
+    council, in seconds. `results`: how many of the votes were counted, and `late`: the seconds from the end of the
+    votes until the last result has been read.
     """
     councils, votes, ahead = (1, 1, 20) if quick else (100, 200, 60)
     with TemporaryDirectory() as folder:
@@ -50,7 +51,7 @@ def table(result: dict[str, Any]) -> str:
         [
             f"{result['councils']} councils asleep: {result['asleep'] / 1e6:.0f} MB and {100 * result['cpu']:.2f} % of a core",
             f"a council awake: {result['awake'] / 1e6:.0f} MB; its first page after {result['first']:.2f} s, at most {result['slowest']:.2f} s",
-            f"{result['votes']} votes that end at once, killed before: {result['results']} results within {result['late']:.0f} s, {result['extended']} extended",
+            f"{result['votes']} votes that end at once, killed before: {result['results']} results within {result['late']:.0f} s",
         ]
     )
 
@@ -89,7 +90,7 @@ def _measure_votes(folder: Path, votes: int, ahead: int) -> dict[str, Any]:
     host = HostHome(folder)
     host.set_up(votes + 1)
     ends = time.time() + 3 * ahead
-    world, ballot = make_voting_council(_ADA, round(1000 * ends))
+    world, ballot = make_voting_council(_ADA, round(1000 * ends), extensions=0)
     trio.run(host_council, host, _TEMPLATE, world)
     with host.running():
         ada = host.phone(_TEMPLATE, _ADA)
@@ -119,7 +120,6 @@ def _measure_votes(folder: Path, votes: int, ahead: int) -> dict[str, Any]:
     return {
         "votes": votes,
         "results": sum(state.current.agreement.decided is not None for state in ballots),
-        "extended": sum(len(state.instances) > 1 for state in ballots),
         "late": late,
     }
 

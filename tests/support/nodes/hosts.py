@@ -204,12 +204,14 @@ class Phone:
         return status, body if data is None else json.loads(body)
 
 
-def make_voting_council(founder: Person, ends: int) -> tuple[World, str]:
+def make_voting_council(founder: Person, ends: int, **durations: int) -> tuple[World, str]:
     """Return a council with an open ballot, for tests of hosted councils, and the ballot's id.
 
     ends: the ballot's deadline in ms.
+    durations: further ones of the charter.
     """
-    world = World(founder=founder, charter=small_charter(durations={"notice": 0, "discussion": 0, "grace": 1}))
+    charter = small_charter(durations={"notice": 0, "discussion": 0, "grace": 1, **durations})
+    world = World(founder=founder, charter=charter)
     terms = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "deadline": ends}
     return world, format_operation_id(world.say(founder, "ballot.open", {"title": 0, **terms}, texts=("A bench?",)))
 
