@@ -7,6 +7,7 @@ over loopback: four tellers, one of which also votes, all in one process.
 """
 
 from contextlib import AsyncExitStack
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from time import perf_counter
@@ -29,7 +30,17 @@ from protocol.log.operation import decode_envelope
 
 __all__ = ["run", "table"]
 
-OPEN_FOR = 4_000  # ms
+OPEN_FOR = 30_000  # ms
+LAST_WAIT = 1_500  # ms
+
+
+class _SkippingClock:
+    """The real time plus `skipped` ms. Nodes take neither a jump nor a stall on such a clock for an outage."""
+
+    skipped = 0
+
+    def __call__(self) -> int:
+        return read_clock() + self.skipped
 
 
 def run(quick: bool) -> dict[str, Any]:
@@ -131,11 +142,13 @@ def _time_certification(times: int) -> dict[str, Any]:
 
 async def _hold_ballots(folder: Path, times: int) -> list[tuple[int, int]]:
     village = BenchCouncil(8, TELLERS)
+    clock = _SkippingClock()
     async with AsyncExitStack() as stack:
         nodes = []
         for number in range(TELLERS):
             keys = NodeKeys(village.node_seed(number), village.teller_seed(number))
-            nodes.append(await stack.enter_async_context(node_at(folder / str(number), keys=keys, chance=number)))
+            starting = node_at(folder / str(number), keys=keys, chance=number, clock=clock)
+            nodes.append(await stack.enter_async_context(starting))
         for node in nodes:
             await node.service.submit(village.founding())
         for node in nodes:
@@ -145,7 +158,7 @@ async def _hold_ballots(folder: Path, times: int) -> list[tuple[int, int]]:
         council = village.id
         for node in nodes:
             await _wait_for_contact(node, council)
-        return [await _hold_ballot(village, nodes) for _ in range(times)]
+        return [await _hold_ballot(village, nodes, clock) for _ in range(times)]
 
 
 async def _wait_for_contact(node: Node, council: bytes) -> None:
@@ -154,10 +167,12 @@ async def _wait_for_contact(node: Node, council: bytes) -> None:
         await trio.sleep(0.05)
 
 
-async def _hold_ballot(village: BenchCouncil, nodes: list[Node]) -> tuple[int, int]:
+async def _hold_ballot(village: BenchCouncil, nodes: list[Node], clock: _SkippingClock) -> tuple[int, int]:
     """Hold one ballot, and return the ms from its deadline to the certificate at the first and at the last node."""
     council, first = village.id, nodes[0]
-    deadline = read_clock() + OPEN_FOR
+    for node in nodes:
+        node.last_minute.tick(has_run=True)  # An idle teller has not noticed the others yet.
+    deadline = clock() + OPEN_FOR
     opening = TellerAction("ballot.open", build_ballot_body(first.service.get_council(council), deadline))
     ballot = await _submit_action(first, village, 0, opening)
     for node in nodes:
@@ -165,11 +180,17 @@ async def _hold_ballot(village: BenchCouncil, nodes: list[Node]) -> tuple[int, i
     for member in range(village.members):
         body = {"ballot": ballot, "revision": 0, "choice": "yes"}
         await _submit_action(nodes[member % TELLERS], village, member, TellerAction("ballot.cast", body, (ballot,)))
+    for node in nodes:
+        await settled(node, partial(_has_casts, node, council, ballot, village.members))
+    clock.skipped += max(0, deadline - LAST_WAIT - clock())
+    for node in nodes:
+        node.teller.wake()
     ends: list[int] = []
 
     async def wait(node: Node) -> None:
-        await settled(node, lambda: bool(node.service.get_council(council).box.ballots[ballot].certified))
-        ends.append(read_clock())
+        state = node.service.get_council(council).box.ballots[ballot]
+        await settled(node, lambda: bool(state.certified) or len(state.instances) > 1)
+        ends.append(clock())
 
     async with trio.open_nursery() as nursery:
         for node in nodes:
@@ -184,7 +205,13 @@ def _is_accepted(node: Node, council: bytes, ballot: bytes) -> bool:
     return state is not None and state.accepted()
 
 
+def _has_casts(node: Node, council: bytes, ballot: bytes, count: int) -> bool:
+    return len(node.service.get_council(council).box.ballots[ballot].casts) == count
+
+
 async def _submit_action(node: Node, village: BenchCouncil, member: int, action: TellerAction) -> bytes:
-    envelope = sign_operation(node.service.get_council(village.id), seed("device", member), action, read_clock())
+    envelope = sign_operation(
+        node.service.get_council(village.id), seed("device", member), action, node.service.clock()
+    )
     await node.service.submit([envelope.encode()])
     return envelope.operation.id
