@@ -31,7 +31,7 @@ from node.views.queries.discussion.amendments import Carried
 from node.views.queries.discussion.drafts import is_draft
 from node.views.queries.discussion.proposal_status import ProposalStatuses, get_adoption, is_reserved
 from node.views.queries.discussion.suggestions import list_unanswered_suggestions
-from node.views.queries.federation.upward_proposals import list_current_proposals
+from node.views.queries.federation.upward_proposals import list_current_proposals, list_upward_proposals
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.discussion.proposals import Proposal, Version
@@ -245,11 +245,13 @@ def _build_item(
     if ballot is not None and not _ends_soon(snapshot, ballot):
         ballot = None
     offered = [] if is_final else [one for one in wordings if not _is_in_vote(snapshot, one)]
+    is_sent_up = is_draft(council, proposal.id) and bool(list_upward_proposals(snapshot.service, council, proposal.id))
+    is_votable = not (is_final or ballot or council.head.forming or is_sent_up)
     can = {
         "motion.assent": snapshot.voters - snapshot.voters.intersection(*map(_list_done, offered)),
         "comment.write": snapshot.members,
         "proposal.amend": snapshot.members,
-        "ballot.open": NO_MEMBERS if is_final or ballot or council.head.forming else list_allowed_openers(council),
+        "ballot.open": list_allowed_openers(council) if is_votable else NO_MEMBERS,
         "talk.deed": snapshot.members if is_in_force else NO_MEMBERS,
     }
     editors = {
