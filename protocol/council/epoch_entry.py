@@ -57,6 +57,7 @@ __all__ = [
     "StayEntry",
     "StayedEntry",
     "SuspendEntry",
+    "TallyEntry",
     "TellersEntry",
     "add_cause",
 ]
@@ -66,7 +67,7 @@ _KeyKind = Literal["enrol-device", "enrol-program", "revoke-device", "enrol-node
 _TextKind = Literal["adopt", "charter", "erase", "agenda"]
 _CommitteeKind = Literal["form", "reform", "dissolve", "overrule"]
 _SeatKind = Literal["seat", "carried", "suspend", "believe"]
-_ParentKind = Literal["join", "part", "mandate", "recall", "instruct", "lead", "hand-up", "resume"]
+_ParentKind = Literal["join", "part", "mandate", "recall", "instruct", "lead", "tally", "hand-up", "resume"]
 _WaitingKind = Literal["referred", "endorsed", "returned", "in-force", "ask", "answer", "stay", "stayed"]
 EntryKind = Literal[
     "decision", "lapse", _MemberKind, _KeyKind, _TextKind, _CommitteeKind, _SeatKind, _ParentKind, _WaitingKind
@@ -416,6 +417,20 @@ class LeadEntry(EntryCause):
 
 
 @final
+class TallyEntry(EntryCause):
+    """Each `[n, list]` in `parts` gets n/`of` of the council's vote on `ballot`. Without `parts`, the tally has ended.
+
+    counted: the digest of the ids of the answers and seats that are in it.
+    """
+
+    kind: Literal["tally"]
+    parent: bytes
+    parts: NotRequired[list[list[Any]]]
+    of: NotRequired[int]
+    counted: NotRequired[bytes]
+
+
+@final
 class HandUpEntry(EntryCause):
     """A matter is handed to a parent, or taken back."""
 
@@ -542,6 +557,7 @@ _AnyEntry: TypeAlias = (
     | RecallEntry
     | InstructEntry
     | LeadEntry
+    | TallyEntry
     | HandUpEntry
     | ResumeEntry
     | ReferredEntry

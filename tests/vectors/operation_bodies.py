@@ -104,7 +104,8 @@ def bodies_vector() -> dict[str, Any]:
     kinds = {
         kind: struct
         for kind, struct in OPERATION_KINDS.items()
-        if kind not in (*ASSEMBLY_KINDS, *PLAN_KINDS, "talk.draft", "talk.about", "talk.pass", "book.until")
+        if kind
+        not in (*ASSEMBLY_KINDS, *PLAN_KINDS, "talk.draft", "talk.about", "talk.pass", "book.until", "teller.recount")
     }
     return {
         "what": "Bodies (chapters 5, 10, 15, 17): for each kind one that fits, and fields with another value, which then fits or not; without a value the field is left out. `effect KIND` is what a motion can ask for. `{times, of}` is a byte string, a text or a list of so many times the same.",

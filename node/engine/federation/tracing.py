@@ -6,8 +6,10 @@ councils.
 """
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import NamedTuple
+
+from msgspec import structs
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
@@ -234,6 +236,8 @@ def _trace_to_person(
     verified = verify_trace(Trace(1, TRACE_FORMAT, list(legs), None))
     assert isinstance(verified, VerifiedTrace), verified
     best = max(_list_ends(service, tuple(legs), verified.steps, person, included_vote), key=lambda end: end.worth)
+    if best.own is None:  # The id of an answer can be guessed, so these only leave the council with a member's own.
+        best = replace(best, legs=(*best.legs[:-1], structs.replace(best.legs[-1], counted=None)))
     bound = Trace(1, TRACE_FORMAT, bind_delegate_votes(service, best.legs), best.own)
     return bound if len(bound.encode()) <= MAX_TRACE else Trace(1, TRACE_FORMAT, list(best.legs), best.own)
 

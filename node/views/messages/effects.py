@@ -110,6 +110,8 @@ def _describe_decision(service: CouncilSource, council: Council, names: PeopleNa
             return language.gettext("the texts on an agenda now wait for the assembly")
         case "agenda":
             return language.gettext("the texts on an agenda no longer wait for the assembly")
+        case "tally" if language.is_precise:
+            return "our members' answers to a common council's question were counted"
         case "enrol-program" if language.is_precise:
             return f"{names.person(effect['membership']).name} let a program write in their name"
         case "lapse":

@@ -86,6 +86,7 @@ _CORE_TEXTS: Final = {
     "teller.prevote": OperationTexts("counted"),
     "teller.propose": OperationTexts("counted"),
     "teller.early": OperationTexts("will end a vote once everyone has voted"),
+    "teller.recount": OperationTexts("counted the answers to a common council's question"),
     "teller.seen": OperationTexts("received votes"),
     "trace.bring": OperationTexts("passed on a decision of a common council"),
 }  # fmt: skip

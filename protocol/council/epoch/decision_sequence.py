@@ -32,7 +32,7 @@ from ..operations.kinds import (
     Withdraw,
     WithdrawProposal,
 )
-from ..operations.seats import Instruct
+from ..operations.seats import Instruct, Recount
 from .agenda_effects import apply_notice
 from .agenda_state import AgendaNotice
 from .certificates import apply_certificate
@@ -59,6 +59,7 @@ from .record import (
     Motion,
     absorb_operations,
 )
+from .tallies import is_recorded
 
 __all__ = ["MAX_ACTS_EACH", "MAX_EFFECTS", "DecisionSequence", "is_retraction"]
 
@@ -183,6 +184,15 @@ class DecisionSequence:
         """Count the members' answers to a parent's ballot, including those that no epoch has absorbed."""
         return self._motions.answers.count(Instruct(parent, ballot, []))
 
+    def needs_recount(self, parent: bytes, ballot: bytes) -> bool:
+        """Return whether a question's recorded lead is out of date, or its answers are half as old as they may get."""
+        return self._motions.answers.needs_recount(Instruct(parent, ballot, []))
+
+    def has_new_tally(self, parent: bytes, ballot: bytes) -> bool:
+        """Return whether counting a question's tally now would add an entry."""
+        tally = self._motions.answers.count_tally(Instruct(parent, ballot, []))
+        return not is_recorded(self._draft.state, (parent, ballot), tally)
+
     def ended(self, motion: Motion, assent: bytes) -> tuple[Literal["decided", "voted"], bytes] | None:
         """Return why an assent no longer counts although it was not withdrawn, as `OpenMotions.ended` does."""
         return self._motions.ended(motion, assent)
@@ -268,6 +278,8 @@ class DecisionSequence:
             self._draft.state, effect = apply_notice(self._draft.state, self._draft.number, fact, body)
             if effect is not None:
                 self._draft.record_decision(effect, fact.id)
+        elif isinstance(body, Recount):
+            self._motions.answers.apply_recount(fact, body)
         elif isinstance(body, OWN_ACT_BODIES):
             self._add_own_act(fact)
         elif isinstance(body, Move):

@@ -3,6 +3,8 @@
 An answer is an assent to an instruction that gives the whole vote to one choice. Its motion is counted like any other.
 A choice leads if enough members give it, and they are more than half of those who take a side.
 A lead is no decision: it needs no permit, ends no assent, and only parents under rules that know it read it.
+
+A teller can ask for another count, and for the tally of the answers that are lists (7.14, `tallies.py`).
 """
 
 from collections import defaultdict
@@ -13,17 +15,19 @@ from typing import Final
 
 from msgspec import structs
 
-from ...codec import encode
+from ...codec import decode, encode
 from ...ids import Membership
 from ...light_client.instruction import apply_lead
+from ...light_client.tally import Tally
 from ..charter import Charter
 from ..epoch_entry import EpochEntry, LeadEntry
-from ..operations.seats import Instruct
+from ..operations.seats import Instruct, Recount
 from .draft import EpochDraft
 from .effect_subjects import encode_normalized_effect, list_subjects
-from .record import EpochState, Motion
+from .record import EpochState, GoverningOperation, Motion
 from .rival_decisions import RivalDecisions
 from .state import DecidedEffect, ProposedEffect
+from .tallies import GivenAnswer, Part, add_up_parts, collect_parts, record_tally
 
 __all__ = [
     "AnswerCount",
@@ -152,7 +156,7 @@ class LeadingAnswers:
 
     def _renew_motions(self, effect: Instruct) -> None:
         """Make the young motions on a question as young as a new one, so that rival answers grow old together."""
-        now = self._draft.forgotten_count + len(self._draft.turns)
+        now = self._count_decisions()
         aging = self._aging[effect.parent, effect.ballot]
         for after in aging.keys() - {now}:
             for id in filter(self._motions.__contains__, aging.pop(after)):
@@ -165,13 +169,44 @@ class LeadingAnswers:
 
         cause: the id of the answer, withdrawal, vote or certificate that was just processed.
         """
-        draft = self._draft
-        if not isinstance(effect, Instruct) or not causes_count(draft.state, effect):
+        if not isinstance(effect, Instruct) or not causes_count(self._draft.state, effect):
             return
+        self._record_lead(effect, cause)
+
+    def apply_recount(self, fact: GoverningOperation, body: Recount) -> None:
+        """Count a question again, unless the teller that asks for it has been replaced."""
+        draft = self._draft
+        if not draft.rules.tellers_recount or all(teller.key != fact.author for teller in draft.state.tellers):
+            return
+        question = Instruct(body.parent, body.ballot, [])
+        if not draft.state.seats:
+            self._update_index()
+            self._renew_motions(question)
+        self._record_lead(question, fact.id)
+        if body.tally:
+            record_tally(draft, (body.parent, body.ballot), self.count_tally(question), fact.id)
+
+    def needs_recount(self, effect: Instruct) -> bool:
+        """Return whether a count would change the question's lead, or renew answers that are half as old as allowed."""
+        draft = self._draft
+        if self._find_lead(effect)[0] != self._get_recorded_lead(effect):
+            return True
+        ages = (
+            self._count_decisions() - self._motions[heap[0][1]].after for heap in self._list_standing(effect).values()
+        )
+        return not draft.state.seats and 2 * max(ages, default=0) >= draft.state.charter.durations.motion_epochs
+
+    def _count_decisions(self) -> int:
+        return self._draft.forgotten_count + len(self._draft.turns)
+
+    def _get_recorded_lead(self, effect: Instruct) -> bytes | None:
+        recorded = self._draft.state.leads.get((effect.parent, effect.ballot))
+        return None if recorded is None else encode(recorded.choices[0])
+
+    def _record_lead(self, effect: Instruct, cause: bytes) -> None:
+        draft = self._draft
         choice, supporters = self._find_lead(effect)
-        recorded = draft.state.leads.get((effect.parent, effect.ballot))
-        recorded_choice = None if recorded is None else encode(recorded.choices[0])
-        if choice == recorded_choice:
+        if choice == self._get_recorded_lead(effect):
             return
         entry: LeadEntry = {"kind": "lead", "parent": effect.parent, "ballot": effect.ballot, "reason": cause}
         if supporters:
@@ -182,10 +217,46 @@ class LeadingAnswers:
         draft.record_decision(entry, cause)
 
     def list_opponents(self, effect: Instruct) -> set[Membership]:
-        """Return the members who give the leading answer, unless that is what `effect` instructs."""
+        """Return the members who give the leading answer or a list of a tally, unless `effect` instructs just that."""
+        own = _encode_choice(effect) if is_answer(self._draft.state, effect) else None
         choice, supporters = self._find_lead(effect)
-        is_same = is_answer(self._draft.state, effect) and _encode_choice(effect) == choice
-        return set() if is_same else set(supporters)
+        parts = {} if self._draft.state.seats else self._collect_parts(effect)
+        others = {member for member, part in parts.items() if own not in part.shares}
+        return others if choice == own else others.union(supporters)
+
+    def count_tally(self, effect: Instruct) -> Tally | None:
+        """Count the tally of the question of `effect`, or return None if it has none. This records nothing."""
+        parts = self._collect_parts(effect)
+        return add_up_parts(self._draft.state, parts, self._list_refusing_any(effect)) if parts else None
+
+    def _collect_parts(self, effect: Instruct) -> dict[Membership, Part]:
+        """Map each member who has a part in the question of `effect` to it. Empty unless the question has a tally."""
+        state = self._draft.state
+        is_by_heads = state.charter.ballots.classes is None and not state.forming
+        # Where councils have the last word, their delegates must not be able to end it by deciding first.
+        is_open = effect.parent in state.parents and (state.refers or not self._is_decided(effect))
+        if not (self._draft.rules.answers_tallied and is_by_heads and is_open):
+            return {}
+        parts = collect_parts(state, (effect.parent, effect.ballot), self._map_given(effect))
+        fewest = len(state.list_voters()) // 2 + 1 if state.seats else count_fewest_answers(state)
+        return parts if len(parts) >= fewest else {}
+
+    def _map_given(self, effect: Instruct) -> dict[Membership, GivenAnswer]:
+        """Map each voter who gives a choice to it. A delegate gives none in a motion from after her mandate."""
+        given: dict[Membership, GivenAnswer] = {}
+        for supporters in self._group_answers(effect).values():
+            for member, (assent, id) in supporters.items():
+                motion = self._motions[id]
+                seat = self._draft.state.members[member].seat
+                if seat is None or seat.speaks(motion.time):
+                    given[member] = GivenAnswer(assent, motion.get_effect(Instruct).split[0][2])
+        return given
+
+    def _list_refusing_any(self, effect: Instruct) -> set[Membership]:
+        """Return the voters who voted, in a ballot of this council, against any answer to the question of `effect`."""
+        voters = self._draft.state.list_voters()
+        votes = ((member, encoded) for member, encoded in self._refused if effect.ballot in encoded)
+        return {member for member, encoded in votes if member in voters and _is_answer_to(effect, encoded)}
 
     def count(self, effect: Instruct) -> AnswerCount:
         """Count the answers to the question of `effect`. This records nothing."""
@@ -218,8 +289,11 @@ class LeadingAnswers:
 
     def _can_lead(self, effect: Instruct) -> bool:
         state = self._draft.state
-        is_open = effect.parent in state.parents and not list_subjects(effect) & self._rivals.settled.keys()
+        is_open = effect.parent in state.parents and not self._is_decided(effect)
         return self._draft.rules.answers_lead and is_open and can_have_leads(state)
+
+    def _is_decided(self, effect: Instruct) -> bool:
+        return bool(list_subjects(effect) & self._rivals.settled.keys())
 
     def _find_lead(self, effect: Instruct) -> tuple[bytes | None, _Supporters]:
         """Return the encoded choice that leads on the question of `effect`, or None, and its supporters."""
@@ -277,6 +351,17 @@ class LeadingAnswers:
 
 def _is_whole(effect: Instruct) -> bool:
     return len(effect.split) == 1 and effect.split[0][0] == effect.split[0][1]
+
+
+def _is_answer_to(question: Instruct, encoded: bytes) -> bool:
+    """Return whether a normalized effect gives the whole vote on a question to one choice."""
+    fields = decode(encoded, len(encoded))
+    is_same = (fields["kind"], fields.get("parent"), fields.get("ballot")) == (
+        "instruct",
+        question.parent,
+        question.ballot,
+    )
+    return is_same and [share[:2] for share in fields.get("split", ())] == [[1, 1]]
 
 
 def _encode_choice(answer: Instruct) -> bytes:

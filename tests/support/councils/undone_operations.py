@@ -60,6 +60,7 @@ _BOOKKEEPING = {
     "Electorate._memberships_by_person",
     "SecretVotes._opened",
     "SecretVotes.checked",
+    "Standpoints._accepted",
     "UnabsorbedOperations._tally",
     # These also get an entry each time that an operation returns. Their readers skip dropped ones.
     "BallotKeyRegister._used",
