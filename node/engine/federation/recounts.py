@@ -2,43 +2,22 @@
 
 import logging
 import math
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from typing import Final, NamedTuple
 
-from node.engine.councils.passed_questions import can_count
 from node.engine.councils.submission_result import Accepted
 from node.engine.councils.visitor_view import VisitorView
-from node.engine.federation.lead_conditions import get_lead_question
+from node.engine.federation.questions_above import QuestionAbove, list_questions_above
 from node.engine.federation.teller_messages import TellerTask
 from protocol.council.council import Council
 from protocol.council.operation_outcomes import EpochEntered
 from protocol.council.operations.seats import Recount
-from protocol.council.teller_tasks.recounts import (
-    compute_closing_time,
-    compute_recount_delay,
-    is_recount_due,
-    is_tally_due,
-)
-from protocol.council.voting.ballot import Ballot
+from protocol.council.teller_tasks.recounts import compute_recount_delay, is_recount_due, is_tally_due
 
 log = logging.getLogger("folkmoot.asking")
 
 _CLOCK_INTERVAL: Final = 60.0
 """How often the time is read while a closing time lies ahead, seconds. Trio's clock stands while a laptop sleeps."""
-
-
-class QuestionAbove(NamedTuple):
-    """A running ballot above in which a council's answers count.
-
-    parent, question: the ids that its answers name.
-    closing: when its lists are tallied, ms. None if only a lead counts.
-    deadline: when the ballot ends, after any extension, ms.
-    """
-
-    parent: bytes
-    question: bytes
-    closing: int | None
-    deadline: int
 
 
 class _Errand(NamedTuple):
@@ -49,45 +28,6 @@ class _Errand(NamedTuple):
     @property
     def subject(self) -> bytes:
         return self.body.ballot
-
-
-def list_questions_above(
-    councils: Mapping[bytes, Council], council: Council, is_pledge: Callable[[Ballot], object]
-) -> Iterator[QuestionAbove]:
-    """Yield the running ballots that ask a council, and those with lists whose tallies its parents pass on.
-
-    is_pledge: tells a round of pledges. That gets no tally, since a commune's pledge is a sum and not an average.
-    """
-    for id in sorted(council.head.parents & councils.keys()):
-        for ballot in _list_asking_ballots(councils[id], council):
-            if not _asks_for_lists(ballot) or is_pledge(ballot):
-                yield QuestionAbove(id, get_lead_question(ballot), None, ballot.current.deadline)
-        for asking, ballot in _list_tallied_ballots(councils, councils[id], council, frozenset()):
-            if not is_pledge(ballot):
-                yield QuestionAbove(id, ballot.id, compute_closing_time(asking, ballot), ballot.current.deadline)
-
-
-def _list_asking_ballots(parent: Council, child: Council) -> Iterator[Ballot]:
-    """Yield a parent's running ballots that ask `child`, and take leads."""
-    for ballot in parent.box.running.values():
-        is_asked = any(voter.seat is not None and voter.person == child.id for voter in ballot.roll.values())
-        if is_asked and ballot.standpoints.counts_leads and ballot.accepted() and can_count(parent, ballot):
-            yield ballot
-
-
-def _list_tallied_ballots(
-    councils: Mapping[bytes, Council], parent: Council, child: Council, visited: frozenset[bytes]
-) -> Iterator[tuple[Council, Ballot]]:
-    """Yield the ballots, each after its council, in which a tally of `child` counts by way of `parent`."""
-    yield from ((parent, one) for one in _list_asking_ballots(parent, child) if _asks_for_lists(one))
-    is_seated = any(one.person == child.id for one in parent.head.list_voters().values())
-    if is_seated and parent.charter.behaviour.answers_tallied and parent.id not in visited:
-        for id in sorted(parent.head.parents & councils.keys()):
-            yield from _list_tallied_ballots(councils, councils[id], parent, visited | {parent.id})
-
-
-def _asks_for_lists(ballot: Ballot) -> bool:
-    return ballot.standpoints.counts_tallies and bool(ballot.body.question.options) and not ballot.drawn
 
 
 class Recounts(TellerTask[_Errand]):
@@ -107,16 +47,15 @@ class Recounts(TellerTask[_Errand]):
 
     received: Callable[[bytes], int | None] = staticmethod(lambda operation: None)
     """Returns when an operation reached this teller, ms."""
-    is_pledge: Callable[[Ballot], object] = staticmethod(lambda ballot: False)
     _next_closing: float = math.inf
 
     def _list_errands(self, council: Council) -> Iterator[_Errand]:
         if not council.head.parents or not council.charter.behaviour.tellers_recount:
             return
         now = self._service.clock()
-        for above in list_questions_above(VisitorView(self._service).councils, council, self.is_pledge):
-            if now < above.deadline and (body := self._find_recount(council, above, now)) is not None:
-                yield _Errand(council.id, body, above.deadline)
+        for above in list_questions_above(VisitorView(self._service).councils, council):
+            if now < above.ballot.current.deadline and (body := self._find_recount(council, above, now)) is not None:
+                yield _Errand(council.id, body, above.ballot.current.deadline)
 
     def _find_recount(self, council: Council, above: QuestionAbove, now: int) -> Recount | None:
         parent, question, closing, _ = above

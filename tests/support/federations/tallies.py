@@ -2,8 +2,7 @@
 
 from fractions import Fraction
 
-from node.engine.federation.recounts import list_questions_above
-from node.views.queries.federation.pledges_between_councils import find_pledge_question
+from node.engine.federation.questions_above import list_questions_above
 from protocol.council.charter import create_charter
 from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
 from protocol.council.operation_outcomes import InsertedOperation
@@ -159,10 +158,8 @@ class Tree:
 
     def _do_duty(self, tier):
         councils = {one.id: one.council for one in self.tiers}
-        for parent, question, closing, deadline in list(
-            list_questions_above(councils, tier.council, find_pledge_question)
-        ):
-            is_closed = closing is not None and closing <= self.now < deadline
+        for parent, question, closing, ballot in list(list_questions_above(councils, tier.council)):
+            is_closed = closing is not None and closing <= self.now < ballot.current.deadline
             if is_closed and is_tally_due(tier.council, parent, question, closing, tier.arrivals.get):
                 tier.recount(question)
             elif is_recount_due(tier.council, parent, question):
