@@ -268,11 +268,15 @@ DELEGATE_PREFIX: Final = "mootdelegate1"
 """The prefix of a `DelegateOffer` in the form of a text."""
 PASS_PREFIX: Final = "mootpass1"
 """The prefix of a `DevicePass` in the form of a text."""
-_PASS_PREFIXES: Final = (PASS_PREFIX, *(f"moot{number}pass" for number in range(2, len(VERSIONS) + 1)))
+_PASS_PREFIXES: Final = (
+    PASS_PREFIX,
+    *(f"moot{number}pass" for number in range(2, 10)),
+    *(f"moot9v{number}pass" for number in range(10, len(VERSIONS) + 1)),
+)
 """The possible prefixes of a `DevicePass` in the form of a text. `DevicePass.newer` is the index of the right one.
 
 Older programs take the later ones for a ticket of another version, and say so. A ticket is an invitation to join a
-council.
+council. They would take `moot10pass` for a mistyped ticket, since tickets begin with `moot1`.
 """
 WAY_PREFIX: Final = "mootway1"
 """The prefix of a `CouncilAddress` in the form of a text."""

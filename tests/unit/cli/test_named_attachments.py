@@ -6,6 +6,7 @@ import pytest
 from folkmoot import Person
 
 from node.errors import Refused
+from tests.support.harness.releases import RELEASE_0_6
 from tests.support.harness.typist import type_line
 from tests.support.nodes.homes import PASSPHRASE, Home, run_previous_release
 from tests.support.nodes.shared_computer import found_mill
@@ -108,7 +109,7 @@ def test_a_closing_that_is_attached_during_a_vote_holds_up_no_script(hall):
 
 @pytest.mark.long
 def test_a_person_agrees_and_votes_before_the_node_is_restarted(tmp_path):
-    with run_previous_release(tmp_path / "home") as old:
+    with run_previous_release(tmp_path / "home", RELEASE_0_6) as old:
         old.person("ana")
         size = ("--template", "working-group", "--min", "1", "--reason", "few")
         old.found("ana", "--name", "Mill", *size, "--notice", "0", "--discussion", "0")

@@ -6,6 +6,7 @@ import pytest
 
 from node.cli.terminal.formatting import now_ms
 from node.formats.parsing.dates import today
+from tests.support.harness.releases import RELEASE_0_6
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread, run_previous_release
 
 pytestmark = pytest.mark.slow
@@ -50,13 +51,13 @@ def test_without_a_last_day_a_report_stays_within_a_calendar_year(tmp_path: Path
         assert_asks_for(ana, f"{YEAR}-06-30")
 
 
-def test_a_year_that_the_previous_release_closed_keeps_its_totals(tmp_path: Path) -> None:
+def test_a_year_that_an_earlier_release_closed_keeps_its_totals(tmp_path: Path) -> None:
     spans = [(), *(("--since", f"{year}-01-01", "--until", f"{year}-12-31") for year in (YEAR - 1, YEAR))]
 
     def read_reports(home: Home) -> list[dict[str, object]]:
         return [home.moot("year", "report", *span, "--json").json for span in spans]
 
-    with run_previous_release(tmp_path / "ana") as ana:
+    with run_previous_release(tmp_path / "ana", RELEASE_0_6) as ana:
         found_council(ana)
         import_payments(ana, f"{YEAR - 1}-03-01", f"{YEAR}-01-02", options=("--before", "1000"))
         close_year(ana, "Old year")

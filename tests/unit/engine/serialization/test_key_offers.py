@@ -19,6 +19,7 @@ from node.engine.serialization.key_offers import (
     parse_seat_invitation,
 )
 from protocol.council.operations.kinds import TellerKeys, enrolment_message, node_message, teller_message
+from protocol.council.rules import VERSIONS
 from protocol.errors import Malformed
 from protocol.ids import b58encode
 from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, derive_public_key, sign
@@ -155,12 +156,14 @@ def test_a_pass_to_newer_rules_is_a_ticket_of_another_version_for_older_programs
 
     Older programs read everything that does not begin with `mootpass1` as an invitation code.
     """
-    text = replace(make_pass(), newer=True).text()
-    assert not text.startswith(PASS_PREFIX)
-    assert DevicePass.is_pass(text)
-    with pytest.raises(Malformed) as caught:
-        parse_ticket(text)
-    assert caught.value.rule == "ticket-version"
+    for newer in range(1, len(VERSIONS)):
+        text = replace(make_pass(), newer=newer).text()
+        assert not text.startswith(PASS_PREFIX)
+        assert DevicePass.is_pass(text)
+        assert DevicePass.parse(text).newer == newer
+        with pytest.raises(Malformed) as caught:
+            parse_ticket(text)
+        assert caught.value.rule == "ticket-version"
 
 
 def test_incomplete_council_address_is_refused() -> None:

@@ -35,7 +35,7 @@ async def test_a_council_is_offered_the_newest_rules_and_told_if_its_computers_k
 ) -> None:
     notice, known_rules = ("People who ask for the same thing separately are counted together.", tuple(sorted(KNOWN)))
     older = "People who have left are no longer counted, either for or against."
-    for number, (rules, ready) in enumerate((("folkmoot/3", True), ("folkmoot/5", True), ("folkmoot/9", False))):
+    for number, (rules, ready) in enumerate((("folkmoot/3", True), ("folkmoot/5", True), ("folkmoot/10", False))):
         street = V3World("Ben", "Cyd", rules=[rules])
         async with open_pages(tmp_path / str(number), street.world) as hall:
             path = "/rules/change?rule=rules"
@@ -49,7 +49,7 @@ async def test_a_council_is_offered_the_newest_rules_and_told_if_its_computers_k
             assert (notice in page, "Propose and agree" in page, "may be too old" in page) == (ready, ready, False)
             assert (older in page) == (rules == "folkmoot/3")
             effect = page.partition('data-effect="')[2].partition('"')[0]
-            assert (b"folkmoot/9" in bytes.fromhex(effect)) == ready
+            assert (b"folkmoot/10" in bytes.fromhex(effect)) == ready
 
 
 async def test_the_member_to_be_removed_counts_as_not_agreeing(tmp_path: Path) -> None:
