@@ -12,6 +12,8 @@ from protocol.tellers.question_fields import BallotQuestion
 
 NO_ONE: Final = "No one"
 """The name of the last option outside assemblies, which tells such an election from one in which voters rank."""
+NONE_OF_THEM: Final = "None of them"
+"""The name of the last option in the ranked elections that pages and commands offer."""
 
 
 class TickedElection(BallotQuestion, frozen=True):

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from node.errors import Refused
 from node.formats.parsing.ballot_question import get_rule, parse_question
-from node.formats.parsing.elections import NO_ONE
+from node.formats.parsing.elections import NO_ONE, NONE_OF_THEM
 from node.support.name_matching import normalized_name
 from node.support.unicode_forms import normalize
 from node.support.white_space import collapse_spaces
@@ -22,6 +22,23 @@ def build_ticked_question(
     options = [*candidates, NO_ONE]
     settings = [f"status_quo={NO_ONE}"]
     return parse_question(ELECTION_RULE, options, seats, settings, people, for_command=for_command)
+
+
+def is_ranking_offered(candidates: int, seats: int, *, asks_communes: bool) -> bool:
+    """Return whether a person who starts an election is first offered a ranking, and not ticks.
+
+    Communes share their votes among their members' answers. If each member ticks her favourite among rivals, often
+    none of them has more yes than no.
+    """
+    return asks_communes and candidates > seats
+
+
+def build_ranked_question(candidates: Sequence[str], seats: int, people: int) -> BallotQuestion:
+    """Build the question of an election in which voters rank the candidates, and an option for none of them.
+
+    Whoever a voter leaves out is level with that option, so only a voter who ranks it higher rejects a candidate.
+    """
+    return parse_question(ELECTION_RULE, [*candidates, NONE_OF_THEM], seats, [f"status_quo={NONE_OF_THEM}"], people)
 
 
 def can_elect(question: BallotQuestion) -> bool:

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import Any
 
-from node.formats.parsing.elections import NO_ONE, TickedElection
+from node.formats.parsing.elections import NO_ONE, NONE_OF_THEM, TickedElection
 from node.formats.parsing.pledges import PledgeRound, parse_pledge_settings
 from protocol.council.assembly.elections import ELECTION_RULE
 from protocol.council.charter import Charter
@@ -55,6 +55,15 @@ def opens_election(body: OpenBallot) -> bool:
     if body.committee is not None:  # Its ballots have no effect, so only the options name the candidates.
         no_one = [last]
     return is_ticked and no_one == [last] and body.question.settings == {"status_quo": last}
+
+
+def opens_ranked_election(body: OpenBallot) -> bool:
+    """Return whether a ballot is a ranked election as pages and commands offer it, with an option for no one."""
+    question = body.question
+    last = len(question.options) - 1
+    no_one = [option for option, candidate in enumerate(list_candidates(body)) if candidate is None]
+    is_ranked = question.rule == ELECTION_RULE and question.settings == {"status_quo": last}
+    return is_ranked and no_one == [last] and question.options[last] == NONE_OF_THEM
 
 
 def get_ballot_question(body: OpenBallot, charter: Charter) -> BallotQuestion:

@@ -99,7 +99,7 @@ from node.views.schemas.ballots import BallotAnswer
 @click.option(
     "--elect",
     metavar="OFFICE",
-    help="Elect someone to a role, such as Treasurer. Add each candidate with --option. Unless you use --rule or --setting, a candidate needs more yes than no. The winners replace everyone who has the role now.",
+    help="Elect someone to a role, such as Treasurer. Add each candidate with --option. Unless you use --rule or --setting, a candidate needs more yes than no. In a federation with more candidates than places, a terminal first offers a ranking. The winners replace everyone who has the role now.",
 )
 @click.option("--everybody", is_flag=True, help="Make every member a candidate, for example to choose one by lot.")
 @click.option("--committee", metavar="NAME", help="Restrict voting to the members of the committee called NAME.")

@@ -3,7 +3,7 @@
 from msgspec.structs import replace
 
 from node.formats.parsing.elections import is_election
-from node.formats.parsing.opened_ballots import get_ballot_question, list_candidates
+from node.formats.parsing.opened_ballots import get_ballot_question, list_candidates, opens_ranked_election
 from node.formats.parsing.pledges import PledgeRound
 from node.views.messages.people import PeopleNames, normalize_appearance, short_key
 from protocol.council.voting.ballot import Ballot
@@ -39,7 +39,8 @@ def _name_candidate(names: PeopleNames, ballot: Ballot, candidate: bytes) -> str
 
 def _name_no_one(names: PeopleNames, ballot: Ballot, question: BallotQuestion, option: int) -> str:
     """Name an option that elects no one. A status quo keeps its label, unless that could be typed for a member."""
-    if not is_election(question) and question.settings.get("status_quo") == option:
+    has_own_label = not (is_election(question) or opens_ranked_election(ballot.body))
+    if has_own_label and question.settings.get("status_quo") == option:
         label = normalize_appearance(question.options[option])
         people = (normalize_appearance(names.person(member).name) for member in ballot.whole)
         if not any(name.startswith(label) or label.startswith(name) for name in people):

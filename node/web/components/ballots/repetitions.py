@@ -5,6 +5,7 @@ from urllib.parse import urlencode
 
 from node.formats.parsing.elections import NO_ONE, count_ticks
 from node.formats.parsing.ignored_settings import drop_ignored_settings
+from node.formats.parsing.opened_ballots import opens_ranked_election
 from node.views.messages.discussion.attachments import (
     attachment_text,
     list_attached_files,
@@ -87,14 +88,14 @@ def find_second_round(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> str
     else:
         holders = council.coming().offices.get(effect.office, ()) if isinstance(effect, Elect) else ()
         is_offered = visit.me in list_allowed_openers(council) and len(holders) < seats
-    if not is_offered or len(set(answer.brief.elected) - {NO_ONE}) >= seats:
+    if not is_offered or len(set(answer.brief.elected) - {NO_ONE, answer.question.options[-1]}) >= seats:
         return None
     return f"{visit.path}/new?" + urlencode({"again": answer.ballot, "committee": committee or ""})
 
 
 def _find_role(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> str | None:
     """Return the role that an election fills, or None unless the form for a new vote can open such an election."""
-    if not answer.question.election or isinstance(ballot, ItemBallot):
+    if not (answer.question.election or opens_ranked_election(ballot.body)) or isinstance(ballot, ItemBallot):
         return None
     if ballot.body.committee is not None:
         return read_subject(answer.title)

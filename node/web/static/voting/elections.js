@@ -1,9 +1,10 @@
-// Offices, and elections in which voters tick candidates (node/formats/parsing/elections.py).
+// Offices, and elections in which voters tick or rank candidates (node/formats/parsing/elections.py).
 
 export const ELECTION_RULE = "schulze-winning/1";
 
-export function buildElection(names, seats) {
-  return { rule: ELECTION_RULE, options: [...names, "No one"], seats, settings: { status_quo: names.length } };
+// Only the name of the last option tells the two kinds apart.
+export function buildElection(names, seats, isRanked) {
+  return { rule: ELECTION_RULE, options: [...names, isRanked ? "None of them" : "No one"], seats, settings: { status_quo: names.length } };
 }
 
 // Return the vote in a part of a form (answers/candidates.html): the ticked candidates, no one, and the rest.
