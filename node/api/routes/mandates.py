@@ -100,14 +100,19 @@ def show_totals(local: NodeDependency, council: FromPath[str], ballot: FromPath[
 
 
 @get(f"{_BASE}/standing/{{ballot:str}}", sync_to_thread=False)
-def show_standing(local: NodeDependency, council: FromPath[str], ballot: FromPath[str]) -> AnswerStanding:
-    """Return how the members' answers to a ballot above stand: which one leads, by how many, and whether that counts.
+def show_standing(
+    local: NodeDependency, council: FromPath[str], ballot: FromPath[str], membership: FromQuery[str | None] = None
+) -> AnswerStanding:
+    """Return how the members' answers to a ballot above stand: which one leads, or how their lists share the vote.
 
-    Refused with `no-standing` under rules before `folkmoot/9`, in a federation, and for an unknown ballot.
+    Refused with `no-standing` under rules before `folkmoot/9`, in a federation unless it sends a tally, and for an
+    unknown ballot.
 
-    ballot: the id of a federation's ballot, or of a vote that it passes down.
+    ballot: the id of a federation's ballot, or of a vote that reaches this council through one.
+    membership: a member of whom `tally.own` says whether her list is in the tally.
     """
-    standing = find_question_standing(local.service, local.get_council(council), parse_operation_id(ballot))
+    me = None if membership is None else parse_operation_id(membership)
+    standing = find_question_standing(local.service, local.get_council(council), parse_operation_id(ballot), me)
     if standing is None:
         raise Refused("no-standing", "No answer of this council can lead in that vote, or this node does not have it.")
     return standing

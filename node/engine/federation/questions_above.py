@@ -35,7 +35,7 @@ def list_questions_above(councils: Mapping[bytes, Council], council: Council) ->
             for ballot in asking.box.running.values():
                 if not _is_asked(asking, ballot, child):
                     continue
-                if _sends_tallies(council) and _asks_for_lists(ballot):
+                if sends_tallies(council) and _asks_for_lists(ballot):
                     yield QuestionAbove(parent, ballot.id, compute_closing_time(asking, ballot), ballot)
                 elif child is council:
                     yield QuestionAbove(parent, get_lead_question(ballot), None, ballot)
@@ -46,13 +46,27 @@ def find_tallied_question(councils: Mapping[bytes, Council], council: Council, b
 
     It does not matter whether enough members answer, or whether the council has decided the question.
     """
-    if not _sends_tallies(council) or not _asks_for_lists(ballot):
+    parents = list_receiving_parents(councils, council, ballot) if sends_tallies(council) else []
+    if not parents:
         return None
-    for parent in sorted(council.head.parents & councils.keys()):
-        for asking, child in _list_tiers_above(councils, councils[parent], council):
-            if asking.id == ballot.council and _is_asked(asking, ballot, child):
-                return QuestionAbove(parent, ballot.id, compute_closing_time(asking, ballot), ballot)
-    return None
+    return QuestionAbove(parents[0], ballot.id, compute_closing_time(councils[ballot.council], ballot), ballot)
+
+
+def list_receiving_parents(councils: Mapping[bytes, Council], council: Council, ballot: Ballot) -> list[bytes]:
+    """List the parents that count a council's lists in a ballot that takes tallies, or pass them on to it.
+
+    The council itself need not send a tally: a parent also passes on its decision, its lead or its delegate's answer.
+    """
+    if not _asks_for_lists(ballot):
+        return []
+    return [
+        parent
+        for parent in sorted(council.head.parents & councils.keys())
+        if any(
+            asking.id == ballot.council and _is_asked(asking, ballot, child)
+            for asking, child in _list_tiers_above(councils, councils[parent], council)
+        )
+    ]
 
 
 def _list_tiers_above(
@@ -61,7 +75,7 @@ def _list_tiers_above(
     """List `parent` and each council to which it passes a tally of `child` on, each before the member that it asks."""
     tiers = [(parent, child)]
     for tier, below in tiers:
-        if not tier.head.parents or not _sends_tallies(tier):
+        if not tier.head.parents or not sends_tallies(tier):
             continue
         if any(one.person == below.id for one in tier.head.list_voters().values()):
             above = (councils[id] for id in sorted(tier.head.parents & councils.keys()))
@@ -69,7 +83,8 @@ def _list_tiers_above(
     return tiers
 
 
-def _sends_tallies(council: Council) -> bool:
+def sends_tallies(council: Council) -> bool:
+    """Return whether a council's vote above can be shared among its members' lists."""
     charter = council.charter
     return charter.behaviour.answers_tallied and charter.ballots.classes is None and not council.head.forming
 

@@ -1,8 +1,11 @@
-"""How the members' answers to a question from above stand, under rules in which the leading answer counts."""
+"""How the members' answers to a question from above stand, under rules in which a lead or a tally counts."""
 
-from typing import Any
+from typing import Any, Literal
 
 from node.views.schemas.base import Answer
+
+TallyState = Literal["open", "due", "short", "recorded", "decided", "none"]
+OwnPart = Literal["given", "counted", "earlier", "left out", "none"]
 
 
 class SupportedAnswer(Answer, frozen=True):
@@ -23,6 +26,38 @@ class LeadNotice(Answer, frozen=True):
     """The leading answer."""
     sides: int | None
     """How many take a side; null if only the recorded supporters of `answer` are known."""
+
+
+class TallyStanding(Answer, frozen=True):
+    """Where a tally stands, which shares a council's vote above equally among its members' lists. It is no decision."""
+
+    state: TallyState
+    """`open`: before `closing`. After it, `due`: the tellers have yet to record the lists; `short`: there are too few,
+    and later ones still count; `recorded`: a commune takes no more. `decided`: a decision takes its place. `none`:
+    voting ended without one."""
+    parents: list[str]
+    """The federations for which an answer is signed. There is one for each way to the ballot."""
+    closing: int
+    """When the tellers count the lists (ms), which is up to a day before the ballot's deadline."""
+    deadline: int | None
+    """By when to answer (ms): `closing`, or later while there are too few; null once no answer is taken."""
+    minimum: int
+    """How many members have to give a list."""
+    lists: int
+    """How many members give one, or have one in the recorded tally."""
+    is_over: bool
+    """True once the ballot takes no more votes."""
+    of_seats: bool
+    """True in a middle tier. It adds up its member councils again whenever one of them changes."""
+    own: OwnPart | None
+    """The list of the member who was asked about: `given` or `none`, and once recorded `counted`, `left out`, `none`,
+    or `earlier` if she has changed it since. Null without a member, in a middle tier, or if unknown."""
+    terms: str = ""
+    """What an answer does, and who reads it, in sentences. Empty once no answer is taken, or after a decision."""
+    summary: str = ""
+    """The state with its numbers, in sentences. Empty after a decision."""
+    own_words: str = ""
+    """A sentence to follow `summary`, on whether that member's list is in the recorded tally; otherwise empty."""
 
 
 class AnswerStanding(Answer, frozen=True):
@@ -47,6 +82,9 @@ class AnswerStanding(Answer, frozen=True):
     deadline: int | None
     """By when to answer (ms), which leaves some minutes for recording; null once voting is over."""
     counts: bool
-    """True if a lead is the commune's vote in this ballot, or was when voting ended. False after a decision."""
+    """True if a lead or a tally is the commune's vote in this ballot, or was at its end. False after a decision."""
     summary: str = ""
-    """The lead with its numbers, or why there is none, in sentences. Empty unless `counts`."""
+    """The lead or the tally with its numbers, or why there is none, in sentences. Empty unless `counts`."""
+    tally: TallyStanding | None = None
+    """Null unless the vote can be shared among the members' lists. Then there is no `lead` while voting goes on, and
+    `minimum` and `deadline` are the tally's."""

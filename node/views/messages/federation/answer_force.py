@@ -23,6 +23,7 @@ ForceKind = Literal[
     "lead",
     "lead alone",
     "lead approval",
+    "tally",
 ]
 
 
@@ -37,6 +38,7 @@ class AnswerForce(NamedTuple):
     caution: sentences on a ballot that could reverse the answer.
     threshold: for a lead, the share of those who take a side that it needs.
     is_consent: whether a lead's question offers a block.
+    terms: for the kind `tally`, all its sentences.
     """
 
     kind: ForceKind
@@ -48,6 +50,7 @@ class AnswerForce(NamedTuple):
     caution: str = ""
     threshold: Threshold | None = None
     is_consent: bool = False
+    terms: str = ""
 
 
 _SENTENCES: Final[dict[ForceKind, str]] = {
@@ -98,6 +101,8 @@ _LEAD_ENDINGS: Final[dict[ForceKind, str]] = {
 
 def describe_answer_force(force: AnswerForce, language: Language) -> str:
     """Return words such as `Our answers are advice for our delegate in Valley, and bind no one.`"""
+    if force.kind == "tally":
+        return force.terms
     if force.kind in _LEAD_ENDINGS:
         return " ".join(filter(None, _list_lead_sentences(force, language)))
     words = language.gettext(

@@ -13,10 +13,13 @@ from node.views.queries.federation.answer_prospect import find_prospect
 from node.views.queries.federation.answer_windows import AnswerWindow, find_voting_seat
 from node.views.queries.federation.instructions import count_needed_answers, own_instruction
 from node.views.queries.federation.leads import count_enough_answers, find_lead_standing
+from node.views.queries.federation.list_routes import ListRoute
 from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.queries.federation.seats import find_seat
+from node.views.queries.federation.tally_standing import build_tally_standing, find_route_delegate
 from node.views.queries.federation.tier_ballots import TierQuestion
 from protocol.council.council import Council
+from protocol.council.epoch.leading_answers import can_have_leads, count_fewest_answers
 from protocol.council.voting.ballot import Ballot
 
 
@@ -27,6 +30,8 @@ def build_answer_force(
     names = PeopleNames(service, home)
     above = window.ballot
     origin = names.council(above.council)
+    if window.route is not None:
+        return _build_list_force(service, window.route)
     if (force := build_lead_force(service, home, above, is_consent=_offers_block(above))) is not None:
         return (
             force
@@ -43,6 +48,30 @@ def build_answer_force(
     return AnswerForce(kind, origin, origin, count_needed_answers(home, above.council, above.id), delegate)
 
 
+def _build_list_force(service: CouncilSource, route: ListRoute) -> AnswerForce:
+    home = route.home
+    parent = route.parents[0]
+    names = PeopleNames(service, home)
+    needed = count_needed_answers(home, *route.key)
+    delegate = find_route_delegate(service, route)
+    force = AnswerForce("tally", names.council(parent.id), names.council(route.origin.id), needed, delegate)
+    tally = build_tally_standing(service, route) if route.is_tallied else None
+    if tally is not None and tally.state != "decided":
+        return force._replace(needed=tally.minimum, terms=tally.terms)
+    if home.head.forming:
+        return force._replace(kind="none")
+    if own_instruction(home, *route.key) is not None:
+        return force._replace(kind="change")
+    if not can_have_leads(home.head):
+        return force._replace(kind="no delegate" if delegate is None else "instruction")
+    return force._replace(
+        kind="lead alone" if delegate is None else "lead",
+        needed=min(needed, count_fewest_answers(home.coming())),
+        until=names.language.gettext("in time"),
+        threshold=home.charter.thresholds["adoption"],
+    )
+
+
 def _offers_block(ballot: Ballot) -> bool:
     return "block" in get_rule(ballot.body.question).answers
 
@@ -54,7 +83,7 @@ def build_lead_force(service: CouncilSource, home: Council, above: Ballot, *, is
     """
     ballot = find_lead_ballot(service, home, above)
     standing = None if ballot is None else find_lead_standing(service, home, ballot)
-    if ballot is None or standing is None or standing.deadline is None:
+    if ballot is None or standing is None or standing.deadline is None or standing.tally is not None:
         return None
     names = PeopleNames(service, home)
     language = names.language

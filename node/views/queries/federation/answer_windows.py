@@ -9,9 +9,10 @@ from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.answer_ballots import find_deciding_ballot, list_answer_ballots
 from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.instructions import own_instruction
-from node.views.queries.federation.leads import compute_lead_deadline
+from node.views.queries.federation.list_routes import ListRoute, find_list_route
 from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.federation.seats import find_seat
+from node.views.queries.federation.tally_standing import compute_lead_deadline, compute_tally_deadline, find_tally_state
 from node.views.queries.federation.tier_ballots import TierQuestion, find_tier_question
 from node.views.schemas.endorsements import AnswerTime
 from protocol.council.council import Council
@@ -28,6 +29,7 @@ class AnswerWindow(NamedTuple):
     latest_end: when the overtime after it is over, ms.
     all_answered: whether it ends early, because all councils have answered.
     tier: the question, if the answers pass through a middle tier's ballots.
+    route: the way of the members' lists, if they or a tier above send a tally.
     """
 
     ballot: Ballot
@@ -36,6 +38,7 @@ class AnswerWindow(NamedTuple):
     latest_end: int
     all_answered: bool
     tier: TierQuestion | None = None
+    route: ListRoute | None = None
 
     @property
     def time(self) -> AnswerTime:
@@ -48,6 +51,8 @@ def find_answer_window(service: CouncilSource, home: Council, ballot: Ballot) ->
 
     Also None for a vote that tellers pass down, which need not be here: see passed_questions.py.
     """
+    if (route := find_list_route(service, home, ballot)) is not None and (route.is_tallied or not route.is_direct):
+        return _find_list_window(service, route)
     if not ballot.endorsing and _is_passed(service, home, ballot):
         return None
     if not ballot.endorsing and (tier := find_tier_question(service, home, ballot.id)) is not None:
@@ -55,6 +60,21 @@ def find_answer_window(service: CouncilSource, home: Council, ballot: Ballot) ->
     asking = [ballot] if ballot.council in home.head.parents else list_own_relays(service, home, ballot)
     windows = (_find_direct_window(service, home, one) for one in asking)
     return next(filter(None, windows), None)
+
+
+def _find_list_window(service: CouncilSource, route: ListRoute) -> AnswerWindow | None:
+    standing = find_standing(service, route.origin, route.ballot)
+    if not standing.takes_votes:
+        return None
+    if route.is_tallied:
+        end = compute_tally_deadline(service, route, find_tally_state(service, route))
+    elif service.clock() < route.closing:
+        end = route.closing  # The delegate then has time to read their advice.
+    else:
+        end = compute_lead_deadline(standing.end, service.clock())
+    if end is None:
+        return None
+    return AnswerWindow(route.ballot, _list_voters(route.home), end, standing.latest_end, False, route=route)
 
 
 def _is_passed(service: CouncilSource, home: Council, ballot: Ballot) -> bool:

@@ -8,7 +8,6 @@ from typing import Any
 from msgspec.structs import replace
 
 from node.engine.councils.history_index import list_entries
-from node.engine.councils.passed_questions import REPORT_MARGIN_MS
 from node.engine.councils.relayed_leads import do_leads_reach_top
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.lead_conditions import find_lead_ballot, get_lead_question
@@ -20,6 +19,8 @@ from node.views.messages.federation.leads import describe_standing
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.instructions import count_needed_answers, own_instruction
+from node.views.queries.federation.list_routes import ListRoute, find_tally_route
+from node.views.queries.federation.tally_standing import build_tally_standing, compute_lead_deadline
 from node.views.schemas.leads import AnswerStanding, SupportedAnswer
 from protocol.codec import decode, encode
 from protocol.council.council import Council
@@ -29,11 +30,47 @@ from protocol.light_client.instruction import Instruction, apply_lead
 from protocol.tellers.ballot_question import check_choice
 
 
-def build_answer_standing(service: CouncilSource, home: Council, ballot: Ballot) -> AnswerStanding | None:
-    """Return how the answers of `home` stand. None under older rules, or if its members include delegates.
+def build_answer_standing(
+    service: CouncilSource, home: Council, ballot: Ballot, member: bytes | None = None
+) -> AnswerStanding | None:
+    """Return how the answers of `home` stand. None under older rules, or if it has seats and no tally counts.
 
     ballot: as for `find_lead_ballot`. For a vote that tellers pass down, any of their ballots on its answers will do.
+    member: the membership for `TallyStanding.own`.
     """
+    route = find_tally_route(service, home, ballot)
+    return _build_lead_standing(service, home, ballot) if route is None else _build_shared(service, route, member)
+
+
+def _build_shared(service: CouncilSource, route: ListRoute, member: bytes | None) -> AnswerStanding:
+    """Return the standing where a tally counts. A lead only shows if voting has ended without one, and it counted."""
+    home = route.home
+    ballot = route.ballot
+    tally = build_tally_standing(service, route, member)
+    led = _build_lead_standing(service, home, ballot) if tally.state == "none" and route.is_direct else None
+    if led is not None and led.lead is not None:
+        return replace(led, tally=tally)
+    names = PeopleNames(service, route.origin)
+    count = home.count_answers(*route.key)
+    given = (_build_given(names, ballot, decode(one, len(one)), len(group)) for one, group in count.groups.items())
+    decision = own_instruction(home, *route.key) if tally.state == "decided" else None
+    return AnswerStanding(
+        decision=None if decision is None else _describe_decision(names, ballot, decision),
+        lead=None,
+        lead_sides=None,
+        answers=sorted(given, key=lambda one: (-one.count, one.words)),
+        sides=count.sides,
+        is_waiting=False,
+        minimum=tally.minimum,
+        threshold=None,
+        deadline=tally.deadline,
+        counts=decision is None,
+        summary=f"{tally.summary} {tally.own_words}".rstrip(),
+        tally=tally,
+    )
+
+
+def _build_lead_standing(service: CouncilSource, home: Council, ballot: Ballot) -> AnswerStanding | None:
     if not home.charter.behaviour.answers_lead or home.head.seats:
         return None
     counting = find_lead_ballot(service, home, ballot)
@@ -85,16 +122,12 @@ def count_enough_answers(home: Council, ballot: Ballot) -> int:
     return min(needed, count_fewest_answers(home.coming()))
 
 
-def find_lead_standing(service: CouncilSource, home: Council, ballot: Ballot) -> AnswerStanding | None:
-    """Do as `build_answer_standing`, but return None unless a lead counts."""
-    standing = build_answer_standing(service, home, ballot)
+def find_lead_standing(
+    service: CouncilSource, home: Council, ballot: Ballot, member: bytes | None = None
+) -> AnswerStanding | None:
+    """Do as `build_answer_standing`, but return None unless a lead or a tally counts."""
+    standing = build_answer_standing(service, home, ballot, member)
     return standing if standing is not None and standing.counts else None
-
-
-def compute_lead_deadline(end: int, now: int) -> int:
-    """Return the deadline that members see where a lead counts. Latecomers can try until the ballot's `end` (ms)."""
-    early = end - REPORT_MARGIN_MS  # The tellers have to record the lead, and it has to reach the ballot.
-    return early if now < early else end
 
 
 def _find_lead(home: Council, ballot: Ballot, *, is_over: bool) -> Instruction | None:

@@ -28,6 +28,7 @@ from node.views.queries.federation.answer_tallies import (
 from node.views.queries.federation.councils_above import find_direct_ballot
 from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
+from node.views.queries.federation.list_routes import find_tally_route
 from node.views.queries.federation.passed_questions import is_left_to_tellers
 from node.views.queries.federation.seats import find_seat
 from protocol.council.council import Council
@@ -266,6 +267,8 @@ def list_tier_questions(service: CouncilSource, home: Council, only: bytes | Non
             for above in filter(None, [origin.box.ballots.get(only)] if only else origin.box.running.values()):
                 if above.endorsing or above.drawn or above.body.hidden or is_helper_ballot(service, origin, above):
                     continue
+                if find_tally_route(service, middle, above) is not None:
+                    continue  # The middle tier adds up its seats, without a ballot.
                 if find_passing_tier(middle, above.id) is not None:
                     continue  # See passed_questions.py.
                 if only is None and is_left_to_tellers(service, middle, above):

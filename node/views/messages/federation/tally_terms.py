@@ -1,0 +1,156 @@
+"""Tell members what a tally does with their lists, and where it stands. It is never called a decision or a lead."""
+
+from typing import Final, NamedTuple
+
+from node.formats.i18n.languages import Language, gettext_noop
+from node.views.schemas.leads import OwnPart, TallyStanding
+
+
+class TallyTerms(NamedTuple):
+    """The names and numbers in the sentences on one tally.
+
+    council: the parent in which the vote is shared.
+    origin: the council that holds the ballot, if that is further up.
+    delegate: who answers in `council` if there is no tally. None if no one can.
+    whole: how many equal answers are a decision.
+    others: the further councils that get the lists.
+    also: the other parents in which the vote is shared, for a council with several ways to the ballot.
+    public: a council that gets the lists, and whose log anyone can read.
+    """
+
+    council: str
+    origin: str | None
+    delegate: str | None
+    voters: int
+    whole: int
+    others: list[str]
+    also: list[str]
+    public: str | None
+    is_home_public: bool
+    is_election: bool
+
+
+_OWN_PARTS: Final[dict[OwnPart, str]] = {
+    "counted": gettext_noop("Yours is one of them."),
+    "earlier": gettext_noop("Your earlier answer is one of them. Your change came too late."),
+    "left out": gettext_noop("Yours is not one of them."),
+    "none": gettext_noop("None of them is yours."),
+}
+
+
+def describe_terms(standing: TallyStanding, terms: TallyTerms, language: Language, now: int) -> str:
+    """Return `TallyStanding.terms`. now: in ms."""
+    if standing.deadline is None or standing.state == "decided":
+        return ""
+    if standing.of_seats:
+        sentences = [
+            language.gettext(
+                "If more than half of our communes answer, our vote in %(council)s is shared equally among them.",
+                council=terms.council,
+            ),
+            _describe_fallback(terms, language),
+            language.gettext("A delegate's answer only counts for a commune whose members send none."),
+        ]
+    elif standing.minimum > terms.voters:
+        sentences = [_describe_whole(terms, language), _describe_fallback(terms, language)]
+    else:
+        sentences = [
+            *_list_sharing(standing, terms, language, now),
+            *_list_readers(terms, language),
+            _describe_whole(terms, language),
+        ]
+    if terms.origin is not None:
+        onward = language.gettext(
+            "%(council)s passes the answers on to %(origin)s, if more than half of its members have any.",
+            council=terms.council,
+            origin=terms.origin,
+        )
+        sentences.append(onward)
+    return " ".join(sentences)
+
+
+def _list_sharing(standing: TallyStanding, terms: TallyTerms, language: Language, now: int) -> list[str]:
+    council = language.format_list([terms.council, *terms.also])
+    if standing.state == "due":
+        late = language.gettext(
+            "An answer that you give now only counts if it arrives before ours are recorded. Our vote in %(council)s is then shared equally among them.",
+            council=council,
+        )
+        return [late]
+    assert standing.deadline is not None
+    date, hour = language.format_deadline_parts(standing.deadline, now)
+    rule = language.gettext(
+        "If at least %(needed)s of us answer %(by)s, our vote in %(council)s is shared equally among our answers.",
+        needed=language.number(standing.minimum),
+        by=language.gettext("by %(hour)s on %(date)s", date=date, hour=hour),
+        council=council,
+    )
+    return [rule, _describe_fallback(terms, language)]
+
+
+def _describe_fallback(terms: TallyTerms, language: Language) -> str:
+    if terms.delegate is None:
+        return language.gettext("Otherwise we do not vote.")
+    return language.gettext("Otherwise %(name)s decides.", name=terms.delegate)
+
+
+def _list_readers(terms: TallyTerms, language: Language) -> list[str]:
+    if terms.is_home_public:
+        return [language.gettext("Our council is public, so anyone can read who gives which answer.")]
+    sentences = [language.gettext("%(council)s gets all our answers together, without names.", council=terms.council)]
+    if terms.is_election:
+        sentences.append(language.gettext("If all of us leave out someone, it can tell."))
+    else:
+        sentences.append(language.gettext("If all of us leave out an option, it can tell."))
+    if others := list(dict.fromkeys([*terms.also, *terms.others])):
+        sentences.append(language.gettext("They also reach %(councils)s.", councils=language.format_list(others)))
+    if terms.public is not None:
+        sentences.append(language.gettext("Anyone can read them, because %(council)s is public.", council=terms.public))
+    return sentences
+
+
+def _describe_whole(terms: TallyTerms, language: Language) -> str:
+    if terms.whole == terms.voters // 2 + 1:
+        return language.gettext("If more than half of us give the same answer, it gets our whole vote.")
+    return language.gettext(
+        "If %(needed)s of us give the same answer, it gets our whole vote.", needed=language.number(terms.whole)
+    )
+
+
+def describe_tally(standing: TallyStanding, terms: TallyTerms, language: Language) -> str:
+    """Return `TallyStanding.summary`."""
+    values = {"number": language.number(standing.lists), "needed": language.number(standing.minimum)}
+    if standing.state == "decided":
+        return ""
+    if standing.state == "none":
+        return language.gettext("No answers of ours were recorded before voting ended, so our vote was not shared.")
+    if standing.of_seats:
+        return language.gettext("Communes with an answer: %(number)s. At least %(needed)s are needed.", **values)
+    if standing.state == "recorded":
+        return _describe_recorded(standing, language)
+    counted = language.gettext("Answers so far: %(number)s. At least %(needed)s are needed.", **values)
+    if standing.state == "open":
+        return counted
+    if standing.state == "due":
+        return language.gettext(
+            "The time for answers is over. Our %(number)s answers are waiting for our counting computers to record them.",
+            **values,
+        )
+    late = language.gettext("Too few of us answered in time, but later answers can still make up the number.")
+    return " ".join([late, counted, _describe_fallback(terms, language)])
+
+
+def _describe_recorded(standing: TallyStanding, language: Language) -> str:
+    number = language.number(standing.lists)
+    if standing.is_over:
+        return language.gettext("%(number)s answers were recorded to share our vote.", number=number)
+    return language.gettext(
+        "Answering has closed. %(number)s answers are recorded, and share our vote equally.", number=number
+    )
+
+
+def describe_own_part(standing: TallyStanding, language: Language) -> str:
+    """Return `TallyStanding.own_words`."""
+    if standing.state != "recorded" or standing.own is None:
+        return ""
+    return language.gettext(_OWN_PARTS[standing.own])

@@ -1,0 +1,194 @@
+"""The query for where a council's tally stands, and what a member is told about it. `leads.py` passes it on."""
+
+import sys
+from collections.abc import Mapping
+
+from msgspec.structs import replace
+
+from node.engine.councils.history_index import list_entries
+from node.engine.councils.passed_questions import REPORT_MARGIN_MS
+from node.engine.councils.representation import find_acting_person
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.parsing.elections import is_election
+from node.formats.parsing.opened_ballots import get_ballot_question
+from node.views.messages.federation.tally_terms import TallyTerms, describe_own_part, describe_tally, describe_terms
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.federation.instructions import count_needed_answers, own_instruction
+from node.views.queries.federation.list_routes import ListRoute, find_tally_route, list_councils_above
+from node.views.queries.federation.mandates import get_delegate_name
+from node.views.queries.federation.member_answers import map_answers_to
+from node.views.queries.federation.seats import find_seat
+from node.views.queries.motions.assent_history import get_effect, group_instructions
+from node.views.schemas.leads import OwnPart, TallyStanding, TallyState
+from protocol.codec import decode
+from protocol.council.council import Council
+from protocol.council.epoch.leading_answers import count_fewest_answers
+from protocol.council.epoch.tallies import GivenAnswer, Part, collect_parts
+from protocol.council.operations.seats import Instruct
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import Membership, format_operation_id
+from protocol.light_client.tally import Tally, apply_tally
+
+
+def find_tally_standing(
+    service: CouncilSource, home: Council, ballot: Ballot, member: bytes | None = None
+) -> TallyStanding | None:
+    """Return where the tally of `home` stands in a ballot of any tier above. None if no tally counts there.
+
+    member: the membership whose own answer is to be reported.
+    """
+    route = find_tally_route(service, home, ballot)
+    return None if route is None else build_tally_standing(service, route, member)
+
+
+def build_tally_standing(service: CouncilSource, route: ListRoute, member: bytes | None = None) -> TallyStanding:
+    """Do as `find_tally_standing` for a route whose council sends a tally."""
+    home = route.home
+    language = PeopleNames(service, home).language
+    state = find_tally_state(service, route)
+    tally = find_recorded_tally(route) if state == "recorded" else None
+    standing = TallyStanding(
+        state=state,
+        parents=[format_operation_id(one.id) for one in route.parents],
+        closing=route.closing,
+        deadline=compute_tally_deadline(service, route, state),
+        minimum=_count_fewest_parts(home),
+        lists=len(map_parts(route)) if tally is None else _count_recorded(tally),
+        is_over=not find_standing(service, route.origin, route.ballot).takes_votes,
+        of_seats=bool(home.head.seats),
+        own=None if member is None else _find_own_part(service, route, tally, member),
+    )
+    terms = _build_terms(service, route)
+    now = service.clock()
+    return replace(
+        standing,
+        terms=describe_terms(standing, terms, language, now),
+        summary=describe_tally(standing, terms, language),
+        own_words=describe_own_part(standing, language),
+    )
+
+
+def find_tally_state(service: CouncilSource, route: ListRoute) -> TallyState:
+    """Return `TallyStanding.state`.
+
+    A tally from before the closing time is not the last: honest tellers count again, so members can still answer.
+    """
+    home = route.home
+    is_running = find_standing(service, route.origin, route.ballot).takes_votes
+    is_early = is_running and service.clock() < route.closing
+    has_tally = find_recorded_tally(route) is not None
+    decision = own_instruction(home, *route.key)
+    # Where councils have the last word, their tally takes the place of what their delegates have decided.
+    if decision is not None and not has_tally and not (home.head.refers and is_running):
+        return "decided"
+    if is_early:
+        return "open"
+    if has_tally:
+        return "recorded"
+    if not is_running:
+        return "none"
+    return "due" if len(map_parts(route)) >= _count_fewest_parts(home) else "short"
+
+
+def compute_tally_deadline(service: CouncilSource, route: ListRoute, state: TallyState) -> int | None:
+    """Return `TallyStanding.deadline`."""
+    standing = find_standing(service, route.origin, route.ballot)
+    has_seats = bool(route.home.head.seats)
+    if not standing.takes_votes or (state == "recorded" and not has_seats):
+        return None
+    if state in ("open", "due") and not has_seats:
+        return route.closing
+    return compute_lead_deadline(standing.end, service.clock())
+
+
+def compute_lead_deadline(end: int, now: int) -> int:
+    """Return the deadline that members see where a lead counts. Latecomers can try until the ballot's `end` (ms)."""
+    early = end - REPORT_MARGIN_MS  # The tellers have to record the lead, and it has to reach the ballot.
+    return early if now < early else end
+
+
+def find_recorded_tally(route: ListRoute) -> Tally | None:
+    """Return the tally that the council has recorded, or that its next epoch will. A new answer is in neither."""
+    home = route.home
+    if (tally := home.coming().tallies.get(route.key)) is not None:
+        return tally
+    if route.ballot.final is None:
+        return None
+    # The council's table only keeps the latest questions.
+    entries = [one for kind in ("tally", "instruct") for one in list_entries(home, kind)]
+    table: Mapping[tuple[bytes, bytes], Tally] = {}
+    for number, entry in sorted(entries, key=lambda one: one[0]):
+        if (fields := dict(entry))["ballot"] == route.ballot.id:
+            table = apply_tally(table, number, fields)
+    return table.get(route.key)
+
+
+def map_parts(route: ListRoute) -> dict[Membership, Part]:
+    """Map the members who would have a part in a tally now to that part, even if they are too few."""
+    home = route.home
+    answers = {
+        member: GivenAnswer(assent, decode(choice, len(choice)))
+        for choice, supporters in home.count_answers(*route.key).groups.items()
+        for member, (assent, _) in supporters.items()
+    }
+    return collect_parts(home.coming(), route.key, answers)
+
+
+def _count_fewest_parts(home: Council) -> int:
+    state = home.coming()
+    return len(state.list_voters()) // 2 + 1 if state.seats else count_fewest_answers(state)
+
+
+def _count_recorded(tally: Tally) -> int:
+    """Return how many members have a part. A tally that was read from the log has lost its ids."""
+    return len(tally.counted) or sum(tally.parts.values())
+
+
+def _find_own_part(service: CouncilSource, route: ListRoute, tally: Tally | None, member: bytes) -> OwnPart | None:
+    home = route.home
+    if home.head.seats:
+        return None
+    if tally is None:
+        return "given" if member in map_parts(route) else "none"
+    if not tally.counted:
+        return None
+    latest = map_answers_to(service, home, route.ballot.id, sys.maxsize).get(member)  # Her clock may be ahead.
+    counted = set(tally.counted)
+    for motion in group_instructions(home).get(route.key, ()):
+        if any(home.membership_of(id) == member for id in counted.intersection(home.fold.list_assents(motion))):
+            effect = get_effect(home, motion)
+            assert isinstance(effect, Instruct)
+            return "counted" if latest == effect.split[0][2] else "earlier"
+    return "left out" if latest else "none"
+
+
+def find_route_delegate(service: CouncilSource, route: ListRoute) -> str | None:
+    """Return the name of the delegate who answers in the first parent if the members do not. None if no one can."""
+    parent = route.parents[0]
+    person = find_acting_person(parent, find_seat(parent, route.home.id), service.clock())
+    return None if person is None else get_delegate_name(service, parent, route.home.id, person)
+
+
+def _build_terms(service: CouncilSource, route: ListRoute) -> TallyTerms:
+    home = route.home
+    parent = route.parents[0]
+    names = PeopleNames(service, home)
+    above = list_councils_above(service, home)
+    # Every parent gets the epoch that has the tally, and so does every parent of a tier that passes it on.
+    readers = {*home.head.parents, route.origin.id}
+    for middle in (one for one in route.parents if one is not route.origin):
+        readers |= middle.head.parents
+    public = (one for one in above if one.id in readers and one.charter.visibility == "public")
+    return TallyTerms(
+        council=names.council(parent.id),
+        origin=None if route.is_direct else names.council(route.origin.id),
+        delegate=find_route_delegate(service, route),
+        voters=len(home.coming().list_voters()),
+        whole=count_needed_answers(home, *route.key),
+        others=[names.council(id) for id in sorted(readers - {parent.id, route.origin.id})],
+        also=[names.council(one.id) for one in route.parents[1:]],
+        public=next((names.council(one.id) for one in public), None),
+        is_home_public=home.charter.visibility == "public",
+        is_election=is_election(get_ballot_question(route.ballot.body, route.ballot.charter)),
+    )
