@@ -2,7 +2,7 @@
 
 import logging
 import math
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from typing import Final, NamedTuple
 
 from node.engine.councils.submission_result import Accepted
@@ -45,8 +45,6 @@ class Recounts(TellerTask[_Errand]):
         }
     )
 
-    received: Callable[[bytes], int | None] = staticmethod(lambda operation: None)
-    """Returns when an operation reached this teller, ms."""
     _next_closing: float = math.inf
 
     def _list_errands(self, council: Council) -> Iterator[_Errand]:
@@ -61,7 +59,7 @@ class Recounts(TellerTask[_Errand]):
         parent, question, closing, _ = above
         if closing is not None and now < closing:
             self._next_closing = min(self._next_closing, closing)
-        elif closing is not None and is_tally_due(council, parent, question, closing, self.received):
+        elif closing is not None and is_tally_due(council, parent, question, self._key):
             return Recount(parent, question, tally=True)
         return Recount(parent, question) if is_recount_due(council, parent, question) else None
 

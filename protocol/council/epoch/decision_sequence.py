@@ -193,6 +193,10 @@ class DecisionSequence:
         tally = self._motions.answers.count_tally(Instruct(parent, ballot, []))
         return not is_recorded(self._draft.state, (parent, ballot), tally)
 
+    def is_request_waiting(self, parent: bytes, ballot: bytes, teller: bytes) -> bool:
+        """Return whether a teller has asked for a question's tally, and only further tellers can have it counted."""
+        return self._motions.answers.is_request_waiting((parent, ballot), teller)
+
     def ended(self, motion: Motion, assent: bytes) -> tuple[Literal["decided", "voted"], bytes] | None:
         """Return why an assent no longer counts although it was not withdrawn, as `OpenMotions.ended` does."""
         return self._motions.ended(motion, assent)
@@ -221,6 +225,7 @@ class DecisionSequence:
             tuple(self._waiting),
             dict(self._draft.late),
             dict(self.decided_twins),
+            dict(self._motions.answers.askers),
         )
         return replace(self.state(), motions=self._motions.open, history=history)
 

@@ -8,7 +8,7 @@ A teller can ask for another count, and for the tally of the answers that are li
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Set
 from dataclasses import dataclass, replace
 from heapq import heappop, heappush
 from typing import Final
@@ -18,8 +18,8 @@ from msgspec import structs
 from ...codec import decode, encode
 from ...ids import Membership
 from ...light_client.instruction import apply_lead
-from ...light_client.tally import Tally
-from ..charter import Charter
+from ...light_client.tally import Tally, is_list
+from ..charter import TELLER_PROFILES, Charter
 from ..epoch_entry import EpochEntry, LeadEntry
 from ..operations.seats import Instruct, Recount
 from .draft import EpochDraft
@@ -130,6 +130,8 @@ class LeadingAnswers:
         self._questions: defaultdict[_Question, _Answers] = defaultdict(dict)
         self._aging: defaultdict[_Question, dict[int, set[bytes]]] = defaultdict(dict)  # Motions by `after`.
         self._indexed_under: Charter | None = None
+        self.askers = dict(draft.previous.history.askers)
+        """As in `DecisionHistory`."""
 
     def add(self, motion: Motion, assent: bytes) -> None:
         """Note a new answer, which `motion` already lists.
@@ -184,7 +186,27 @@ class LeadingAnswers:
             self._renew_motions(question)
         self._record_lead(question, fact.id)
         if body.tally:
-            record_tally(draft, (body.parent, body.ballot), self.count_tally(question), fact.id)
+            self._ask_for_tally((body.parent, body.ballot), fact)
+
+    def _ask_for_tally(self, question: _Question, fact: GoverningOperation) -> None:
+        """Note a teller's request, and count the tally once an honest teller must be among those who have asked.
+
+        A dishonest one could otherwise count only its friends' answers, or fill the table with invented questions.
+        """
+        askers = self.askers.pop(question, frozenset()) | {fact.author}
+        if self._includes_honest(askers):
+            record_tally(self._draft, question, self.count_tally(Instruct(*question, [])), fact.id)
+        else:
+            self.askers[question] = askers
+
+    def _includes_honest(self, keys: Set[bytes]) -> bool:
+        state = self._draft.state
+        return sum(teller.key in keys for teller in state.tellers) > TELLER_PROFILES[state.profile].f
+
+    def is_request_waiting(self, question: _Question, teller: bytes) -> bool:
+        """Return whether a teller has asked for a question's tally, and only further tellers can have it counted."""
+        askers = self.askers.get(question, frozenset())
+        return teller in askers and not self._includes_honest(askers)
 
     def needs_recount(self, effect: Instruct) -> bool:
         """Return whether a count would change the question's lead, or renew answers that are half as old as allowed."""
@@ -253,10 +275,10 @@ class LeadingAnswers:
         return given
 
     def _list_refusing_any(self, effect: Instruct) -> set[Membership]:
-        """Return the voters who voted, in a ballot of this council, against any answer to the question of `effect`."""
+        """Return the voters who voted, in a ballot of this council, against any list on the question of `effect`."""
         voters = self._draft.state.list_voters()
         votes = ((member, encoded) for member, encoded in self._refused if effect.ballot in encoded)
-        return {member for member, encoded in votes if member in voters and _is_answer_to(effect, encoded)}
+        return {member for member, encoded in votes if member in voters and _is_list_on(effect, encoded)}
 
     def count(self, effect: Instruct) -> AnswerCount:
         """Count the answers to the question of `effect`. This records nothing."""
@@ -353,15 +375,15 @@ def _is_whole(effect: Instruct) -> bool:
     return len(effect.split) == 1 and effect.split[0][0] == effect.split[0][1]
 
 
-def _is_answer_to(question: Instruct, encoded: bytes) -> bool:
-    """Return whether a normalized effect gives the whole vote on a question to one choice."""
+def _is_list_on(question: Instruct, encoded: bytes) -> bool:
+    """Return whether a normalized effect gives the whole vote on a question to one list."""
     fields = decode(encoded, len(encoded))
     is_same = (fields["kind"], fields.get("parent"), fields.get("ballot")) == (
         "instruct",
         question.parent,
         question.ballot,
     )
-    return is_same and [share[:2] for share in fields.get("split", ())] == [[1, 1]]
+    return is_same and [(a, b, is_list(choice)) for a, b, choice in fields.get("split", ())] == [(1, 1, True)]
 
 
 def _encode_choice(answer: Instruct) -> bytes:

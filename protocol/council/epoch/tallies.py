@@ -88,7 +88,7 @@ def _build_part(id: bytes, split: Iterable[tuple[Fraction, Any]]) -> Part:
 def add_up_parts(state: EpochState, parts: Mapping[Membership, Part], refusing: Set[Membership]) -> Tally | None:
     """Return the tally of these parts for the next epoch, or None if no list is left in it.
 
-    refusing: the members who voted against an answer. Without a part, their share of the vote goes to no list.
+    refusing: the members who voted against a list. Without a part, their share of the vote goes to no list.
     """
     unit = _SEAT_UNITS if state.seats else 1
     held = {member: _convert_to_units(part, unit) for member, part in sorted(parts.items())}

@@ -3,12 +3,10 @@
 These are duties, so a later release can change them. The node knows which questions are open above, and signs.
 """
 
-from collections.abc import Callable
 from typing import Final
 
 from ...time_units import DAY_MS
 from ..core import CoreCouncil
-from ..operations.seats import Recount
 from ..voting.ballot import Ballot
 
 __all__ = ["compute_closing_time", "compute_recount_delay", "is_recount_due", "is_tally_due"]
@@ -42,44 +40,15 @@ def is_recount_due(council: CoreCouncil, parent: bytes, ballot: bytes) -> bool:
     return council.charter.behaviour.tellers_recount and council.fold.unabsorbed.preview().needs_recount(parent, ballot)
 
 
-def is_tally_due(
-    council: CoreCouncil, parent: bytes, ballot: bytes, closing: int, received: Callable[[bytes], int | None]
-) -> bool:
-    """Return whether a teller has to ask for the tally of a question whose closing time has passed.
+def is_tally_due(council: CoreCouncil, parent: bytes, ballot: bytes, teller: bytes) -> bool:
+    """Return whether the teller with this key has to ask for the tally of a question whose closing time has passed.
 
     A council without seats records only one, since the difference between two would show single answers.
-
-    received: returns when an operation reached the teller, ms.
     """
     if not council.charter.behaviour.answers_tallied:
         return False
     preview = council.fold.unabsorbed.preview()
-    if council.head.seats or (parent, ballot) not in preview.state().tallies:
-        return preview.has_new_tally(parent, ballot)
-    # It also asks if that adds no entry. Otherwise the first late answer would cause one.
-    tellers = {teller.key for teller in council.head.tellers}
-    wanted = Recount(parent, ballot, tally=True)
-    counts = [id for id, one in council.fold.recounts.items() if one.body == wanted and one.author in tellers]
-    return all(_leaves_out_timely(council, count, closing, received) for count in reversed(counts))
-
-
-def _leaves_out_timely(
-    council: CoreCouncil, count: bytes, closing: int, received: Callable[[bytes], int | None]
-) -> bool:
-    """Return whether an operation that arrived before the closing time is not in the past of `count`.
-
-    Its time proves nothing: a dishonest teller can sign it after the closing time, on only its friends' answers.
-    """
-    dag = council.dag
-    waiting = list(council.heads())
-    seen = set(waiting)
-    while waiting:
-        id = waiting.pop()
-        if id == count or dag.builds_on(count, [id]):
-            continue
-        if (received(id) or closing) < closing:
-            return True
-        deps = {dag.ids[row] for row in dag.deps(dag.rows[id])} - seen
-        seen |= deps
-        waiting += sorted(deps)
-    return False
+    is_final = not council.head.seats and (parent, ballot) in preview.state().tallies
+    if is_final or preview.is_request_waiting(parent, ballot, teller):
+        return False
+    return preview.has_new_tally(parent, ballot)

@@ -203,8 +203,7 @@ def check_trace(story, commune):
         step = verify_leg(step, legs[-1])
     givers = {story.signed[commune][place] for place, choice in story.meant[commune].items() if choice}
     own = {commune.council.membership_of(id): id for id in step.voices}
-    if not has_liar(commune):  # Its early tally stays if the later one would be equal.
-        assert own.keys() == set(map(commune.council.membership_of, givers))
+    assert own.keys() == set(map(commune.council.membership_of, givers))
     trace = Trace(1, TRACE_FORMAT, legs, load(min(own.values())).bare().encode())
     assert isinstance(verify_trace(read_trace(trace.encode())), VerifiedTrace)
 
@@ -226,7 +225,7 @@ def check_story(story):
         winners = [story.candidates[one] for one in record["result"]["elected"]]
         assert list(tree.top.council.head.offices.get("chair", ())) == list(filter(None, winners))
     for commune in story.communes:
-        assert has_liar(commune) or len(commune.list_entries()) <= 1
+        assert len(commune.list_entries()) <= 1
         if commune not in story.decided and story.find_own_shares(commune) is not None:
             check_trace(story, commune)
     for tier in tree.tiers:

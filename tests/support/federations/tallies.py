@@ -24,7 +24,7 @@ _LAST_WORD = {"threshold": ["at_least", 2, 3], "notice": 7 * 86_400}
 
 
 class Tier:
-    """A council whose first `people` is its delegate above. An operation arrives when it is inserted."""
+    """A council whose first `people` is its delegate above."""
 
     def __init__(self, kind, name, parent, tellers, rules, terms):
         terms = {"size": {"min": 1, "max": 500, "reason": "a test"}, "tellers": str(tellers), **terms}
@@ -37,7 +37,6 @@ class Tier:
         self.parent = parent
         self.below = []
         self.seat = None
-        self.arrivals = {}
         self.is_off = False
         if parent is not None:
             parent.below.append(self)
@@ -47,10 +46,6 @@ class Tier:
     def list_tiers(self):
         """List all councils from here down, each after its members."""
         return [*(one for child in self.below for one in child.list_tiers()), self]
-
-    def note_arrivals(self, now):
-        for envelope in self.world.said[len(self.arrivals) :]:
-            self.arrivals[envelope.operation.id] = now
 
     def sign(self, teller, kind, body, needs=(), deps=None):
         """Write an operation as the teller with this number, and return its id."""
@@ -139,14 +134,13 @@ class Tree:
         self.top.world.say(child.people[0], "ballot.cast", body, (self.ballot.id,), device=DELEGATE)
 
     def go_to(self, time):
-        """Note what has arrived, and move all clocks on."""
+        """Move all clocks on."""
         for tier in self.tiers:
-            tier.note_arrivals(self.now)
             tier.world.clock = max(tier.world.clock, time)
         self.now = time
 
     def work(self):
-        """Let the first teller of each council sign what is due, and carry it up."""
+        """Let the first two tellers of each council sign what is due, and carry it up."""
         self.go_to(self.now)
         for tier in self.tiers[:-1]:
             if not tier.is_off:
@@ -160,9 +154,10 @@ class Tree:
         councils = {one.id: one.council for one in self.tiers}
         for parent, question, closing, ballot in list(list_questions_above(councils, tier.council)):
             is_closed = closing is not None and closing <= self.now < ballot.current.deadline
-            if is_closed and is_tally_due(tier.council, parent, question, closing, tier.arrivals.get):
-                tier.recount(question)
-            elif is_recount_due(tier.council, parent, question):
+            for number, teller in enumerate(tier.world.tellers[:2]):
+                if is_closed and is_tally_due(tier.council, parent, question, teller.key):
+                    tier.recount(question, teller=number)
+            if is_recount_due(tier.council, parent, question):
                 tier.recount(question, tally=False)
             tier.world.epoch()
 

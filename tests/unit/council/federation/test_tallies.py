@@ -126,17 +126,6 @@ def test_a_teller_that_is_off_for_the_last_day_leaves_the_vote_to_the_delegate()
     assert count(tree, mill) == DORN
 
 
-def test_a_count_on_an_old_past_does_not_stand_although_it_comes_after_the_closing_time():
-    tree, mill, ballot = ask(tellers=4)
-    friends = answer_all(mill, ballot, [[2], [2, 3], [0, 2]], 7)
-    answer_all(mill, ballot, LISTS)
-    tree.go_to(tree.closing + HOUR)
-    lie = mill.recount(ballot, teller=3, deps=(friends[-1],))
-    insert_signed_epoch(mill.world, mill.council.compose([lie]), *mill.world.tellers[:3])
-    assert mill.list_entries()[0]["of"] == 3
-    assert len(count(tree, mill)) == 6
-
-
 def test_a_late_answer_causes_no_second_tally_even_after_an_early_one():
     tree, mill, ballot = ask(tellers=4)
     answer_all(mill, ballot, LISTS)
