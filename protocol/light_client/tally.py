@@ -13,11 +13,11 @@ import msgspec
 
 from ..codec import MAX_DEPTH, decode, encode
 from .epoch_record import Bytes32
-from .instruction import Instruction
+from .instruction import MAX_INSTRUCTIONS, Instruction
 
 __all__ = ["MAX_TALLIES", "MAX_TALLY_SIZE", "Tally", "apply_tally", "is_list"]
 
-MAX_TALLIES: Final = 64
+MAX_TALLIES: Final = MAX_INSTRUCTIONS
 """The maximum number of tallies that are stored for one council. The oldest are dropped first."""
 MAX_TALLY_SIZE: Final = 32_768
 """The maximum size of a tally's encoded `parts`, in bytes."""

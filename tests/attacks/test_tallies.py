@@ -6,14 +6,14 @@ import msgspec
 import pytest
 
 from node.formats.parsing.pledges import build_pledge_question
+from protocol.council.teller_tasks.ballot_queues import MAX_MEMBER_BALLOTS
 from protocol.council.teller_tasks.recounts import is_tally_due
-from protocol.light_client.tally import MAX_TALLIES
 from tests.attacks.councils import copy_council, leave, new_tellers
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN
 from tests.support.councils.small_councils import Teller
 from tests.support.federations.federations import decide
-from tests.support.federations.tallies import TALLY_RULES, Tree, found_commune, found_federation
-from tests.vectors.council_histories import cast_in_ballot
+from tests.support.federations.tallies import DELEGATE, TALLY_RULES, Tree, found_commune, found_federation
+from tests.vectors.council_histories import cast_in_ballot, run_tellers
 
 pytestmark = pytest.mark.versions(TALLY_RULES)
 
@@ -88,18 +88,32 @@ def test_a_request_outlasts_epochs_but_not_its_teller():
     assert copy_council(mill.world).digest() == mill.council.digest()
 
 
-def test_invented_questions_do_not_push_a_tally_out_of_the_records():
-    tree, mill, ballot = ask()
-    tree.cast(mill, [3])
+def test_one_teller_cannot_fill_the_records_with_invented_questions():
+    _, mill, _ = ask()
+    answer_all(mill, bytes(32), FRIENDS, 0)
+    mill.recount(bytes(32), teller=LIAR)
+    assert not mill.council.coming().tallies
+
+
+def test_one_delegates_votes_do_not_push_a_tally_out_of_the_records():
+    top = found_federation("Valley")
+    found_commune("Barn", top, 1)
+    mill = found_commune("Mill", top, 8)
+    tree = Tree(top)
+    ballot = tree.ask(ROOFERS)
     answer_all(mill, ballot, HONEST, 3)
-    tree.close()
-    for number in range(MAX_TALLIES):
-        invented = bytes([number]) * 32
+    body = {"title": 0, "epoch": top.council.head.digest, "question": ROOFERS, "deadline": tree.now + 7 * DAY + HOUR}
+    for _ in range(MAX_MEMBER_BALLOTS):
+        junk = top.world.say(mill.people[0], "ballot.open", body, texts=("?",), device=DELEGATE)
         for friend, choice in zip(mill.people, FRIENDS, strict=False):
-            mill.world.move(friend, mill.build_answer(invented, choice))
-        mill.recount(invented, teller=LIAR)
-    mill.world.epoch()
-    assert (tree.top.id, ballot) in mill.council.head.tallies
+            mill.world.move(friend, mill.build_answer(junk, choice))
+    run_tellers(top.world, tree.tasks, 60)
+    tree.close()
+    tree.go_to(tree.closing + 2 * HOUR)
+    tree.work()
+    tree.work()
+    assert len(mill.list_entries()) == MAX_MEMBER_BALLOTS + 1
+    assert (top.id, ballot) in top.council.head.seats[mill.seat].tallies
 
 
 def test_one_teller_cannot_tally_pledges_which_the_others_would_never_count_again():

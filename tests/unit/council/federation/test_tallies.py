@@ -280,7 +280,7 @@ def test_a_light_client_ends_a_tally_at_an_invalid_one_or_a_decision(fields):
 def test_a_light_client_drops_the_oldest_tally():
     table = {}
     for number in range(MAX_TALLIES + 1):
-        entry = {"kind": "tally", "parent": KEY[0], "ballot": bytes([number] * 32), "parts": [[1, [1]]], "of": 1}
+        entry = {"kind": "tally", "parent": KEY[0], "ballot": number.to_bytes(32), "parts": [[1, [1]]], "of": 1}
         table = apply_tally(table, number, entry)
     assert min(one.number for one in table.values()) == 1
 
