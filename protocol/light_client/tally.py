@@ -15,12 +15,16 @@ from ..codec import MAX_DEPTH, decode, encode
 from .epoch_record import Bytes32
 from .instruction import MAX_INSTRUCTIONS, Instruction
 
-__all__ = ["MAX_TALLIES", "MAX_TALLY_SIZE", "Tally", "apply_tally", "is_list"]
+__all__ = ["MAX_TALLIES", "MAX_TALLY_SIZE", "SEAT_UNITS", "STV_SCALE", "Tally", "apply_tally", "is_list"]
 
 MAX_TALLIES: Final = MAX_INSTRUCTIONS
 """The maximum number of tallies that are stored for one council. The oldest are dropped first."""
 MAX_TALLY_SIZE: Final = 32_768
 """The maximum size of a tally's encoded `parts`, in bytes."""
+SEAT_UNITS: Final = 720_720
+"""The units of one part in a council with seats. Every number up to 16 divides it."""
+STV_SCALE: Final = 1000
+"""The factor of all weights in a count by the single transferable vote, where seats can share their votes."""
 
 _MAX_LIST_DEPTH: Final = MAX_DEPTH - 5
 """How deep a list can be nested inside an epoch's record. A lead has room for two more levels."""
@@ -61,7 +65,7 @@ class Tally:
         """Return the tally as a vote. The shares of the encoded lists that are not accepted are lost."""
         shares = self.map_shares().items()
         split = tuple((share, decode(choice, MAX_TALLY_SIZE)) for choice, share in shares if is_accepted(choice))
-        return Instruction(self.number, split, (), is_lead=True, is_tally=True)
+        return Instruction(self.number, split, (), is_lead=True, is_tally=True, units=self.of)
 
 
 def is_list(choice: object) -> bool:

@@ -114,6 +114,8 @@ class HeadCountCarrier(TellerTask[_Report]):
                 yield ballot
 
     def _find_missing(self, council: Council, parent: Council, ballot: Ballot, point: Standpoint) -> _Report | None:
+        if point.is_tally:
+            return None  # It has its number of answers. A second figure could expose those who answered later.
         # A question from further up has a ballot on each answer. Only that on the council's own gets a figure.
         if point.question and not point.says_yes:
             return None

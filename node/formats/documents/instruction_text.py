@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from fractions import Fraction
 from typing import Any
 
+from node.formats.documents.tally_size import measure_tally
 from node.formats.parsing.choice import format_choice
 from protocol.light_client.instruction import Instruction
 from protocol.tellers.ballot_question import check_choice
@@ -13,8 +14,13 @@ from protocol.tellers.question_fields import BallotQuestion
 def describe_instruction(question: BallotQuestion, instruction: Instruction) -> str:
     """Describe how a council has told its delegate to vote.
 
-    Examples: `yes`, `70 % yes and 30 % no`, or `yes or abstain` if the delegate may choose.
+    Examples: `yes`, `70 % yes and 30 % no`, or `yes or abstain` if the delegate may choose. A tally only has its size.
     """
+    if instruction.is_tally:
+        number, of_councils = measure_tally(instruction)
+        plural = "" if number == 1 else "s"
+        parts = f"the answers from {number} council" if of_councils else f"{number} answer"
+        return f"shared among {parts}{plural}"
     if instruction.allowed:
         return " or ".join(_describe_choice(question, choice) for choice in instruction.allowed)
     return describe_split(question, instruction.split)

@@ -8,6 +8,7 @@ from fractions import Fraction
 from typing import Any, Final, NamedTuple
 
 from node.formats.documents.budget_rounds import list_budget_rounds
+from node.formats.documents.shown_figures import format_weight, round_weights
 from node.formats.parsing.ballot_question import get_rule
 from node.formats.parsing.elections import count_ticks, is_election
 from node.formats.parsing.pledges import AMOUNT_NAMES, QuestionLike, describe_totals, sum_pledges
@@ -227,7 +228,8 @@ def list_bars(question: BallotQuestion, result: Data) -> list[ResultBar]:
     else:
         return []
     highest = max([Fraction(value) for _, value, _ in rows], default=Fraction(0)) or Fraction(1)
-    return [ResultBar(name, str(value), float(Fraction(value) / highest), won) for name, value, won in rows]
+    show: Callable[[Any], str] = format_weight if question.options else str
+    return [ResultBar(name, show(value), float(Fraction(value) / highest), won) for name, value, won in rows]
 
 
 def explain_rounds(
@@ -237,7 +239,7 @@ def explain_rounds(
 
     result: the result that the tellers signed, as plain data.
     by_weight: whether to call the sum of the votes a weight.
-    in_shares: whether to give a budget's signed figures, which can exceed the money that is left.
+    in_shares: whether to give a budget's signed figures, which can exceed the money that is left, and exact fractions.
     """
     if "refused" in result:
         return ["The votes could not be counted with this rule."]
@@ -256,7 +258,10 @@ def explain_rounds(
             f"{_format_cast(rounds[0], by_weight)}.",
         ]
     if is_election(question):
-        return [f"{question.options[one.option]}: {one.yes} yes, {one.no} no." for one in count_ticks(result)]
+        show: Callable[[Fraction], str] = str if in_shares else format_weight
+        return [f"{question.options[one]}: {show(yes)} yes, {show(no)} no." for one, yes, no in count_ticks(result)]
+    if question.options and not in_shares:
+        rounds = round_weights(result)["rounds"]
     election_type = get_rule(question).takes
     if election_type is QuestionElection:
         lines = _explain_answers(rounds[0], by_weight)

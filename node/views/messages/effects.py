@@ -110,8 +110,10 @@ def _describe_decision(service: CouncilSource, council: Council, names: PeopleNa
             return language.gettext("the texts on an agenda now wait for the assembly")
         case "agenda":
             return language.gettext("the texts on an agenda no longer wait for the assembly")
-        case "tally" if language.is_precise:
-            return "our members' answers to a common council's question were counted"
+        case "tally" if "parts" in effect:
+            return language.gettext("our answers to a vote above were counted, to share our vote among them")
+        case "tally":
+            return language.gettext("our vote above is no longer shared among our answers")
         case "enrol-program" if language.is_precise:
             return f"{names.person(effect['membership']).name} let a program write in their name"
         case "lapse":
@@ -199,6 +201,8 @@ def build_effects(
     answers: list[EffectAnswer] = []
     for effect in effects:
         data = {name: value for name, value in effect.items() if name not in ("kind", "reason", "assents")}
+        if effect["kind"] == "tally" and council.head.seats:
+            data.pop("parts", None)  # These are the lists of its communes, which only those show.
         answer = EffectAnswer(
             kind=str(effect["kind"]),
             words=describe_effect(service, council, names, effect),

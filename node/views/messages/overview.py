@@ -9,6 +9,7 @@ from node.views.messages.federation.binding_decisions import describe_binding_de
 from node.views.messages.federation.delegate_wording import adapt_reader
 from node.views.messages.federation.head_counts import add_reported_heads
 from node.views.messages.federation.leads import describe_lead
+from node.views.messages.federation.shared_votes import ADVICE_NOTE, describe_our_share
 from node.views.messages.reader_context import FINAL_NOTE, ONE_MORE_YES, Reader, StatusText, capitalize, join_names
 from node.views.schemas.news import DecidedAnswer, NewsAnswer
 from node.views.schemas.pending import TurnAnswer
@@ -67,6 +68,10 @@ def describe_decision(answer: DecidedAnswer, reader: Reader) -> StatusText:
     words = status.words if body is None or status.name == "answered" else f"{body}: {status.words}"
     if answer.reported_by is not None:
         words = f"{words} {describe_reporter(answer.reported_by, reader.language)}"
+    if answer.our_share is not None:
+        words = f"{words} {describe_our_share(answer.our_share, reader.language)}"
+    elif answer.was_advice:
+        words = f"{words} {reader.language.gettext(ADVICE_NOTE)}"
     return status._replace(words=words)
 
 

@@ -183,7 +183,12 @@ def _list_own_part(part: OwnPart, language: Language, *, is_one_of_two: bool) ->
         yield ReportLine(language.gettext("In the delegates’ vote:"))
     elif is_one_of_two:
         yield ReportLine(language.gettext("When the communes were asked:"))
-    sentences = [] if part.source is None else [language.gettext(_SOURCE_TEXTS[part.source], answer=part.answer)]
+    # The outcome already says that the vote was shared.
+    sentences = (
+        []
+        if part.source is None or part.source == "shared"
+        else [language.gettext(_SOURCE_TEXTS[part.source], answer=part.answer)]
+    )
     for vote in part.votes:
         if vote.brief is not None:
             words = describe_result(vote.brief, language).words

@@ -5,6 +5,7 @@ from typing import Literal
 from msgspec import field
 
 from node.views.schemas.base import Answer
+from node.views.schemas.tallies import SharedVote
 
 
 class HeadLine(Answer, frozen=True):
@@ -38,6 +39,8 @@ class HeadLine(Answer, frozen=True):
 
     The figures are then about those who gave this answer, whether it won or not.
     """
+    shared: int = 0
+    """For how many of `councils` the vote was shared among their members' answers."""
 
 
 class HeadRow(Answer, frozen=True):
@@ -49,14 +52,18 @@ class HeadRow(Answer, frozen=True):
     """The council's name."""
     answer: str | None
     """The answer in words; null if none counted, or the vote was secret."""
-    source: Literal["decision", "lead", "delegate", "secret", "none"]
+    source: Literal["decision", "lead", "shared", "delegate", "secret", "none"]
     """Whose answer it was.
 
     `decision`: the council decided it. `lead`: it led among the members. `delegate`: the delegate chose it, or the
     delegates of a federation that did not ask its communes. `secret`: the vote was secret. `none`: no vote counted.
+    `shared`: the vote was shared among the members' answers, and `answer` says only that.
     """
     behind: int | None
-    """At least so many of its people gave that answer themselves, and never all; null without a figure."""
+    """At least so many of its people gave that answer themselves, and never all; null without a figure.
+
+    For a commune's shared vote, it is the number of answers, which can be all.
+    """
     people: int
     """The number of people that the council claimed to have."""
     unknown: int = 0
@@ -65,6 +72,8 @@ class HeadRow(Answer, frozen=True):
     """True if the council has shown that it has member councils itself."""
     councils: "list[HeadRow]" = field(default_factory=list)
     """A federation's own member councils, if its log is on this node and it shares its debate with the reader."""
+    shared: SharedVote | None = None
+    """If `source` is `shared`, among how many answers, and their totals; otherwise null."""
 
 
 class HeadCounts(Answer, frozen=True):

@@ -11,6 +11,7 @@ from node.views.schemas.effects import EffectRow
 from node.views.schemas.endorsements import BindingAnswer
 from node.views.schemas.head_counts import HeadLine
 from node.views.schemas.people import PersonAnswer
+from node.views.schemas.tallies import OurShare
 
 
 class TextOutcome(Answer, frozen=True):
@@ -122,6 +123,10 @@ class DecidedAnswer(Answer, frozen=True):
     """What the change replaces, and with what. A decided change is compared with the state of its own time."""
     has_trace: bool = False
     """True if a council above decided this, and a trace of it has been delivered to this council."""
+    our_share: OurShare | None = None
+    """For a vote above, how this council shared its vote among its members' answers; null if it did not."""
+    was_advice: bool = False
+    """True for a vote above among options, if rules before `folkmoot/10` made the members' answers only advice."""
 
 
 class NewsAnswer(Answer, frozen=True):

@@ -36,9 +36,9 @@ class OwnPart(Answer, frozen=True):
     """What a council answered in one ballot above it. It names no member."""
 
     answer: str | None
-    """The answer that counted there, in words; null if none did, or if that is not known here."""
-    source: Literal["decision", "lead", "delegate", "none"] | None
-    """Whose answer that was; `none` if none counted. Null if that ballot is not here, or did not ask this council."""
+    """The answer that counted there, in words; null if none did, if the vote was shared, or if that is unknown."""
+    source: Literal["decision", "lead", "shared", "delegate", "none"] | None
+    """Whose answer that was, as in `HeadRow`. Null if that ballot is not here, or did not ask this council."""
     votes: list[DecidedAnswer]
     """The council's own votes on what to answer."""
     answers: list[SupportedAnswer]

@@ -9,21 +9,18 @@ from collections.abc import Iterable, Mapping, Set
 from dataclasses import replace
 from fractions import Fraction
 from heapq import heapify, heappop, heappush
-from typing import Any, Final, NamedTuple
+from typing import Any, NamedTuple
 
 from ...codec import decode, encode
 from ...ids import Membership, digest
 from ...light_client.epoch_link import EpochLink
 from ...light_client.instruction import compute_standpoint_id
-from ...light_client.tally import MAX_TALLY_SIZE, Tally, apply_tally, is_list
+from ...light_client.tally import MAX_TALLY_SIZE, SEAT_UNITS, Tally, apply_tally, is_list
 from ..epoch_entry import TallyEntry
 from .draft import EpochDraft
 from .state import EpochState
 
 __all__ = ["GivenAnswer", "Part", "add_up_parts", "collect_parts", "is_recorded", "record_tally"]
-
-_SEAT_UNITS: Final = 720_720
-"""The units of one part in a council with seats. Every number up to 16 divides it."""
 
 _Question = tuple[bytes, bytes]
 """The ids of a parent and of a ballot there or further up."""
@@ -90,7 +87,7 @@ def add_up_parts(state: EpochState, parts: Mapping[Membership, Part], refusing: 
 
     refusing: the members who voted against a list. Without a part, their share of the vote goes to no list.
     """
-    unit = _SEAT_UNITS if state.seats else 1
+    unit = SEAT_UNITS if state.seats else 1
     held = {member: _convert_to_units(part, unit) for member, part in sorted(parts.items())}
     total = _shorten(list(held.values()))
     if not total:

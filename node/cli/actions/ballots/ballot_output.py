@@ -262,7 +262,7 @@ def _format_vote(vote: VoterAnswer, answer: BallotAnswer, details: bool) -> list
         return [
             clean_text(vote.voter.name),
             weight,
-            one_line(vote.seat.vote or "-", 40),
+            "shared" if vote.seat.shared else one_line(vote.seat.vote or "-", 40),
             clean_text(vote.seat.words[0]),
         ]
     cast = vote.cast

@@ -94,7 +94,9 @@ def describe_ignored_vote(answer: BallotAnswer, seat: str) -> str | None:
     """
 
     seat_vote = next((vote.seat for vote in answer.votes if vote.voter.membership == seat), None)
-    if seat_vote is None or seat_vote.says_lead or (seat_vote.is_lead and seat_vote.later is None):
+    if seat_vote is None or seat_vote.standing_share is not None:
+        return None
+    if seat_vote.says_lead or (seat_vote.is_lead and seat_vote.later is None):
         return None
     if seat_vote.said == seat_vote.says or (seat_vote.verdict != "differs" and seat_vote.says is None):
         return None

@@ -10,12 +10,40 @@ from node.formats.i18n.languages import Language
 from node.views.schemas.ballots import QuestionAnswer
 
 
+def describe_wishing_voters(question: QuestionAnswer, choices: Sequence[Any], language: Language) -> list[str]:
+    """Say for each option of a budget vote how many of the counted `choices` want it. Empty if none does."""
+    counts = _add_wishes(question, [(1, choice) for choice in choices])
+    return [
+        language.ngettext("%(number)s wants it", "%(number)s want it", int(one), number=one) if one else ""
+        for one in counts
+    ]
+
+
+def describe_wishing_shares(
+    question: QuestionAnswer, votes: Sequence[tuple[Fraction | int, Any]], language: Language
+) -> list[str]:
+    """Do as `describe_wishing_voters` in percent, for votes that are shared. votes: each choice after its weight."""
+    whole = sum(weight for weight, _ in votes)
+    percents = (max(1, round(100 * one / whole)) if one else 0 for one in _add_wishes(question, votes))
+    return [
+        language.gettext("%(share)s of the votes want it", share=f"{one}\u00a0%") if one else "" for one in percents
+    ]
+
+
+def _add_wishes(question: QuestionAnswer, votes: Sequence[tuple[Fraction | int, Any]]) -> list[Fraction]:
+    totals = [Fraction(0) for _ in question.options]
+    for weight, choice in votes:
+        for option in {option for option, points in choice if points}:
+            totals[option] += weight
+    return totals
+
+
 def describe_wishes(
-    question: QuestionAnswer, result: Mapping[str, Any], choices: Sequence[Any], language: Language
+    question: QuestionAnswer, result: Mapping[str, Any], support: Sequence[str], language: Language
 ) -> dict[str, str]:
     """Map each option of a budget vote to a phrase: how many voters wanted it, and how much money was missing.
 
-    choices: the votes that were counted.
+    support: the first part of each phrase, or an empty one if no one wanted the option.
     """
     rounds = list_budget_rounds(question.settings, result)
     funds = {round["project"]: Fraction(round["funds"]) for round in rounds if "funds" in round}
@@ -23,9 +51,8 @@ def describe_wishes(
         funds = dict.fromkeys(funds, Fraction(get_money_left(question, result)))
     phrases = {}
     for index, name in enumerate(question.options):
-        count = sum(1 for choice in choices for option, points in choice if option == index and points)
-        phrases[name] = language.ngettext("%(number)s wants it", "%(number)s want it", count, number=count)
-        if not count:
+        phrases[name] = support[index]
+        if not support[index]:
             phrases[name] = language.gettext("no one wants it")
         elif index not in result["elected"] and index in funds:
             missing = ceil(question.settings["costs"][index] - funds[index])

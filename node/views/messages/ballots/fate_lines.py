@@ -6,7 +6,7 @@ from typing import Any, Final, NamedTuple
 from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages.ballots.ballot_ends import describe_deadline, describe_early_end
 from node.views.messages.ballots.vote_counts import format_choice
-from node.views.messages.federation.seat_status import LEAD_NOTE, translate_choice
+from node.views.messages.federation.seat_status import LEAD_NOTE, describe_shared_seat, translate_choice
 from node.views.messages.reader_context import Reader, StatusText
 from node.views.schemas.ballots import BallotAnswer, QuestionAnswer
 from node.views.schemas.fates import LastAnswer
@@ -104,6 +104,8 @@ def list_fate_sentences(last: LastAnswer, setting: FateSetting, reader: Reader) 
         else:
             yield word("counted" if setting.is_counted else "stands", last.standing_choice)
             yield word("outranked", last.choice)
+    elif last.shared is not None:
+        yield describe_shared_seat(last.council or "", last.shared, language)
     elif last.instruction is not None:
         decided = translate_choice(last.instruction, language)
         template = gettext_noop("%(council)s decided “%(answer)s”. That counts instead.")

@@ -13,5 +13,5 @@ def list_missing_voters(answer: BallotAnswer) -> list[VoterAnswer]:
 
 def _has_vote(vote: VoterAnswer) -> bool:
     if vote.seat is not None:
-        return vote.seat.vote is not None or vote.seat.says is not None
+        return vote.seat.vote is not None or vote.seat.says is not None or vote.seat.standing_share is not None
     return vote.cast is not None and not vote.cast.lost

@@ -5,6 +5,7 @@ from copy import copy
 from typing import Final
 
 from node.formats.i18n.languages import Language, gettext_noop
+from node.views.messages.federation.shared_votes import describe_shared_vote
 from node.views.schemas.ballots import ResultLine
 from node.views.schemas.head_counts import HeadLine, HeadRow
 
@@ -136,6 +137,8 @@ def describe_row(row: HeadRow, language: Language) -> str:
         return language.gettext("No vote.")
     if row.source == "secret":
         return language.gettext("A secret vote.")
+    if row.shared is not None:
+        return describe_shared_vote(row.shared, language)
     answer = language.gettext(_SOURCE_TEXTS[row.source, row.is_federation], answer=row.answer)
     if row.source == "delegate":
         return answer

@@ -4,11 +4,13 @@ from collections.abc import Iterator
 
 from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages.federation.seat_status import translate_choice
+from node.views.messages.federation.shared_votes import describe_sharing, describe_unarrived_share
 from node.views.messages.reader_context import Reader
 from node.views.schemas.answer_totals import AnswerTotals
 from node.views.schemas.ballots import SeatVote
 from node.views.schemas.leads import AnswerStanding
 from node.views.schemas.mandates import MandateAnswer
+from node.views.schemas.tallies import SharedVote
 
 
 def describe_delegate(answer: MandateAnswer, person: str, reader: Reader) -> str:
@@ -40,6 +42,8 @@ def describe_seat_vote(
     """
     if runs and unseen:
         return _describe_hidden_vote(answer, language)
+    if answer.standing_share is not None:
+        return " ".join(_list_share_notes(answer, answer.standing_share, language, runs=runs))
     if answer.standing is not None:
         return " ".join([answer.standing.summary, *_list_lead_notes(answer, answer.standing, language, totals)])
     sentences = []
@@ -53,7 +57,7 @@ def describe_seat_vote(
             else gettext_noop("We answered: %(what)s.")
         )
         sentences.append(language.gettext(template, what=translate_choice(answer.told, language)))
-    elif answer.later is None:
+    elif answer.later is None and answer.later_shared is None:
         sentences.append(
             language.gettext("No answer of ours is binding.")
             if totals
@@ -63,6 +67,8 @@ def describe_seat_vote(
             sentences.append(
                 language.gettext("No one can vote for us there. Unless we answer here, our vote will be missing.")
             )
+    if answer.later_shared is not None:
+        sentences.append(describe_unarrived_share(answer.later_shared, language, is_over=True))
     if answer.later is not None and not answer.is_later_lead:
         template = (
             gettext_noop("We answered: %(what)s. That was not counted.")
@@ -79,6 +85,20 @@ def describe_seat_vote(
     if answer.verdict == "differs" and not answer.is_lead:
         sentences.append(language.gettext("That has no effect: our answer here is our vote."))
     return " ".join(sentences)
+
+
+def _list_share_notes(answer: SeatVote, shared: SharedVote, language: Language, *, runs: bool) -> Iterator[str]:
+    """Yield that a council's vote is shared, and how the delegate voted, who breaks no rule."""
+    if answer.shared is None:
+        yield describe_unarrived_share(shared, language, is_over=False)
+    elif runs:
+        yield language.gettext("Our vote is %(shared)s.", shared=describe_sharing(shared, language))
+    else:
+        yield language.gettext("Our vote was %(shared)s.", shared=describe_sharing(shared, language))
+    if answer.said is not None and answer.delegate is not None:
+        what = translate_choice(answer.said, language)
+        yield language.gettext("%(name)s voted: %(what)s.", name=answer.delegate, what=what)
+        yield language.gettext("Our answers count instead.")
 
 
 def _list_lead_notes(
@@ -104,6 +124,8 @@ def _list_lead_notes(
 
 def describe_vote_so_far(answer: SeatVote, language: Language) -> str:
     """Say briefly how a council votes in an open ballot of its parent, if the votes are not hidden."""
+    if answer.standing_share is not None:
+        return describe_seat_vote(answer, language, runs=True)
     if answer.told is not None or answer.later is not None or answer.delegate is None:
         return describe_seat_vote(answer, language)
     if answer.said is None:

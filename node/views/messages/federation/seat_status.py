@@ -4,8 +4,10 @@ from typing import Final
 
 from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS
+from node.views.messages.federation.shared_votes import describe_sharing, describe_unarrived_share
 from node.views.messages.reader_context import Reader, StatusText
 from node.views.schemas.ballots import BallotAnswer, QuestionAnswer, SeatVote, VoterAnswer
+from node.views.schemas.tallies import SharedVote
 
 LEAD_NOTE: Final = gettext_noop(
     "%(council)s votes “%(answer)s”, by the answer that leads among its members. Your vote counts if no answer leads at the end."
@@ -22,11 +24,20 @@ def translate_choice(choice: str, language: Language) -> str:
     return language.gettext(ANSWER_LABELS[choice]) if choice in ANSWER_LABELS else choice
 
 
+def describe_shared_seat(council: str, shared: SharedVote, language: Language) -> str:
+    """Tell a delegate that the vote of the council with this name is shared among its members' answers."""
+    return language.gettext(
+        "The vote of %(council)s: %(shared)s. Your own vote is not needed.",
+        council=council,
+        shared=describe_sharing(shared, language),
+    )
+
+
 def describe_settled_seat(entry: VoterAnswer, language: Language, *, unseen: bool) -> StatusText | None:
     """Tell a delegate, who votes for a member council, that there is nothing to do.
 
-    That is the case if the council has decided its vote, or if no one can vote for it. Return None if the delegate can
-    vote.
+    That is the case if the council has decided or shared its vote, or if no one can vote for it. Return None if the
+    delegate can vote.
 
     entry: the entry of the delegate's council in the ballot's list of voters.
     unseen: whether votes are hidden until the end, so that councils cannot decide how their delegates vote.
@@ -35,6 +46,8 @@ def describe_settled_seat(entry: VoterAnswer, language: Language, *, unseen: boo
     name = entry.voter.name
     if seat is None:
         return None
+    if seat.standing_share is not None:
+        return StatusText("told", describe_shared_seat(name, seat.standing_share, language))
     if seat.says is not None and not seat.says_lead:
         text = language.gettext(
             "%(council)s has answered: %(what)s. That is your vote; you do not need to do anything.",
@@ -141,6 +154,10 @@ def list_seat_results(ballot: BallotAnswer, entry: VoterAnswer, reader: Reader) 
                 what=translate_choice(seat.says, language),
             )
         )
+    if seat.shared is not None and not (entry.last and entry.last.shared):
+        notes.append(describe_shared_seat(name, seat.shared, language))
+    if seat.later_shared is not None and seat.shared is None:
+        notes.append(describe_unarrived_share(seat.later_shared, language, is_over=True))
     if seat.later is not None:
         text = language.gettext(
             "%(council)s answered “%(what)s”, but that was not counted.",

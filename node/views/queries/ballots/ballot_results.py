@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from fractions import Fraction
 from functools import lru_cache
 from typing import Any, Literal
 
@@ -20,6 +21,7 @@ from node.formats.documents.result_explanation import (
     list_ties,
     list_winners,
 )
+from node.formats.documents.shown_figures import divide_stages
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.formats.parsing.elections import count_ticks, is_election
 from node.formats.parsing.opened_ballots import (
@@ -38,6 +40,7 @@ from node.views.messages.effects import describe_effect, find_unendorsed_subject
 from node.views.messages.failure_reasons import BALLOT_OUT_OF_TERM, NOT_IN_FORCE_YET
 from node.views.messages.federation.head_counts import WEIGHTS_NOTE
 from node.views.messages.federation.referrals import find_entry_referral, find_referral, get_latest_entry, is_referred
+from node.views.messages.federation.shared_votes import PARTS_NOTE
 from node.views.messages.json_data import to_json_value
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import COUNTED, capitalize
@@ -78,6 +81,7 @@ from protocol.tellers.ballot_close import CastVote
 from protocol.tellers.ballot_question import BallotQuestion, is_result_adopted
 from protocol.tellers.secret_votes import MIN_VOTES
 
+_MAX_DENOMINATOR = 10**9
 _REPEAT_HEADLINES = {
     "cut off": "There is no result: votes may not have reached the only teller.",
     "voters missing": "There is no result: too many of those who voted before the repetition are missing.",
@@ -163,8 +167,8 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
     outcome = read_outcome(fields)
     heads = build_head_counts(service, council, ballot)
     voter = "council" if ballot.endorsing or heads else "person"
-    data: dict[str, Any] | None = fields.get("result")
-    unweighted: dict[str, Any] | None = fields.get("equal")
+    data = divide_stages(fields["result"], ballot.scale) if "result" in fields else None
+    unweighted = divide_stages(fields["equal"], ballot.scale) if "equal" in fields else None
     classes: list[Any] = fields.get("classes", [])
     quorum = find_quorum(ballot, fields["people"])
     epoch_effect = find_epoch_effect(council, ballot)
@@ -189,6 +193,8 @@ def build_ballot_result(service: CouncilSource, council: Council, ballot: Ballot
         figure = format_result(question, _remove_winners(data, dropped))
         by_weight = is_weighted_by_council(ballot) and "refused" not in data
         explanation = explain_rounds(question, data, by_weight=by_weight)
+        if heads is not None and heads.total.shared:
+            explanation.append(PARTS_NOTE)
         if by_weight:
             explanation.append(WEIGHTS_NOTE)
             figure = figure if question.options else f"{figure} by weight"
@@ -431,9 +437,7 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         given=_build_pledge_lines(ballot, certified, question, totals),
         marks=(data and get_median_marks(question, data)) or UNSET,
         here=_build_remaining_pledges(council, names, ballot, question, totals),
-        candidates=[CandidateLine(question.options[one], str(yes), str(no)) for one, yes, no in count_ticks(data)]
-        if is_election(question)
-        else UNSET,
+        candidates=_list_candidate_lines(question, data) if is_election(question) else UNSET,
         departed=_list_departed_winners(ballot, question, data, epoch_effect) or UNSET,
         dropped=[question.options[one] for one in dropped] or UNSET,
         shares=count_share_turnout(ballot, _list_voters(ballot)) or UNSET,
@@ -444,6 +448,15 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         by_weight=is_weighted_by_council(ballot),
         late_end=find_late_end(ballot),
     )
+
+
+def _list_candidate_lines(question: BallotQuestion, result: dict[str, Any]) -> list[CandidateLine]:
+    """List each candidate's votes. The exact sums of many shared votes would not fit into a teller's report."""
+
+    def shorten(votes: Fraction) -> str:
+        return str(votes.limit_denominator(_MAX_DENOMINATOR))
+
+    return [CandidateLine(question.options[one], shorten(yes), shorten(no)) for one, yes, no in count_ticks(result)]
 
 
 def _count_answers(ballot: Ballot, fields: dict[str, Any]) -> dict[str, str]:

@@ -95,6 +95,8 @@ def _follow_vote(facts: BallotFacts, id: bytes) -> ProgressAnswer:
             return ProgressAnswer.pending("The votes have not been counted yet.")
         return ProgressAnswer.failed("without-effect", "This vote was not counted.")
     compliance = None if counted is None else ballot.obedience().get(Membership(cast.voter))
+    if compliance and compliance.point.is_tally and compliance.point.id in (counted or ()):
+        return ProgressAnswer.failed("overridden", "The council's vote was shared among its members' answers instead.")
     if (
         compliance
         and compliance.point.id in (counted or ())

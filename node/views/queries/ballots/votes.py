@@ -162,6 +162,8 @@ def _describe_uncounted_vote(facts: BallotFacts, cast: CastVote, last: LastAnswe
         if facts.find_void_cause(cast) == "left":
             return "not counted: the voter has left"
         return "not counted: its device was removed before the deadline"
+    if last is not None and last.shared is not None:
+        return "not counted: the council's vote was shared among its members' answers"
     if last is not None and last.fate in ("instructed", "counted"):
         return "not counted: the council's instruction takes precedence"
     if facts.is_received(cast):

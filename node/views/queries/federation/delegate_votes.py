@@ -32,7 +32,7 @@ class DelegateVote(NamedTuple):
 
     seat: Membership
     instruction: Instruction | None
-    """The council's decision on how to vote, or its lead (`is_lead`), as the ballot has received it."""
+    """The council's decision on how to vote, or its lead or tally (`is_lead`), as the ballot has received it."""
     undelivered: Instruction | None
     """A later decision that the ballot has not received, or received too late."""
     has_delegate: bool
@@ -226,7 +226,11 @@ def _find_undelivered(ballot: Ballot, state: EpochLink, compliance: InstructionC
     state: the member council's signed state, from which the instruction is read.
     compliance: the ballot's record of the latest instruction from that council; None if it has received none.
     """
-    instruction = state.instructions.get((ballot.council, ballot.id)) or ballot.standpoints.read_lead(state.leads)
+    key = ballot.council, ballot.id
+    points = ballot.standpoints
+    instruction = (
+        points.read_tally(state.tallies.get(key)) or state.instructions.get(key) or points.read_lead(state.leads)
+    )
     if (
         instruction is None
         or ballot.body.hidden

@@ -2,11 +2,12 @@
 
 import dataclasses
 from collections.abc import Sequence
+from fractions import Fraction
 from typing import Any, Final, Literal
 
 from msgspec.structs import replace
 
-from node.engine.councils.history_index import list_instructing_ballots
+from node.engine.councils.history_index import get_epoch_time, list_instructing_ballots
 from node.engine.councils.passed_questions import read_instruction, shares_debate
 from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.engine.federation.head_counts import (
@@ -19,23 +20,31 @@ from node.engine.federation.head_counts import (
     read_head_count,
 )
 from node.engine.federation.inner_seats import has_seats
+from node.formats.documents.tally_size import measure_tally
 from node.formats.i18n.languages import Language
 from node.formats.parsing.ballot_question import get_rule
 from node.views.messages.audience_language import audience_language
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import format_choice
+from node.views.messages.federation.shared_votes import describe_sharing
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.helper_ballots import describe_vote_above, format_helper_choice
+from node.views.queries.federation.member_answers import map_answers_to
+from node.views.queries.federation.shared_votes import build_shared_vote
 from node.views.schemas.head_counts import HeadCounts, HeadLine, HeadRow
 from protocol.council.council import Council
 from protocol.council.federation.seat_votes import SplitChoice, Standpoint
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import is_decision_adopted, read_decision
 from protocol.ids import Membership, format_operation_id
+from protocol.light_client.epoch_link import EpochLink
+from protocol.light_client.instruction import Instruction
+from protocol.light_client.tally import is_list
 from protocol.tellers.ballot_close import CastVote
 from protocol.tellers.ballot_question import BallotQuestion, check_choice
 
 _Side = Literal["yes", "no"]
+AnswerSource = Literal["decision", "lead", "shared", "delegate"]
 _SIDES: Final[dict[_Side, tuple[str, ...]]] = {"yes": ("yes", "agree"), "no": ("no", "disagree", "block")}
 _OPPOSITES: Final[dict[_Side, _Side]] = {"yes": "no", "no": "yes"}
 
@@ -92,9 +101,11 @@ def _add_up(service: CouncilSource, council: Council, ballot: Ballot, answer: _S
         return answer is None or choice in _SIDES[answer]
 
     meant = [] if ballot.secret else [cast for cast in casts if is_meant(cast.choice)]
-    counts = {cast.voter: read_head_count(service, council, ballot, cast.voter) for cast in meant}
-    for cast in meant:
-        if _find_source(find_standpoint(ballot, cast), counts[cast.voter]) == "delegate":
+    counts = {cast.voter: _read_heads(service, council, ballot, cast) for cast in meant}
+    sources = [_find_source(find_standpoint(ballot, cast), counts[cast.voter]) for cast in meant]
+    for cast, source in zip(meant, sources, strict=True):
+        # A middle tier's tally does not say how many people gave its answers, and no figure is sent beside it.
+        if source == "delegate" or (source == "shared" and counts[cast.voter] is None):
             del counts[cast.voter]
     reported = [one for one in counts.values() if one is not None and _has_figure(one)]
     unknown = [count_seat_people(ballot, seat) if one is None else one.unknown for seat, one in counts.items()]
@@ -102,14 +113,24 @@ def _add_up(service: CouncilSource, council: Council, ballot: Ballot, answer: _S
         answer=answer,
         councils=sum(map(is_meant, choices)),
         asked=len(ballot.roll),
-        by_delegates=len(meant) - len(counts),
+        by_delegates=sources.count("delegate"),
         behind=sum(one.behind for one in reported) if reported else None,
         people=sum(count_seat_people(ballot, seat) for seat in ballot.roll),
         unknown=sum(unknown),
         split=0 if answer is None else sum(isinstance(choice, SplitChoice) for choice in choices),
         opposed=0 if answer is None else sum(choice in _SIDES[_OPPOSITES[answer]] for choice in choices),
         of_federations=all(has_seats(service, council, seat) for seat in ballot.roll),
+        shared=sources.count("shared"),
     )
+
+
+def _read_heads(service: CouncilSource, council: Council, ballot: Ballot, cast: CastVote) -> HeadCount | None:
+    """Return the people behind a seat's counted vote. A commune's tally has that number itself."""
+    point = find_standpoint(ballot, cast)
+    if point is None or point.instruction is None or not point.is_tally:
+        return read_head_count(service, council, ballot, cast.voter)
+    size = measure_tally(point.instruction)
+    return None if size.of_councils else HeadCount(min(size.number, count_seat_people(ballot, cast.voter)), 0)
 
 
 def is_weighted_by_council(ballot: Ballot) -> bool:
@@ -149,16 +170,16 @@ def _has_figure(count: HeadCount) -> bool:
     return bool(count.behind or not count.unknown)
 
 
-def find_answer_source(
-    service: CouncilSource, council: Council, ballot: Ballot, cast: CastVote
-) -> Literal["decision", "lead", "delegate"]:
+def find_answer_source(service: CouncilSource, council: Council, ballot: Ballot, cast: CastVote) -> AnswerSource:
     """Return whose answer a member council's counted vote was, as in `HeadRow.source`."""
     return _find_source(find_standpoint(ballot, cast), read_head_count(service, council, ballot, cast.voter))
 
 
-def _find_source(point: Standpoint | None, count: HeadCount | None) -> Literal["decision", "lead", "delegate"]:
+def _find_source(point: Standpoint | None, count: HeadCount | None) -> AnswerSource:
     if point is None or point.instruction is None:
         return "delegate"
+    if point.is_tally:
+        return "shared"
     # Only its report shows whether any commune was behind the decision of a middle tier's own vote.
     if point.instruction.alone and count == HeadCount(0, 0):
         return "delegate"
@@ -220,6 +241,8 @@ class _RowBuilder:
         if cast is None or ballot.secret:
             return row
         point = find_standpoint(ballot, cast)
+        if point is not None and point.instruction is not None and point.is_tally:
+            return self._add_tally(row, child, ballot, point.instruction)
         count = read_head_count(service, council, ballot, seat)
         row = replace(
             row,
@@ -231,19 +254,83 @@ class _RowBuilder:
             return row
         return replace(row, behind=count.behind if _has_figure(count) else None, unknown=count.unknown)
 
+    def _add_tally(self, row: HeadRow, council: bytes, ballot: Ballot, tally: Instruction) -> HeadRow:
+        """Return the row of a council whose tally counted in `ballot`, with those that a middle tier added up."""
+        shared = build_shared_vote(ballot, self._question, tally)
+        assert shared is not None
+        row = replace(row, answer=describe_sharing(shared, self._language), source="shared", shared=shared)
+        if not shared.of_councils:
+            return replace(row, behind=min(shared.number, row.people))
+        middle = self._find_readable_middle(council)
+        if middle is None or tally.number > middle.head.number:
+            return row
+        return replace(row, councils=self.list_parts(middle, tally.number, ballot))
+
+    def list_parts(self, middle: Council, number: int, ballot: Ballot) -> list[HeadRow]:
+        """List by name what each member council gave to the tally in a middle tier's epoch `number`."""
+        names = PeopleNames(self._service, middle)
+        epoch = middle.branch.links[number]
+        answers = map_answers_to(self._service, middle, ballot.id, get_epoch_time(middle, number))
+        rows = []
+        for seat, link in epoch.seats.items():
+            member = epoch.members[Membership(seat)]
+            if member.seat is None or member.seat.suspended:
+                continue
+            row = HeadRow(
+                council=format_operation_id(link.council),
+                name=names.council(link.council),
+                answer=None,
+                source="none",
+                behind=None,
+                people=member.seat.people or 1,
+                is_federation=has_seats(self._service, middle, Membership(seat)),
+            )
+            rows.append(self._add_part(row, link, (middle.id, ballot.id), ballot, answers.get(seat)))
+        return sorted(rows, key=lambda row: (row.name.casefold(), row.council))
+
+    def _add_part(self, row: HeadRow, link: EpochLink, key: tuple[bytes, bytes], ballot: Ballot, own: Any) -> HeadRow:
+        """Return a row with a seat's part in a middle tier's tally. own: its delegate's answer, or None."""
+        if key in link.tallies:
+            tally = ballot.standpoints.read_tally(link.tallies[key])
+            return row if tally is None else self._add_tally(row, link.council, ballot, tally)
+        decision = link.instructions.get(key)
+        lead = link.leads.get(key)
+        source: AnswerSource = "delegate"
+        split = ((Fraction(1), own),)
+        if decision is not None and decision.split:
+            source = "decision"
+            split = decision.split
+        elif decision is not None and own not in decision.allowed:
+            return row
+        elif decision is None and lead is not None and is_list(lead.choices[0]):
+            source = "lead"
+            split = lead.split
+        valid = [part for part in split if is_list(part[1]) and check_choice(self._question, part[1]) is None]
+        if not valid:
+            return row
+        choice = valid[0][1] if valid[0][0] == 1 else SplitChoice(tuple(valid))
+        return replace(row, answer=_format_vote(self._question, choice, self._language), source=source)
+
+    def _find_readable_middle(self, id: bytes) -> Council | None:
+        """Return a middle tier whose rows the reader may see, but only once."""
+        middle = self._service.councils.get(id)
+        if middle is None or not middle.head.seats or id in self._visited:
+            return None
+        if not _is_shared_with_reader(self._service, middle):
+            return None
+        self._visited.add(id)
+        return middle
+
     def _format_answer(self, cast: CastVote) -> str:
         if self._offered is not None and (words := format_helper_choice(self._offered, cast.choice, self._language)):
             return words
-        return _format_cast(self._question, cast, self._language)
+        return _format_vote(self._question, cast.choice, self._language)
 
     def _list_rows_below(self, ballot: Ballot, point: Standpoint) -> list[HeadRow]:
         """List the rows of the vote by which a middle tier answered. Empty unless the reader may see them."""
-        middle = self._service.councils.get(ballot.roll[point.seat].person)
-        if middle is None or not middle.head.seats or middle.id in self._visited:
+        middle = self._find_readable_middle(ballot.roll[point.seat].person)
+        if middle is None:
             return []
-        if not _is_shared_with_reader(self._service, middle):
-            return []
-        self._visited.add(middle.id)
         entry = find_answer_entry(middle, ballot, point)
         own = None if entry is None else find_deciding_ballot(middle, entry)
         if own is None or own.secret or not _is_counted_among_councils(own):
@@ -268,8 +355,8 @@ class _RowBuilder:
         return (ballot, choice) if part == whole and check_choice(self._question, choice) is None else None
 
 
-def _format_cast(question: BallotQuestion, cast: CastVote, language: Language) -> str:
-    if not isinstance(cast.choice, SplitChoice):
-        return format_choice(question, cast.choice, language)
-    parts = (f"{share} {format_choice(question, choice, language)}" for share, choice in cast.choice.parts)
+def _format_vote(question: BallotQuestion, vote: Any, language: Language) -> str:
+    if not isinstance(vote, SplitChoice):
+        return format_choice(question, vote, language)
+    parts = (f"{share} {format_choice(question, choice, language)}" for share, choice in vote.parts)
     return language.join_parts(parts)

@@ -32,12 +32,16 @@ def latest_instruction(service: CouncilSource, parent: Council, child: bytes, ba
 
 
 def find_latest_answer(service: CouncilSource, parent: Council, child: bytes, ballot: Ballot) -> Instruction | None:
-    """Return `latest_instruction`, or else the council's recorded lead, if that counts in the parent's `ballot`."""
+    """Return a council's tally, `latest_instruction` or recorded lead: the first that counts in `ballot`."""
+    council = service.councils.get(child)
+    link = next((link for link in parent.head.seats.values() if link.council == child), None)
+    state = link if council is None else council.head
+    if state is not None and (tally := ballot.standpoints.read_tally(state.tallies.get((parent.id, ballot.id)))):
+        return tally
     if (decided := latest_instruction(service, parent, child, ballot.id)) is not None:
         return decided
-    if (council := service.councils.get(child)) is not None:
+    if council is not None:
         return ballot.standpoints.read_lead(map_sent_leads(council))
-    link = next((link for link in parent.head.seats.values() if link.council == child), None)
     return None if link is None else ballot.standpoints.read_lead(link.leads)
 
 

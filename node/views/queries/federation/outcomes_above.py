@@ -41,6 +41,7 @@ from node.views.queries.federation.councils_above import has_current_log, list_p
 from node.views.queries.federation.departures import FollowedTier, is_before_departure, list_followed_tiers
 from node.views.queries.federation.endorsement_outcomes import leads_up, list_legs
 from node.views.queries.federation.held_reports import list_held_reports
+from node.views.queries.federation.our_share import find_our_share, was_only_advice
 from node.views.queries.federation.recorded_outcomes import read_answers, read_outcome_time
 from node.views.schemas.news import DecidedAnswer
 from protocol.council.cached_value import CachedValue
@@ -71,9 +72,19 @@ class OutcomesAbove:
     def find(self, id: bytes) -> DecidedAnswer | None:
         """Return the outcome of a ballot above. None if it has none, or if the members had no part in it."""
         if id not in self._built:
-            row = self._choose(id)
+            row = self._add_our_part(self._choose(id), id)
             self._built[id] = replace(row, has_trace=True) if row is not None and id in self._traced else row
         return self._built[id]
+
+    def _add_our_part(self, row: DecidedAnswer | None, id: bytes) -> DecidedAnswer | None:
+        """Return the outcome of a vote with what became of the members' lists, if its votes were counted."""
+        if row is None or row.brief is None or row.brief.outcome == "lapsed" or row.brief.withdrawn:
+            return row
+        council = self._service.councils.get(parse_operation_id(row.council)) if row.council else None
+        ballot = None if council is None else council.box.ballots.get(id)
+        share = find_our_share(self._service, self._home, id, ballot)
+        was_advice = share is None and ballot is not None and was_only_advice(self._home, ballot)
+        return replace(row, our_share=share, was_advice=was_advice)
 
     def _choose(self, id: bytes) -> DecidedAnswer | None:
         reported = self._build_reported(id)

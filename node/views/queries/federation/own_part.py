@@ -18,7 +18,7 @@ from node.views.queries.ballots.votes import find_vote_reason
 from node.views.queries.federation.answer_totals import build_answer_totals
 from node.views.queries.federation.delegate_votes import asks_member_councils, list_delegate_votes
 from node.views.queries.federation.federation_questions import FederationQuestion
-from node.views.queries.federation.head_counts import find_answer_source
+from node.views.queries.federation.head_counts import AnswerSource, find_answer_source
 from node.views.queries.federation.helper_ballots import describe_vote_above, format_helper_choice
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.views.queries.federation.member_answers import find_epoch_at, map_answers_to
@@ -68,7 +68,7 @@ def build_own_part(service: CouncilSource, home: Council, id: bytes, ballot: Bal
 
 def _find_counted_answer(
     service: CouncilSource, home: Council, ballot: Ballot
-) -> tuple[str | None, Literal["decision", "lead", "delegate", "none"] | None]:
+) -> tuple[str | None, AnswerSource | Literal["none"] | None]:
     """Return the answer that a ballot counted for `home`, and whose it was. Unlike head counts, it needs no quorum."""
     seat = next((seat for seat, member in ballot.roll.items() if member.seat and member.person == home.id), None)
     if seat is None or ballot.final is None or ballot.secret or ballot.drawn:
@@ -76,8 +76,10 @@ def _find_counted_answer(
     cast = next((one for one in list_counted_casts(ballot) if one.voter == seat), None)
     if cast is None:
         return None, "none"
-    answer = _format_answer(service, PeopleNames(service, home), ballot, read_choice(ballot, cast))
-    return answer, find_answer_source(service, service.councils[ballot.council], ballot, cast)
+    source = find_answer_source(service, service.councils[ballot.council], ballot, cast)
+    if source == "shared":
+        return None, source
+    return _format_answer(service, PeopleNames(service, home), ballot, read_choice(ballot, cast)), source
 
 
 def _format_answer(service: CouncilSource, names: PeopleNames, ballot: Ballot | None, choice: Any) -> str:
@@ -130,6 +132,7 @@ def _list_votes(
     names = PeopleNames(service, federation)
     only = next(iter(seats)) if len(seats) == 1 else None
     for vote in list_delegate_votes(federation, ballot, only):
+        is_shared = vote.instruction is not None and vote.instruction.is_tally
         for cast in filter(None, (vote.former, vote.own)) if vote.seat in seats else ():
             if (choice := read_choice(ballot, cast)) is None:
                 continue
@@ -140,7 +143,7 @@ def _list_votes(
                 time=federation.time_of(cast.id),
                 choice=_format_answer(service, names, ballot, choice),
                 reason=find_vote_reason(service, federation, cast.id),
-                differs=vote.counted is None or read_choice(ballot, vote.counted) != choice,
+                differs=is_shared or vote.counted is None or read_choice(ballot, vote.counted) != choice,
             )
             if step.differs and cast is vote.own and not names_commune:
                 seat_vote = build_seat_vote(service, federation, ballot, vote.seat)

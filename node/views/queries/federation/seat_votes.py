@@ -11,9 +11,13 @@ import msgspec
 
 from node.engine.councils.relayed_leads import is_idle_lead
 from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.head_counts import find_standpoint
+from node.engine.federation.questions_above import find_tallied_question
 from node.formats.documents.instruction_text import describe_instruction, describe_split, quote_choice
+from node.formats.i18n.english import TERMINAL_LANGUAGE
 from node.formats.parsing.choice import format_choice
 from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.federation.shared_votes import describe_shared_totals, describe_sharing
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_counted_votes, read_choice
 from node.views.queries.ballots.ballot_states import find_standing
@@ -22,8 +26,10 @@ from node.views.queries.federation.instructions import find_latest_answer, list_
 from node.views.queries.federation.leads import find_lead_standing
 from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
 from node.views.queries.federation.member_answers import find_epoch_at
+from node.views.queries.federation.shared_votes import build_shared_vote
 from node.views.schemas.ballots import FormerSeatVote, SeatVote, SeatWish
 from node.views.schemas.leads import AnswerStanding
+from node.views.schemas.tallies import SharedVote
 from protocol.council.council import Council
 from protocol.council.federation.epochs_to_carry import is_on_branch
 from protocol.council.federation.seat_votes import InstructionCompliance, SplitChoice
@@ -54,7 +60,7 @@ class SeatInstructions(NamedTuple):
     later: a newer one that it has not.
     binding: the one that binds the delegate: the latest known or, once voting is over, the received one.
 
-    Each of them can be a lead.
+    Each of them can be a lead or a tally.
     """
 
     received: Instruction | None
@@ -79,8 +85,10 @@ class SeatPosition(NamedTuple):
 
     @property
     def can_choose(self) -> bool:
-        """Whether there is a delegate, and no decision takes the place of their vote."""
+        """Whether there is a delegate, and no decision or tally takes the place of their vote."""
         binding = self.instructions.binding
+        if binding is not None and binding.is_tally:
+            return False
         return self.device is not None and (binding is None or binding.is_lead or not binding.split)
 
 
@@ -188,6 +196,11 @@ class SeatVotes:
             FormerSeatVote(get_name(cast.device), get_person(cast.device), _describe_choice(ballot, question, cast))
             for cast in former_votes
         ]
+        shared = build_shared_vote(ballot, question, received)
+        later_shared = build_shared_vote(ballot, question, later)
+        is_late = later is not None and is_over
+        is_missed = later is not None and _is_left_out(parent, ballot, _list_reports(ballot, seat, later))
+        received, later, binding = (None if one is None or one.is_tally else one for one in (received, later, binding))
         received_words = None if received is None else describe_instruction(question, received)
         later_words = None if later is None else describe_instruction(question, later)
         binding_words = received_words if binding is received else later_words
@@ -195,7 +208,7 @@ class SeatVotes:
         verdict: Literal["as told", "differs", "free", "silent"]
         if ballot.endorsing and received is not None and not own_votes:
             verdict = "as told"  # The council answers itself, so its delegate has left nothing undone.
-        elif compliance is not None:
+        elif compliance is not None and shared is None:
             verdict = compliance.verdict
         elif own_votes:
             verdict = "free"
@@ -205,7 +218,7 @@ class SeatVotes:
             told=received_words,
             discretion=received is not None and bool(received.allowed),
             later=later_words,
-            late=later is not None and is_over,
+            late=is_late,
             delegate=None if device is None else get_name(device),
             said=_describe_choice(ballot, question, own_votes[0]) if own_votes else None,
             verdict=verdict,
@@ -219,17 +232,18 @@ class SeatVotes:
             person=get_person(device),
             voted_first=self._is_first(seat, own_votes[0], received) if own_votes and received else None,
             former=former,
-            standing=self._find_standing(child),
+            standing=None if shared or later_shared else self._find_standing(child),
             is_lead=received is not None and received.is_lead,
             is_later_lead=later is not None and later.is_lead,
             people=self._count_members(child),
-            wishes=[] if is_over or ballot.body.hidden else _list_wishes(service, child, ballot, question),
+            wishes=[] if is_over or self._hides_answers(child) else _list_wishes(service, child, ballot, question),
+            shared=shared,
+            later_shared=later_shared,
         )
         if answer.voted_first and received is not None:
             answer = msgspec.structs.replace(
                 answer, decided_later=self._was_decided_later(child, own_votes[0], received)
             )
-        is_missed = later is not None and _is_left_out(parent, ballot, _list_reports(ballot, seat, later))
         words = _describe_vote(
             answer, over=self._is_certified, endorsing=ballot.endorsing, missed=is_missed, hidden=ballot.body.hidden
         )
@@ -243,7 +257,16 @@ class SeatVotes:
 
     def _find_standing(self, child: bytes) -> AnswerStanding | None:
         home = self._service.councils.get(child)
-        return None if home is None else find_lead_standing(self._service, home, self._ballot)
+        standing = None if home is None else find_lead_standing(self._service, home, self._ballot)
+        if standing is None or not self._hides_answers(child):
+            return standing
+        return msgspec.structs.replace(standing, answers=[])
+
+    def _hides_answers(self, child: bytes) -> bool:
+        """Return whether votes are hidden, or a council's single lists are only shown at home."""
+        home = self._service.councils.get(child)
+        is_tallied = home is not None and find_tallied_question(self._service.councils, home, self._ballot) is not None
+        return is_tallied or self._ballot.body.hidden
 
     def _is_first(self, seat: Membership, cast: CastVote, received: Instruction) -> bool:
         dag = self._parent.dag
@@ -366,6 +389,8 @@ def _needs_delegate_vote(votes: list[CastVote], instruction: Instruction | None)
     votes: the delegate's votes so far, starting with the one that counts.
     instruction: the council's instruction on how to vote, if it gave one.
     """
+    if instruction is not None and instruction.is_tally:
+        return False
     if instruction is None or instruction.is_lead:  # A lead can still end.
         return not votes
     if not instruction.allowed:
@@ -416,6 +441,9 @@ def _is_left_out(parent: Council, ballot: Ballot, relayed: list[bytes]) -> bool:
 
 def _describe_choice(ballot: Ballot, question: BallotQuestion, cast: CastVote) -> str:
     """Return the choice of a vote in words, as in the ballot's question."""
+    point = find_standpoint(ballot, cast)
+    if point is not None and point.instruction is not None and point.is_tally:
+        return describe_instruction(question, point.instruction)
     if isinstance(cast.choice, SplitChoice):
         return describe_split(question, cast.choice.parts)
     choice = read_choice(ballot, cast)
@@ -464,8 +492,12 @@ def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool,
         own_vote = f"{delegate} voted {choice}"
         if vote.verdict == "differs":
             own_vote += ", which has no effect"
-    if vote.is_lead:
+    if vote.shared is not None:
+        clauses = _describe_shared(vote, vote.shared, over=over)
+    elif vote.is_lead:
         clauses = _describe_lead(vote, over=over)
+    elif vote.later_shared is not None and instruction is None and not vote.late:
+        clauses = [own_vote]
     elif endorsing and instruction is not None:
         clauses = [f"its council answered: {instruction}"]
     elif endorsing:
@@ -485,21 +517,34 @@ def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool,
     if vote.verdict == "differs" and vote.voted_first and not vote.is_lead:
         event = "was decided" if vote.decided_later else "arrived"
         clauses.append(f"the instruction {event} after {delegate} had signed, by the signers' clocks")
-    if vote.later is not None:
+    if vote.later is not None or vote.later_shared is not None:
         if not vote.late:
             fate = "which has not arrived there yet"
         elif missed:
             fate = "which the tellers did not count"
         else:
             fate = "which did not arrive there before the vote ended"
-        later = (
-            f"a new lead among its members means {vote.later}"
-            if vote.is_later_lead
-            else f"instructed to vote {vote.later}"
-        )
-        clauses.append(f"{later}, {fate}")
+        clauses.append(f"{_describe_later(vote)}, {fate}")
     clauses += [f"{clause}, which no longer counts" for clause in vote.lapsed]
     return [clause for clause in clauses if clause]
+
+
+def _describe_later(vote: SeatVote) -> str:
+    if vote.later_shared is not None:
+        return f"it has sent a vote that is {describe_sharing(vote.later_shared, TERMINAL_LANGUAGE)}"
+    if vote.is_later_lead:
+        return f"a new lead among its members means {vote.later}"
+    return f"instructed to vote {vote.later}"
+
+
+def _describe_shared(vote: SeatVote, shared: SharedVote, *, over: bool) -> list[str]:
+    """Describe the tally that a ballot has received, and the delegate's vote, which breaks no instruction."""
+    clauses = [f"its vote {'was' if over else 'is'} {describe_sharing(shared, TERMINAL_LANGUAGE)}, by its own count"]
+    totals = describe_shared_totals(shared, TERMINAL_LANGUAGE).removesuffix(".")
+    clauses.append(totals[:1].lower() + totals[1:])
+    if vote.said is not None:
+        clauses.append(f"{vote.delegate} voted {vote.said}, which {'was' if over else 'is'} not needed")
+    return clauses
 
 
 def _describe_lead(vote: SeatVote, *, over: bool) -> list[str]:
@@ -509,9 +554,9 @@ def _describe_lead(vote: SeatVote, *, over: bool) -> list[str]:
     """
     if over:
         clauses = [f"voted {vote.told}, by the answer that led among its members"]
-    elif vote.says is None:
+    elif vote.says is None and vote.later_shared is None:
         clauses = [f"votes {vote.told} by an answer that no longer leads, as that news has not arrived there yet"]
-    elif vote.later is not None:
+    elif vote.later is not None or vote.later_shared is not None:
         clauses = [f"votes {vote.told} for now, by an answer that led among its members"]
     else:
         clauses = [f"votes {vote.told}, by the answer that leads among its members"]

@@ -1,6 +1,7 @@
 """Explain a result on its page: why the vote ended like this, and what can happen next."""
 
 from collections.abc import Iterable
+from fractions import Fraction
 from typing import Any, Final, NamedTuple
 from urllib.parse import urlencode
 
@@ -14,6 +15,8 @@ from node.views.messages.ballots.budget_results import (
     describe_completion,
     describe_shares,
     describe_wishes,
+    describe_wishing_shares,
+    describe_wishing_voters,
     get_money_left,
     list_affordable_options,
 )
@@ -21,6 +24,7 @@ from node.views.messages.ballots.count_rounds import describe_threshold
 from node.views.messages.ballots.vote_counts import describe_count_chart
 from node.views.messages.effects import describe_effect
 from node.views.messages.federation.head_counts import WEIGHTS_NOTE, adapt_to_weights
+from node.views.messages.federation.shared_votes import PARTS_NOTE
 from node.views.messages.reader_context import capitalize
 from node.views.queries.ballots import ballots
 from node.views.queries.motions.committee_elections import describe_seats_at_stake, match_members, read_subject
@@ -38,7 +42,7 @@ from protocol.council.voting.ballot import Ballot
 from protocol.counting.elections import BudgetElection
 from protocol.counting.rules import COUNTING_RULES
 from protocol.errors import Malformed
-from protocol.ids import format_operation_id, parse_operation_id
+from protocol.ids import Membership, format_operation_id, parse_operation_id
 
 _UNDESCRIBED_EFFECTS: Final = frozenset({"adopt", "decision", "lapse"})
 """The kinds of effects that a vote's result page does not describe in a sentence.
@@ -72,7 +76,11 @@ def explain_result(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> dict[s
         if answer.brief is not None and answer.brief.by_weight:
             reasons = [language.gettext("Each commune that voted had a share of the money, according to its weight.")]
         reasons += describe_completion(answer.question, result or {}, language)
-        wishes = describe_wishes(answer.question, result or {}, _list_choices(ballot, answer), language)
+        if _has_shared_votes(answer):
+            support = describe_wishing_shares(answer.question, _list_weighted_choices(ballot), language)
+        else:
+            support = describe_wishing_voters(answer.question, _list_choices(ballot, answer), language)
+        wishes = describe_wishes(answer.question, result or {}, support, language)
     reasons += describe_equal_count(ballot, answer, language)
     steps = _list_next_steps(visit, ballot, answer)
     if address := find_second_round(visit, ballot, answer):
@@ -83,8 +91,15 @@ def explain_result(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> dict[s
 
 
 def list_weight_notes(answer: BallotAnswer, language: Language) -> list[str]:
-    """Return the sentence that the figures of a count are member councils' weights, if they are."""
-    return [language.gettext(WEIGHTS_NOTE)] if answer.brief is not None and answer.brief.by_weight else []
+    """Return the sentences that the figures of a count are member councils' weights, and parts of them, if they are."""
+    notes = [WEIGHTS_NOTE] if answer.brief is not None and answer.brief.by_weight else []
+    if _has_shared_votes(answer):
+        notes.append(PARTS_NOTE)
+    return [language.gettext(note) for note in notes]
+
+
+def _has_shared_votes(answer: BallotAnswer) -> bool:
+    return any(one.seat is not None and one.seat.shared is not None for one in answer.votes)
 
 
 def describe_equal_count(ballot: Ballot, answer: BallotAnswer, language: Language) -> list[str]:
@@ -120,6 +135,11 @@ def _list_choices(ballot: Ballot, answer: BallotAnswer) -> list[Any]:
     return [
         list({option: points for _, choice in parts for option, points in choice if points}.items()) for parts in votes
     ]
+
+
+def _list_weighted_choices(ballot: Ballot) -> list[tuple[Fraction | int, Any]]:
+    casts = list_counted_casts(ballot)
+    return [vote for cast in casts for vote in list_weighted_votes(cast, ballot.weight(Membership(cast.voter)))]
 
 
 def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list[NextStep]:

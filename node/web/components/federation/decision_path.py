@@ -10,6 +10,7 @@ from node.formats.i18n.languages import Language
 from node.views.messages.ballots.vote_counts import format_choice
 from node.views.messages.federation import parent_council as words
 from node.views.messages.federation.seat_status import translate_choice
+from node.views.messages.federation.shared_votes import describe_sharing
 from node.views.queries.federation.requested_instructions import list_requested_instructions
 from node.views.schemas.answer_totals import AnswerTotals
 from node.views.schemas.ballots import BallotAnswer, VoterAnswer
@@ -52,7 +53,11 @@ def build_decision_path(
     adopted = next((choice for choice in proposed if choice.decided), None)
     line = build_answer_line(visit, parse_operation_id(ballot.ballot))
     # If the council decided otherwise, the next step says so.
-    can_lead = seat is not None and seat.seat is not None and seat.seat.standing is not None
+    can_lead = (
+        seat is not None
+        and seat.seat is not None
+        and (seat.seat.standing or seat.seat.shared or seat.seat.later_shared)
+    )
     if can_lead and own_choice is not None and own_choice.own == "yes":
         own_words = language.gettext("You said: %(what)s.", what=translate_choice(own_choice.words, language))
     elif line is not None and (own_choice is None or (line.is_shown and line.fate != "instructed")):
@@ -103,7 +108,9 @@ def _list_votes(ballot: BallotAnswer, language: Language) -> list[tuple[str, str
     """List the votes that were counted in a parent council's ballot: the voter's name, and the choice."""
     votes = []
     for entry in ballot.votes:
-        if entry.seat is not None and entry.seat.vote is not None:
+        if entry.seat is not None and entry.seat.shared is not None:
+            votes.append((entry.voter.name, describe_sharing(entry.seat.shared, language)))
+        elif entry.seat is not None and entry.seat.vote is not None:
             votes.append((entry.voter.name, translate_choice(entry.seat.vote, language)))
         elif entry.seat is None and entry.cast is not None and entry.cast.choice is not None and entry.cast.counted:
             votes.append((entry.voter.name, format_choice(ballot.question, entry.cast.choice, language)))

@@ -1,0 +1,20 @@
+"""Read from a tally among how many answers a council has shared its vote."""
+
+from typing import NamedTuple
+
+from protocol.light_client.instruction import Instruction
+from protocol.light_client.tally import SEAT_UNITS
+
+
+class TallySize(NamedTuple):
+    """Among how many a council says that it shared its vote: answers or, in a middle tier, member councils."""
+
+    number: int
+    of_councils: bool
+
+
+def measure_tally(tally: Instruction) -> TallySize:
+    """Return the size of a tally. Answers that do not fit the question are left out."""
+    if tally.units % SEAT_UNITS == 0:
+        return TallySize(tally.units // SEAT_UNITS, of_councils=True)
+    return TallySize(int(sum(share for share, _ in tally.split) * tally.units), of_councils=False)

@@ -1,0 +1,101 @@
+"""What became of a council's lists in a vote above that has ended: a tally, or only advice."""
+
+from node.engine.councils.history_index import find_instruct_entry, fold_epochs
+from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.head_counts import find_standpoint, list_counted_casts
+from node.formats.documents.tally_size import measure_tally
+from node.formats.parsing.opened_ballots import get_ballot_question
+from node.formats.parsing.pledges import PledgeRound
+from node.views.queries.federation.departures import list_all_parents
+from node.views.queries.federation.instructions import map_sent_leads
+from node.views.queries.motions.assent_history import group_instructions
+from node.views.schemas.tallies import OurShare
+from protocol.council.council import Council
+from protocol.council.epoch.branch import BranchEpoch
+from protocol.council.voting.ballot import Ballot
+from protocol.light_client.instruction import Instruction
+from protocol.light_client.tally import Tally, apply_tally
+
+
+def _add_tallies(tallies: dict[bytes, dict[bytes, Tally]], _: Council, link: BranchEpoch) -> None:
+    for entry in link.effects:
+        if entry["kind"] != "tally" and entry["kind"] != "instruct":
+            continue
+        question = entry["ballot"]
+        known = tallies.pop(question, {})
+        after = apply_tally({(one, question): tally for one, tally in known.items()}, link.number, dict(entry))
+        if after:
+            tallies[question] = {one: tally for (one, _), tally in after.items()}
+
+
+_index_tallies = fold_epochs(dict[bytes, dict[bytes, Tally]], _add_tallies)
+"""A question -> a parent -> the last tally. Unlike the council's own table, this drops none for their age."""
+
+
+def find_our_share(service: CouncilSource, home: Council, id: bytes, ballot: Ballot | None) -> OurShare | None:
+    """Return how `home` shared its vote in the ballot `id`, which has a result. None if it recorded no tally.
+
+    ballot: None if its log is not here.
+    """
+    recorded = _index_tallies(home).get(id)
+    if ballot is not None and ballot.final is None:
+        ballot = None  # The result is from a report.
+    counted, is_known = (None, False) if ballot is None else _find_counted_tally(service, home, ballot)
+    if counted is not None:
+        return OurShare(*measure_tally(counted), is_counted=True)
+    if not recorded:
+        return None
+    tally = next(iter(recorded.values()))
+    fitting = None if ballot is None else ballot.standpoints.read_tally(tally)
+    return OurShare(*measure_tally(fitting or tally.build_instruction()), is_counted=False if is_known else None)
+
+
+def _find_counted_tally(service: CouncilSource, home: Council, ballot: Ballot) -> tuple[Instruction | None, bool]:
+    """Return the tally of `home` that is in a result, if any, and whether the logs here would show one."""
+    pending = []
+    for cast in list_counted_casts(ballot):
+        point = find_standpoint(ballot, cast)
+        if point is not None and point.is_tally and point.instruction is not None:
+            pending.append((ballot.roll[point.seat].person, point.instruction))
+    above = _list_councils_above(service, home)
+    is_known = True
+    visited = {ballot.council}  # Seats can form a circle.
+    for id, tally in pending:
+        if id == home.id:
+            return tally, True
+        if id not in above or id in visited:
+            continue
+        visited.add(id)
+        middle = service.councils.get(id)
+        if middle is None or tally.number > middle.head.number:
+            is_known = False
+            continue
+        for link in middle.branch.links[tally.number].seats.values():
+            if (part := ballot.standpoints.read_tally(link.tallies.get((id, ballot.id)))) is not None:
+                pending.append((link.council, part))
+    return None, is_known
+
+
+def _list_councils_above(service: CouncilSource, home: Council) -> set[bytes]:
+    """Return the ids of the councils to which `home` has ever belonged, directly or through the logs that are here."""
+    found = list_all_parents(home)
+    for id in found:
+        if id in service.councils:
+            found += [one for one in list_all_parents(service.councils[id]) if one not in found]
+    return set(found)
+
+
+def was_only_advice(home: Council, ballot: Ballot) -> bool:
+    """Return whether members answered a vote among options that older rules then left to their delegate."""
+    if ballot.final is None or not ballot.body.question.options or ballot.drawn:
+        return False
+    if isinstance(get_ballot_question(ballot.body, ballot.charter), PledgeRound):
+        return False
+    if ballot.charter.behaviour.tallies_count and home.charter.behaviour.answers_tallied:
+        return False
+    answered = [parent for parent in list_all_parents(home) if (parent, ballot.id) in group_instructions(home)]
+    return bool(answered) and not any(_has_common_answer(home, parent, ballot.id) for parent in answered)
+
+
+def _has_common_answer(home: Council, parent: bytes, question: bytes) -> bool:
+    return find_instruct_entry(home, parent, question) is not None or (parent, question) in map_sent_leads(home)

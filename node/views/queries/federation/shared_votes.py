@@ -1,0 +1,69 @@
+"""Add up a member council's tally for those above it, who see totals and never single lists."""
+
+from fractions import Fraction
+from itertools import accumulate
+from typing import Any
+
+from node.formats.documents.tally_size import measure_tally
+from node.formats.parsing.ballot_question import get_rule
+from node.formats.parsing.elections import NO_ONE, NONE_OF_THEM
+from node.formats.parsing.opened_ballots import list_candidates
+from node.views.schemas.answer_totals import Measure
+from node.views.schemas.tallies import SharedTotal, SharedVote
+from protocol.council.voting.ballot import Ballot
+from protocol.counting.elections import BudgetElection, RankedElection, ScoreElection
+from protocol.light_client.instruction import Instruction
+from protocol.light_client.tally import SEAT_UNITS
+from protocol.tellers.question_fields import BallotQuestion
+
+
+def build_shared_vote(ballot: Ballot, question: BallotQuestion, vote: Instruction | None) -> SharedVote | None:
+    """Return what may be shown of a council's vote in a ballot. None unless it is a tally.
+
+    question: with its options as they are to be shown.
+    """
+    if vote is None or not vote.is_tally:
+        return None
+    size = measure_tally(vote)
+    # A candidate must not be able to read how each commune rated her.
+    if list_candidates(ballot.body) or ballot.body.question.options[-1] in (NO_ONE, NONE_OF_THEM):
+        return SharedVote(size.number, size.of_councils)
+    whole = Fraction(vote.units, SEAT_UNITS if size.of_councils else 1)
+    measure, totals = _add_up(question, [(share * whole, choice) for share, choice in vote.split])
+    options = (SharedTotal(name, float(round(totals[index], 2))) for index, name in enumerate(question.options))
+    return SharedVote(size.number, size.of_councils, measure, sorted(options, key=lambda one: -one.total))
+
+
+def _add_up(question: BallotQuestion, lists: list[tuple[Fraction, Any]]) -> tuple[Measure, list[Fraction]]:
+    """Return what is added up, and the total of each option. lists: valid choices, each after its weight."""
+    options = range(len(question.options))
+    if question.rule == "majority-judgement/1":
+        return "median", [_find_median([(choice[one] or 0, weight) for weight, choice in lists]) for one in options]
+    totals = [Fraction(0) for _ in options]
+    for weight, choice in lists:
+        for option, support in _map_support(question, choice).items():
+            totals[option] += weight * support
+    takes = get_rule(question).takes
+    if takes is ScoreElection or _has_points(question):
+        return "points", totals
+    return "first places" if takes is RankedElection else "answers", totals
+
+
+def _has_points(question: BallotQuestion) -> bool:
+    return question.rule == "equal-shares-points/1"
+
+
+def _map_support(question: BallotQuestion, choice: Any) -> dict[int, int]:
+    takes = get_rule(question).takes
+    if takes is ScoreElection:
+        return {option: grade or 0 for option, grade in enumerate(choice)}
+    if takes is BudgetElection:
+        return {option: points if _has_points(question) else 1 for option, points in choice if points}
+    return dict.fromkeys(choice[0] if takes is RankedElection else choice, 1)
+
+
+def _find_median(grades: list[tuple[int, Fraction]]) -> Fraction:
+    """Return the lower median of grades, each of which comes before its weight."""
+    ordered = sorted(grades)
+    sums = list(accumulate(weight for _, weight in ordered))
+    return next(Fraction(grade) for (grade, _), below in zip(ordered, sums, strict=True) if 2 * below >= sums[-1])
