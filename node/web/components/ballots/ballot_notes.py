@@ -9,6 +9,7 @@ from node.views.messages.ballots.opener_choices import describe_counting_choices
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.federation.delegate_wording import adapt_language
 from node.views.messages.motions.committees import format_committee_name
+from node.views.messages.people import PeopleNames
 from node.views.messages.phrases import format_task
 from node.views.queries.ballots.ballot_consequences import list_ballot_consequences
 from node.views.queries.ballots.ballot_warnings import list_ballot_warnings
@@ -30,9 +31,9 @@ class RankingHelp(NamedTuple):
     details: list[str]
 
 
-def build_ranking_help(visit: Visit, ballot: Ballot) -> RankingHelp | None:
+def build_ranking_help(names: PeopleNames, ballot: Ballot) -> RankingHelp | None:
     """Return the help for an election in which voters rank the candidates, or None for any other ballot."""
-    language = visit.names.language
+    language = names.language
     question = ballot.body.question
     candidates = list_candidates(ballot.body)
     if not candidates or opens_election(ballot.body) or COUNTING_RULES[question.rule].takes is not RankedElection:
@@ -41,10 +42,10 @@ def build_ranking_help(visit: Visit, ballot: Ballot) -> RankingHelp | None:
     details = [language.gettext(NEEDS_BACKING)]
     if None in candidates:
         no_one = candidates.index(None)
-        option = build_shown_question(visit.names, ballot).options[no_one]
+        option = build_shown_question(names, ballot).options[no_one]
         instruction += " " + language.gettext("Put “%(option)s” before anyone you do not want.", option=option)
         if question.seats == 1 and question.settings == {"status_quo": no_one}:
-            details += describe_counting_choices(visit.names, ballot)
+            details += describe_counting_choices(names, ballot)
     return RankingHelp(instruction, details)
 
 

@@ -26,6 +26,7 @@ from node.views.queries.federation.federation_questions import (
 )
 from node.views.queries.federation.head_counts import build_head_counts
 from node.views.queries.federation.seat_votes import build_seat_vote
+from node.views.queries.federation.tally_standing import find_tally_standing
 from node.views.schemas.endorsements import EndorsementAnswer
 from node.web.components.ballots.voted_texts import make_foreign
 from node.web.components.discussion.change import ChangeView, build_change
@@ -161,6 +162,8 @@ def list_steps(visit: Visit, parent: Council, question: FederationQuestion) -> l
         Step(language.gettext("Proposed"), language.gettext("by %(name)s", name=proposer) if proposer else "", "done"),
         _build_delegates_step(language, question),
     ]
+    if _has_closed_here(visit, question):
+        steps[1] = steps[1]._replace(words=language.gettext("waiting for the others"))
     if not question.needs_communes:
         return [*steps, Step(language.gettext("Decided"), "", "current" if question.stage == "decided" else "ahead")]
     endorsement = _find_endorsement(visit, parent, question)
@@ -175,6 +178,14 @@ def list_steps(visit: Visit, parent: Council, question: FederationQuestion) -> l
     elif question.is_open:
         last = Step(last.name, language.gettext("not yet"))
     return [*steps, _build_communes_step(visit, question, endorsement), last]
+
+
+def _has_closed_here(visit: Visit, question: FederationQuestion) -> bool:
+    """Return whether a vote goes on, but the reader's commune has recorded its tally and takes no more answers."""
+    if question.stage != "voting" or question.vote is None or not question.takes_answers:
+        return False
+    tally = find_tally_standing(visit.service, visit.council, question.vote)
+    return tally is not None and tally.deadline is None
 
 
 def _build_delegates_step(language: Language, question: FederationQuestion) -> Step:

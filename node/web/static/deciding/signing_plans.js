@@ -30,11 +30,17 @@ function isSameTerm(first, second) {
   return isRepeated || distance < (Math.min(...lengths) >= 7 * DAY_MS ? DAY_MS : 1);
 }
 
+// Return the part of the vote that a split gives to one choice, rounded for comparing.
+function sumShares(split, choice) {
+  const shares = split.filter(([, , other]) => isSame(other, choice)).map(([part, whole]) => Number(part) / Number(whole));
+  return shares.reduce((sum, share) => sum + share).toFixed(9);
+}
+
 // Return a field in the form in which it is compared: the order of a list does not matter, nor a default that is left out.
 function readField(effect, name) {
   if (effect.kind === "stay" && name === "text") return null;  // a reason gives no power
   if (SPELLED_FIELDS[effect.kind]?.includes(name)) return dropSpelling(effect[name] ?? "");
-  const value = name === "split" ? effect.split?.map(([, , choice]) => choice) : effect[name];
+  const value = name === "split" ? effect.split?.map(([, , choice]) => [choice, sumShares(effect.split, choice)]) : effect[name];
   return (Array.isArray(value) ? [...new Set(value.map((item) => hex(encode(item))))].sort().join() : value) || null;
 }
 
