@@ -51,7 +51,9 @@ def test_offer_vectors_match() -> None:
             (DeviceOffer if text.startswith("mootdevice1") else CouncilAddress).parse(text)
 
 
-@pytest.mark.parametrize(("name", "version"), [("tickets", NEWER_RULES_VERSION), ("tickets-door", 7)])
+@pytest.mark.parametrize(
+    ("name", "version"), [("tickets", NEWER_RULES_VERSION), ("tickets-door", 7), ("tickets-tallies", 10)]
+)
 def test_ticket_vectors_match(name: str, version: int) -> None:
     data = load_vectors(name)
     ticket = parse_ticket(data["text"])

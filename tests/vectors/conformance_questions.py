@@ -14,8 +14,8 @@ __all__ = ["Question", "list_council_files", "list_questions", "list_versions"]
 
 _FOLDER = Path(__file__).parent
 _REFUSED = {"valid": False}
-_VERSION = re.compile(b"\x6afolkmoot/".hex() + "3([1-9])")
-"""The name of a version of the rules as a CBOR text, in hexadecimal."""
+_VERSION = re.compile("6a{0}(3[1-9])|6b{0}(313[0-9])".format(b"folkmoot/".hex()))
+"""The name of a version of the rules as a CBOR text, in hexadecimal. The groups have its digits."""
 _CHAPTERS = {
     18: "assembly convene shares",
     17: "secret",
@@ -59,6 +59,7 @@ def list_questions() -> list[Question]:
         *_ask_about_bodies(5, _load_vector("shapes-pass")),
         *_ask_about_bodies(5, _load_vector("shapes-plan")),
         *_ask_about_bodies(5, _load_vector("shapes-until")),
+        *_ask_about_bodies(5, _load_vector("shapes-recount")),
         *_ask_about_bodies(18, _load_vector("shapes-assembly")),
         *_ask_about_bodies(18, _load_vector("shapes-convene")),
         *_ask_about_charters(6, _load_vector("charter")),
@@ -81,6 +82,7 @@ def list_questions() -> list[Question]:
         *_ask_about_files("trace", 15, _load_vector("traces-door"), "traces", "data"),
         *_ask_about_files("trace", 15, _load_vector("traces-answers"), "traces", "data"),
         *_ask_about_files("trace", 15, _load_vector("traces-leads"), "traces", "data"),
+        *_ask_about_files("trace", 15, _load_vector("traces-tallies"), "traces", "data"),
         *_ask_about_files("trace", 15, _load_vector("traces-door-edges"), "traces", "data"),
         *_ask_about_files("trace", 15, _load_vector("traces-door-forged"), "traces", "data"),
         *_ask_about_secret_ballots(_load_vector("secret")),
@@ -93,9 +95,11 @@ def list_versions(question: Question) -> set[str]:
     numbers: list[str] = []
     match question.asked:
         case {"ask": "founding" | "charter" | "council" | "certificate" | "trace"}:
-            numbers = _VERSION.findall(json.dumps(question.asked))
+            found = _VERSION.findall(json.dumps(question.asked))
+            numbers = [bytes.fromhex("".join(digits)).decode() for digits in found]
         case {"ask": "ticket"}:
-            numbers = re.findall("^880(.)", question.right.get("data", ""))  # the first of eight fields
+            found = re.findall("^880(.)", question.right.get("data", ""))  # the first of eight fields
+            numbers = [str(int(digit, 16)) for digit in found]
         case {"ask": "text", "text": text}:
             numbers = [number or "1" for number in re.findall(r"^moot(\d?)pass", text)]
         case {"ask": "body", "kind": "assembly.call"}:
@@ -223,9 +227,10 @@ def _ask_about_texts(tickets: dict[str, Any], papers: dict[str, Any]) -> Iterato
     for text in texts:
         data = tickets["newer"]["data"] if text == tickets["newer"]["text"] else tickets["data"]
         yield Question(12, f"ticket {text[:30]!r}", {"ask": "ticket", "text": text}, {"valid": True, "data": data})
-    newest = _load_vector("tickets-door")["newer"]
-    asked = {"ask": "ticket", "text": newest["text"]}
-    yield Question(12, "ticket of version 7", asked, {"valid": True, "data": newest["data"]})
+    for version, name in ((7, "tickets-door"), (10, "tickets-tallies")):
+        newer = _load_vector(name)["newer"]
+        asked = {"ask": "ticket", "text": newer["text"]}
+        yield Question(12, f"ticket of version {version}", asked, {"valid": True, "data": newer["data"]})
     for text in tickets["refused"]:
         yield Question(12, f"damaged ticket {text[:30]!r}", {"ask": "ticket", "text": text}, _REFUSED)
     for text in (*[one["text"] for one in papers["texts"]], *papers["also"]):

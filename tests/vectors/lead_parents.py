@@ -14,6 +14,7 @@ from tests.vectors.rule_cases import ADA, MAJORITY, adoption_effect, office_effe
 from tests.vectors.waiting_cases import WaitingCases, build_upward
 
 __all__ = [
+    "FederationCases",
     "leads_endorsements_vector",
     "leads_older_parent_vector",
     "leads_recount_vector",
@@ -25,7 +26,7 @@ _COMMUNES: Final = ("mill", "barn", "weir")
 _MOST: Final = _COMMUNES[:2]
 
 
-class _Federation(WaitingCases):
+class FederationCases(WaitingCases):
     """A federation whose communes' tellers sign any effects, since a parent only reads their records."""
 
     def build_lead(self, ballot: bytes, *choice: Any) -> dict[str, Any]:
@@ -89,7 +90,7 @@ class _Federation(WaitingCases):
 
 def leads_seats_vector() -> dict[str, Any]:
     """Return the vector of a commune's leads in the ballots of a federation without endorsement."""
-    cases = _Federation.federate("mill", rules=[LEAD_RULES], endorsement=None)
+    cases = FederationCases.federate("mill", rules=[LEAD_RULES], endorsement=None)
     mill = ("mill",)
     led, unfit, ended, removed, invalid, instructed = (cases.ask_office(f"office {number}") for number in range(6))
     admission = cases.ask(cases.apply(Person("Ben")))
@@ -131,7 +132,7 @@ def leads_seats_vector() -> dict[str, Any]:
 
 def leads_endorsements_vector() -> dict[str, Any]:
     """Return the vector of endorsements in which two of three communes have a lead for yes."""
-    cases = _Federation.federate(*_COMMUNES, rules=[LEAD_RULES])
+    cases = FederationCases.federate(*_COMMUNES, rules=[LEAD_RULES])
     texts = [cases.refer(adoption_effect(cases.proposal(ADA))) for _ in range(3)]
     asked = (
         ("takes leads: a teller's endorsement of a text", cases.ask_councils(texts[0]), "in-force"),
@@ -159,8 +160,8 @@ def leads_endorsements_vector() -> dict[str, Any]:
     return cases.describe("Leads in endorsements (15.4, 15.6)")
 
 
-def _found_middle_tier() -> _Federation:
-    cases = _Federation.federate(*_COMMUNES, rules=[LEAD_RULES])
+def _found_middle_tier() -> FederationCases:
+    cases = FederationCases.federate(*_COMMUNES, rules=[LEAD_RULES])
     cases.endorse(build_upward("join"))
     return cases
 
@@ -213,7 +214,7 @@ def leads_recount_vector() -> dict[str, Any]:
     return cases.describe("Relays that need leads (15.6)")
 
 
-def _add_answer_ballots(cases: _Federation) -> None:
+def _add_answer_ballots(cases: FederationCases) -> None:
     def ask(question: str, choice: Any, rule: dict[str, str] = MAJORITY) -> bytes:
         return cases.ask(build_upward("instruct", ballot=seed(question), split=[[1, 1, choice]]), rule)
 
@@ -235,7 +236,7 @@ def _add_answer_ballots(cases: _Federation) -> None:
 
 def leads_older_parent_vector() -> dict[str, Any]:
     """Return the vector of a federation under `folkmoot/8` that absorbs leads, and then moves to `folkmoot/9`."""
-    cases = _Federation.federate("mill", rules=[ANSWER_RULES], endorsement=None)
+    cases = FederationCases.federate("mill", rules=[ANSWER_RULES], endorsement=None)
     mill = ("mill",)
     first = cases.ask_office("cook")
     earlier = cases.ask_office("clerk")

@@ -19,6 +19,8 @@ from tests.vectors.waiting_cases import build_upward, found_commune
 
 __all__ = [
     "LEAD_RULES",
+    "CommuneCases",
+    "build_answer",
     "leads_age_vector",
     "leads_ballots_vector",
     "leads_charter_vector",
@@ -34,11 +36,11 @@ _FIRST: Final = SIX[:3]
 _LAST: Final = SIX[3:]
 
 
-def _build_answer(question: str, choice: Any = "yes", **fields: Any) -> dict[str, Any]:
+def build_answer(question: str, choice: Any = "yes", **fields: Any) -> dict[str, Any]:
     return build_upward("instruct", **{"ballot": seed(question), "split": [[1, 1, choice]], **fields})
 
 
-class _Commune(DoorCases):
+class CommuneCases(DoorCases):
     """A commune with a parent. Among `SIX`, three answers can lead, and four decide."""
 
     @classmethod
@@ -50,7 +52,7 @@ class _Commune(DoorCases):
 
     def answer(self, people: Iterable[Person], question: str, choice: Any = "yes", **fields: Any) -> list[bytes]:
         """Let each of these people move an answer, and return the ids. fields: of the effect."""
-        return [self.move(who, _build_answer(question, choice, **fields)) for who in people]
+        return [self.move(who, build_answer(question, choice, **fields)) for who in people]
 
     def withdraw(self, who: Person, assent: bytes) -> None:
         self.say(who, "motion.withdraw", {"assent": assent}, (assent,))
@@ -68,8 +70,8 @@ class _Commune(DoorCases):
 
 def leads_vector() -> dict[str, Any]:
     """Return the vector of answers that are given, changed and withdrawn."""
-    cases = _Commune.join()
-    first = cases.move(ADA, _build_answer("ferry"))
+    cases = CommuneCases.join()
+    first = cases.move(ADA, build_answer("ferry"))
     cases.assent(BEN, first)
     cases.answer([CYD], "ferry", split=[[1, 2, "yes"]])
     cases.answer([DAN], "ferry", split=[], allowed=["yes"])
@@ -104,12 +106,12 @@ def leads_vector() -> dict[str, Any]:
     return cases.describe("Leading answers (7.13)")
 
 
-def _add_devices(cases: _Commune) -> None:
+def _add_devices(cases: CommuneCases) -> None:
     cases.say(CYD, "device.enrol", cases.prove_device(CYD, CYD.device_seed(1)))
     cases.epoch()
 
     def write(device: int, question: str, choice: str, *deps: bytes) -> bytes:
-        body = {"effect": _build_answer(question, choice)}
+        body = {"effect": build_answer(question, choice)}
         envelope = cases.draft(CYD.device_seed(device), "motion.move", body, deps=tuple(sorted({cases.base, *deps})))
         cases.insert(envelope)
         return envelope.operation.id
@@ -135,9 +137,9 @@ def _add_devices(cases: _Commune) -> None:
 
 def leads_ballots_vector() -> dict[str, Any]:
     """Return the vector of the commune's own ballots, on the leading answer and on others."""
-    cases = _Commune.join()
+    cases = CommuneCases.join()
     cases.answer(_FIRST, "ferry")
-    ballot = cases.ask(_build_answer("ferry", why="Cheap."))
+    ballot = cases.ask(build_answer("ferry", why="Cheap."))
     cases.epoch()
     noes = [cases.cast(who, ballot, "no") for who in _LAST]
     cases.expect_leads("7.13, votes: those against take a side", ...)
@@ -148,22 +150,22 @@ def leads_ballots_vector() -> dict[str, Any]:
 
     cases.answer(_FIRST, "bridge", "no")
     cases.epoch()
-    cases.vote(cases.ask(_build_answer("bridge")), "no", None, None, "yes", "yes", "yes")
+    cases.vote(cases.ask(build_answer("bridge")), "no", None, None, "yes", "yes", "yes")
     cases.expect("7.13, ballots: as many yeses as opponents", DECIDED_OTHERWISE)
-    cases.vote(cases.ask(_build_answer("bridge", split=[], allowed=["no"])), None, None, None, "yes", "yes")
+    cases.vote(cases.ask(build_answer("bridge", split=[], allowed=["no"])), None, None, None, "yes", "yes")
     cases.expect("7.13, ballots: a free choice is another instruction", DECIDED_OTHERWISE)
-    cases.vote(cases.ask(_build_answer("bridge")), "yes", None, None, "yes", "yes")
+    cases.vote(cases.ask(build_answer("bridge")), "yes", None, None, "yes", "yes")
     cases.expect("7.13, ballots: a supporter who votes yes is no opponent", "instruct")
 
     cases.answer(_FIRST, "roof")
-    cases.vote(cases.ask(_build_answer("roof")), None, None, None, "yes")
+    cases.vote(cases.ask(build_answer("roof")), None, None, None, "yes")
     cases.expect("7.13, ballots: one for the leading answer has no opponents", "lead", "instruct")
     cases.answer(_FIRST, "well", "abstain")
-    cases.vote(cases.ask(_build_answer("well")), None, None, None, "yes")
+    cases.vote(cases.ask(build_answer("well")), None, None, None, "yes")
     cases.expect("7.13, ballots: those who answer `abstain` are no opponents", "instruct")
 
     cases.answer(_FIRST, "gate")
-    ballot = cases.ask(_build_answer("gate", split=[[2, 2, "yes"]]))
+    ballot = cases.ask(build_answer("gate", split=[[2, 2, "yes"]]))
     for who in _LAST:
         cases.cast(who, ballot, "no")
     cases.expect_leads("7.11: a vote against 2/2 is one against 1/1", "yes", ...)
@@ -177,14 +179,14 @@ def leads_secret_vector() -> dict[str, Any]:
     world = council.world
     decide(world, SIX[:4], build_upward("join"))
     for who in _FIRST:
-        world.move(who, _build_answer("ferry", "no"))
+        world.move(who, build_answer("ferry", "no"))
     world.epoch()
     shown = {}
     for shows, choice, votes, outcomes in (
         ("a supporter who votes is taken not to have said yes", "yes", {0: "no", 3: "yes", 4: "yes", 5: "yes"}, [DECIDED_OTHERWISE]),
         ("a lost ballot counts as the no of all its voters", "no", {3: "no", 4: "no", 5: "yes"}, ["decision", "lead"]),
     ):  # fmt: skip
-        ballot = council.open(MAJORITY, effect=_build_answer("ferry", choice))
+        ballot = council.open(MAJORITY, effect=build_answer("ferry", choice))
         for place, vote in votes.items():
             council.vote(ballot, SIX[place], vote)
         council.run(1800)
@@ -197,7 +199,7 @@ def leads_secret_vector() -> dict[str, Any]:
 
 def leads_age_vector() -> dict[str, Any]:
     """Return the vector of answers whose motions are too old after two decisions."""
-    cases = _Commune.join(durations={"motion_epochs": 2})
+    cases = CommuneCases.join(durations={"motion_epochs": 2})
     cases.answer([ADA], "ferry")
     cases.answer([DAN], "ferry", "no")
     cases.carry(office_effect("cook", cases.council.id))
@@ -229,7 +231,7 @@ def leads_age_vector() -> dict[str, Any]:
 
 def leads_charter_vector() -> dict[str, Any]:
     """Return the vector of a commune that raises its threshold, has classes, is forming, and grants a seat."""
-    cases = _Commune.join()
+    cases = CommuneCases.join()
     cases.enact(cases.amend(thresholds={"adoption": ["at_least", 3, 4]}))
     cases.answer(_LAST[:2], "ferry", "no")
     cases.answer(_FIRST, "ferry")
@@ -262,7 +264,7 @@ def leads_charter_vector() -> dict[str, Any]:
 def leads_minimum_vector() -> dict[str, Any]:
     """Return the vector of a commune of 19, in which a sixth is more than three."""
     others = [Person(f"neighbour {number}") for number in range(13)]
-    cases = _Commune.found(*SIX[1:], *others, rules=[LEAD_RULES])
+    cases = CommuneCases.found(*SIX[1:], *others, rules=[LEAD_RULES])
     cases.decide(build_upward("join"), *SIX, *others[:4])
     cases.epoch()
     cases.answer(_FIRST, "ferry")
@@ -275,7 +277,7 @@ def leads_minimum_vector() -> dict[str, Any]:
 
 def leads_room_vector() -> dict[str, Any]:
     """Return the vector of a member who changes the lead more often than one epoch has room for."""
-    cases = _Commune.join()
+    cases = CommuneCases.join()
     cases.answer([ADA, BEN], "ferry")
     motions = [cases.answer([CYD], "ferry", choice)[0] for choice in ("yes", "no")]
     for turn in range(MAX_EPOCH_DECISIONS - 1):
@@ -287,11 +289,11 @@ def leads_room_vector() -> dict[str, Any]:
 
 def leads_older_vector() -> dict[str, Any]:
     """Return the vector of a commune that moves from `folkmoot/8` to `folkmoot/9` and back."""
-    cases = _Commune.join(rules=[ANSWER_RULES])
+    cases = CommuneCases.join(rules=[ANSWER_RULES])
     cases.answer([CYD], "ferry", "no")
     cases.answer(_FIRST, "ferry")
     cases.answer(_FIRST, "roof", "no")
-    cases.vote(cases.ask(_build_answer("roof")), None, None, None, "yes")
+    cases.vote(cases.ask(build_answer("roof")), None, None, None, "yes")
     cases.expect("A.8: no answer leads, or makes a ballot lapse", "instruct")
     cases.carry(cases.amend(rules=[LEAD_RULES]))
     cases.expect("A.8: the change causes no count", "charter")
@@ -305,6 +307,6 @@ def leads_older_vector() -> dict[str, Any]:
     cases.expect("A.8: a change to older rules causes no count", "lead", "lead", "charter")
     cases.answer([DAN], "ferry", "no")
     cases.withdraw(ADA, barn[0])
-    cases.cast(FAY, cases.ask(_build_answer("well")), "abstain")
+    cases.cast(FAY, cases.ask(build_answer("well")), "abstain")
     cases.expect_leads("A.8: the next count ends a lead from before the change", ..., ..., ...)
     return cases.vector("Answers under `folkmoot/8`, and across changes to and from `folkmoot/9` (7.13, A.8).")

@@ -91,6 +91,7 @@ from tests.vectors.operation_bodies import (
     draft_bodies_vector,
     pass_bodies_vector,
     plan_bodies_vector,
+    recount_bodies_vector,
     resume_bodies_vector,
     until_bodies_vector,
 )
@@ -113,6 +114,8 @@ from tests.vectors.secret_ballot_rules import secret_rules_vector
 from tests.vectors.secret_ballots import secret_ballots_history
 from tests.vectors.signups import signups_history
 from tests.vectors.suggestions import suggestions_history
+from tests.vectors.tally_rules import TALLY_RULES
+from tests.vectors.tally_traces import tally_traces_vector
 from tests.vectors.trace_edges import trace_edges_vector
 from tests.vectors.traces import door_traces_vector, traces_vector
 
@@ -464,6 +467,12 @@ def door_tickets_vector() -> dict[str, Any]:
     return tickets_vector(version) | {"what": "As `tickets.json`, but `newer` is to a council under `folkmoot/7`."}
 
 
+def tally_tickets_vector() -> dict[str, Any]:
+    """Return the test vector of a ticket to a council under `folkmoot/10`."""
+    what = "As `tickets.json`, but `newer` is to a council under `folkmoot/10`."
+    return tickets_vector(get_ticket_version([TALLY_RULES])) | {"what": what}
+
+
 def federation_vector() -> dict[str, Any]:
     """Return the vector of a federation whose member councils join, send epochs, lie, are suspended and leave."""
     rng = Random(23)
@@ -531,6 +540,7 @@ def build_files() -> dict[str, str]:
         "shapes-draft": draft_bodies_vector, "shapes-resume": resume_bodies_vector, "shapes-pass": pass_bodies_vector, "shapes-plan": plan_bodies_vector, "shapes-until": until_bodies_vector, "federation-passes": passes_vector, "shapes-convene": convene_bodies_vector, "shapes-assembly": assembly_bodies_vector, "charter-assembly": assembly_charters, "certificates-assembly": assembly_certificates,
         "certificates-door": door_certificates_vector, "certificates-door-forged": forged_certificates_vector, "traces-door": door_traces_vector, "traces-door-forged": forged_traces_vector,
         "certificates-door-assembly": door_assemblies_vector, "certificates-door-edges": recount_edges_vector, "traces-door-edges": trace_edges_vector, "traces-answers": answer_traces_vector, "traces-leads": lead_traces_vector,
+        "shapes-recount": recount_bodies_vector, "tickets-tallies": tally_tickets_vector, "traces-tallies": tally_traces_vector,
     }  # fmt: skip
     vectors = {name: make() for name, make in (builders | RULE_COUNCILS).items()} | history_vectors()
     vectors |= build_convened_vectors()
@@ -565,6 +575,9 @@ def _build_selected_files(prefixes: tuple[str, ...]) -> dict[str, str]:
         "traces-door-forged": forged_traces_vector,
         "traces-answers": answer_traces_vector,
         "traces-leads": lead_traces_vector,
+        "shapes-recount": recount_bodies_vector,
+        "tickets-tallies": tally_tickets_vector,
+        "traces-tallies": tally_traces_vector,
         **RULE_COUNCILS,
     }
     files = {f"{name}.json": _to_json(make()) for name, make in builders.items() if name.startswith(prefixes)}

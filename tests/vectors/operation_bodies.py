@@ -23,6 +23,7 @@ __all__ = [
     "draft_bodies_vector",
     "pass_bodies_vector",
     "plan_bodies_vector",
+    "recount_bodies_vector",
     "resume_bodies_vector",
     "until_bodies_vector",
 ]
@@ -91,10 +92,18 @@ def until_bodies_vector() -> dict[str, Any]:
     }
 
 
+def recount_bodies_vector() -> dict[str, Any]:
+    """Return the vector of bodies, as `bodies_vector` does, for `teller.recount`."""
+    return {
+        "what": "Bodies of `teller.recount` (chapter 5), as in `shapes.json`.",
+        "kinds": {"teller.recount": _build_cases(OPERATION_KINDS["teller.recount"])},
+    }
+
+
 def bodies_vector() -> dict[str, Any]:
     """Return a valid body for each kind of operation and effect, and which other field values it accepts.
 
-    The kinds of chapter 18, anchors, passes, plans, `resume`, `talk.draft` and `book.until` have files of their own.
+    The kinds that were added later, and the effects `shares` and `resume`, have files of their own.
     """
     effects = {
         f"effect {struct.__struct_config__.tag}": struct

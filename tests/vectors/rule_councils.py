@@ -66,6 +66,24 @@ from tests.vectors.rider_rules import riders_assembly_vector, riders_vector
 from tests.vectors.sealed_vote_rules import sealed_vote_rules_vector
 from tests.vectors.secret_ballot_rules import secret_values_vector
 from tests.vectors.share_rules import secret_shares_vector, share_rules_vector
+from tests.vectors.tally_parents import (
+    tallies_delegates_vector,
+    tallies_length_vector,
+    tallies_middle_vector,
+    tallies_older_parent_vector,
+    tallies_seats_vector,
+    tallies_table_vector,
+)
+from tests.vectors.tally_rules import (
+    tallies_age_vector,
+    tallies_ballots_vector,
+    tallies_charter_vector,
+    tallies_minimum_vector,
+    tallies_older_vector,
+    tallies_room_vector,
+    tallies_tellers_vector,
+    tallies_vector,
+)
 from tests.vectors.term_rules import terms_older_vector, terms_vector
 from tests.vectors.turn_rules import turn_rules_vector
 from tests.vectors.twin_entries import older_book_vector, twin_entries_vector
@@ -151,6 +169,20 @@ RULE_COUNCILS: dict[str, Callable[[], dict[str, Any]]] = {
     "rules-leads-room": leads_room_vector,
     "rules-leads-seats": leads_seats_vector,
     "rules-leads-secret": leads_secret_vector,
+    "rules-tallies": tallies_vector,
+    "rules-tallies-age": tallies_age_vector,
+    "rules-tallies-ballots": tallies_ballots_vector,
+    "rules-tallies-charter": tallies_charter_vector,
+    "rules-tallies-delegates": tallies_delegates_vector,
+    "rules-tallies-length": tallies_length_vector,
+    "rules-tallies-middle": tallies_middle_vector,
+    "rules-tallies-minimum": tallies_minimum_vector,
+    "rules-tallies-older": tallies_older_vector,
+    "rules-tallies-older-parent": tallies_older_parent_vector,
+    "rules-tallies-room": tallies_room_vector,
+    "rules-tallies-seats": tallies_seats_vector,
+    "rules-tallies-table": tallies_table_vector,
+    "rules-tallies-tellers": tallies_tellers_vector,
     "rules-terms": terms_vector,
     "rules-terms-older": terms_older_vector,
     "rules-book-twins": twin_entries_vector,

@@ -17,7 +17,7 @@ from protocol.tellers.signatures import epoch_message
 from tests.support.councils.small_councils import seed
 from tests.support.federations.made_up_traces import HER_TELLER, STRANGER
 
-__all__ = ["build_home_made_trace"]
+__all__ = ["build_home_made_trace", "build_tallied_trace"]
 
 _SEAT = seed("seat")
 _QUESTION = seed("question")
@@ -69,6 +69,66 @@ def build_home_made_trace(edit=lambda name, value: value, *, by_delegate=False, 
         {"founding": founding, "epochs": epochs, "spoken": spoken if by_delegate else None, "ballot": None},
     ]
     return encode(edit("file", {"version": 1, "sort": "folkmoot trace", "legs": legs, "own": None}))
+
+
+def build_tallied_trace(edit=lambda name, value: value, below="tally"):
+    """Return a valid trace from a ballot through the tally of a middle tier to a commune's member.
+
+    edit: as in `build_home_made_trace`.
+    below: the kind of the commune's entry. With `mandate`, its delegate has answered, and the trace ends there.
+    """
+    (top, top_founding), (middle, middle_founding), (commune, founding) = (
+        _found(seed(name), lambda name, value: value) for name in ("top", "parent", "child")
+    )
+    question = {"title": 0, "deadline": 0, "question": {"rule": "approval/1", "options": ["Adler", "Birk"]}}
+    ballot, opening = _sign_operation(_build_header(top, "ballot.open", question))
+    by_delegate = below == "mandate"
+    answer = {"kind": "instruct", "parent": top if by_delegate else middle, "ballot": ballot, "split": [[1, 1, [0]]]}
+    kind, body = edit("vote", ("motion.move", {"effect": edit("answer", answer)}))
+    vote, signed = _sign_operation(_build_header(middle if by_delegate else commune, kind, body))
+
+    ids = edit("ids", sorted([vote, seed("first answer"), seed("second answer")]))
+    entries = {
+        "tally": _build_tally(middle, ballot, ids),
+        "instruct": {**answer, "split": [[1, 1, [0]]], "assents": ids},
+        "lead": {"kind": "lead", "parent": middle, "ballot": ballot, "choice": [0], "assents": ids},
+        "mandate": {**_build_mandate(commune, middle), "assents": ids},
+    }
+    epochs = _sign_epochs(commune, edit("effects", [edit("effect", entries[below])]), [], [])
+    lowest = {"founding": founding, "epochs": epochs, "spoken": signed if by_delegate else None, "ballot": None}
+    if below == "tally":
+        lowest["counted"] = ids
+
+    part = [commune, digest(epochs[-1][0])] + ([] if below == "instruct" else [b"", below])
+    parts = sorted([vote if by_delegate else digest(encode(edit("part", part))), seed("other part")])
+    epochs = _sign_epochs(middle, [edit("middle", _build_tally(top, ballot, parts))])
+    counted = edit("rows", [[digest(encode([_SEAT, digest(epochs[-1][0]), b"", "tally"])), _SEAT, 1]])
+    record = encode(_build_decision(top, ballot, counted))
+    signatures = encode(_sign_as_teller(DECISION_DOMAIN, decision_message(record, 0)))
+    shown = {"record": record, "signatures": signatures, "counted": counted, "opening": opening}
+    legs = [
+        {"founding": top_founding, "epochs": [], "spoken": None, "ballot": shown},
+        {"founding": middle_founding, "epochs": epochs, "spoken": None, "ballot": None, "counted": parts},
+        lowest,
+    ]
+    own = None if by_delegate else signed
+    return encode(edit("file", {"version": 1, "sort": "folkmoot trace", "legs": legs, "own": own}))
+
+
+def _build_tally(parent, ballot, ids):
+    fields = {"parts": [[2, [0]], [1, [1]]], "of": 3, "counted": digest(encode(ids))}
+    return {"kind": "tally", "parent": parent, "ballot": ballot, **fields}
+
+
+def _sign_epochs(council, *effects):
+    """Return the rows of a leg for a council's first epochs, which have these effects."""
+    rows = []
+    previous = council
+    for number, entries in enumerate(effects, 1):
+        record = encode(_build_epoch(council, number, previous, b"", entries))
+        previous = digest(record)
+        rows.append([record, encode(_sign_as_teller(EPOCH_DOMAIN, epoch_message(previous, 0))), None])
+    return rows
 
 
 def _build_header(council, kind, body):
