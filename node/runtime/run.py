@@ -22,6 +22,7 @@ from node.engine.councils.intake_metrics import ArrivalCounts
 from node.engine.councils.orphaned_operations import OrphanSubmitter
 from node.engine.councils.scheduled_returns import ReturnScheduler
 from node.engine.federation.epoch_delivery import EpochCarrier
+from node.engine.federation.recounts import Recounts
 from node.engine.home.config import Config, load_config
 from node.engine.home.keystore import NodeKeys
 from node.engine.home.log_file import logging_to
@@ -52,7 +53,7 @@ from node.engine.transport.public_dial import Connect
 from node.errors import Refused, StoreFailed
 from node.runtime.startup.carriers import Carriers
 from node.runtime.startup.home_lock import lock_home
-from node.runtime.startup.network import PeerProtocols, open_network
+from node.runtime.startup.network import PeerProtocols, create_last_minute, open_network
 from node.runtime.startup.ports import Ports
 from node.runtime.startup.stored_state import open_stored_state
 from node.support.gc_pause import paused_gc
@@ -104,6 +105,7 @@ class Node:
     started_at: int
     address_book: AddressBook
     last_minute: LastMinute
+    recounts: Recounts
 
     def build_context(self, port: int) -> NodeContext:
         """Return what an API on `port` needs of this node, without web pages or gateways."""
@@ -161,10 +163,11 @@ async def open_node(
             connections = PeerConnections(
                 host, service, store, chance.random, config.settings.peers, relay, faults, intervals, rests=rests
             )
-            carriers = Carriers(state, host, connections, intervals, rests=rests)
+            last_minute = create_last_minute(state, host, connections, clock, rests=rests)
+            carriers = Carriers(state, host, connections, last_minute, intervals, rests=rests)
             teller_keys = TellerKeyExchange(host, service, connections, intervals.every)
             orphans = OrphanSubmitter(service, config.home, intervals.every, faults)
-            protocols = PeerProtocols(state, host, connections, carriers.epochs, clock, chance, intervals, rests=rests)
+            protocols = PeerProtocols(state, host, connections, carriers.epochs, last_minute, clock, chance, intervals)
             teller = state.teller
             node = Node(
                 config,
@@ -181,7 +184,8 @@ async def open_node(
                 state.arrival_counts,
                 clock(),
                 protocols.address_book,
-                protocols.last_minute,
+                last_minute,
+                carriers.recounts,
             )
             async with trio.open_nursery() as nursery:
                 # Start the parts that answer before those that ask.

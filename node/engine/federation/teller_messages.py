@@ -157,8 +157,10 @@ class TellerTask(ABC, Generic[E]):
 
         Tellers take turns, so that usually only one writes it. A council's only teller does not wait.
         """
-        turn = compute_turn(self._key, [teller.key for teller in council.head.tellers], errand.subject)
-        return trio.current_time() + turn * self._patience
+        return trio.current_time() + self._find_turn(council, errand) * self._patience
+
+    def _find_turn(self, council: Council, errand: E) -> int:
+        return compute_turn(self._key, [teller.key for teller in council.head.tellers], errand.subject)
 
     def _compute_sleep(self) -> float:
         return max(0.0, min(self._due_times.values(), default=math.inf) - trio.current_time())

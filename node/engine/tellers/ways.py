@@ -86,16 +86,9 @@ def list_ways(
         the settings ends a wait like giving up.
     """
     since = get_start_of_use(council, ballot)
-    nodes = {node for node in list_nodes(council) - {around.node} if not around.is_resting(node)}
-    has_phones = bool(around.phone_gates) and around.phone_at >= since and not ballot.endorsing
-    has_remote_nodes = any(presences.get(node).outside_at >= since for node in nodes)
-    has_gate = any(presences.get(gate).outside_at >= since for gate in around.gates)
-    has_lasting_node = any(presences.get(node).lasting_at >= since for node in nodes)
-    outsiders = {*nodes, *around.gates, CALLERS} - around.local_peers
-    candidates = [
-        Way("gate", around.phone_gates, is_awaited=has_phones),
-        Way("connection", outsiders, is_awaited=has_remote_nodes and (has_gate or has_lasting_node)),
-    ]
+    gate, connection = _find_members_ways(council, since, around, presences)
+    candidates = [gate._replace(is_awaited=gate.is_awaited and not ballot.endorsing), connection]
+    has_gate = _has_gate(since, around, presences)
     is_long = ballot.body.deadline - get_accepted_time(council, ballot) > _SHORT_VOTE_MS
     if is_last_chance(ballot, ballot.current) and is_long and not has_gate:
         # Giving up would void a vote that is too long to repeat, and one member's computer must not cause that.
@@ -105,6 +98,43 @@ def list_ways(
     if ballot.profile.n == 1 and around.node not in successors:
         ways.append(_leave_out_resting(Way("successors", successors, council.head.charter.profile().q), around))
     return ways
+
+
+def list_answer_ways(
+    council: Council, parent: Council, since: int, around: Surroundings, presences: Presences
+) -> list[Way]:
+    """Return the ways by which a commune's answers to a ballot above reach its teller.
+
+    since: that ballot's `get_start_of_use`.
+    """
+    gate, connection = _find_members_ways(council, since, around, presences)
+    # These send no answers, but they show that it is a member's computer that is off, and not this one's connection.
+    above = {teller.node for teller in parent.head.tellers if not around.is_resting(teller.node)}
+    connection = connection._replace(witnesses=connection.witnesses | (above - around.local_peers - {around.node}))
+    return [way for way in (gate, connection) if way.is_awaited]
+
+
+def _find_members_ways(council: Council, since: int, around: Surroundings, presences: Presences) -> tuple[Way, Way]:
+    """Return the ways `gate` and `connection`. Each is awaited if it has been in use since that time."""
+    nodes = {node for node in list_nodes(council) - {around.node} if not around.is_resting(node)}
+    has_phones = bool(around.phone_gates) and around.phone_at >= since
+    has_remote_nodes = any(presences.get(node).outside_at >= since for node in nodes)
+    has_lasting_node = any(presences.get(node).lasting_at >= since for node in nodes)
+    has_evidence = has_lasting_node or _has_gate(since, around, presences)
+    outsiders = {*nodes, *around.gates, CALLERS} - around.local_peers
+    gate = Way("gate", around.phone_gates, is_awaited=has_phones)
+    return gate, Way("connection", outsiders, is_awaited=has_remote_nodes and has_evidence)
+
+
+def _has_gate(since: int, around: Surroundings, presences: Presences) -> bool:
+    return any(presences.get(gate).outside_at >= since for gate in around.gates)
+
+
+def find_way_to_tellers(council: Council, needed: int, around: Surroundings) -> Way:
+    """Return the way to so many of a council's present tellers. This node counts if it is one of them."""
+    nodes = {teller.node for teller in council.head.tellers}
+    others = nodes - {around.node}
+    return _leave_out_resting(Way("connection", others, min(needed, len(nodes)) - len(nodes - others)), around)
 
 
 def find_fellows(council: Council, ballot: Ballot, around: Surroundings) -> Way:

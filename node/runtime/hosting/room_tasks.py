@@ -179,5 +179,5 @@ class RoomTasks:
         returns = [scheduled.at for scheduled in list_scheduled_returns(self._node.service)]
         if self._start.about.closed:
             return returns
-        messages = (find_next_message_time(self._hall), find_next_chat_time(self._hall))
-        return [*returns, *(at for at in messages if at is not None)]
+        others = (self._node.recounts.next_wake, find_next_message_time(self._hall), find_next_chat_time(self._hall))
+        return [*returns, *(at for at in others if at is not None)]

@@ -8,10 +8,10 @@ from typing import Final
 from ...time_units import DAY_MS
 from ..core import CoreCouncil
 from ..voting.ballot import Ballot
+from .proposed_closes import ATTENDANCE_PERIOD, get_latest_end
 
-__all__ = ["compute_closing_time", "compute_recount_delay", "is_recount_due", "is_tally_due"]
+__all__ = ["can_still_count", "compute_closing_time", "compute_recount_delay", "is_recount_due", "is_tally_due"]
 
-_LONGEST_DELAY: Final = 300_000
 _SHORTEST_DELAY: Final = 1_000
 
 
@@ -28,11 +28,13 @@ def compute_closing_time(council: CoreCouncil, ballot: Ballot) -> int:
 
 
 def compute_recount_delay(deadline: int, now: int) -> int:
-    """Return how long a teller waits after it has found that a count is due, in ms.
+    """Return how long a teller lets operations arrive that are on their way at the time `now`, in ms."""
+    return max(_SHORTEST_DELAY, min(ATTENDANCE_PERIOD, (deadline - now) // 4))
 
-    If it has just been switched on, it still has to fetch the answers that others kept for it.
-    """
-    return max(_SHORTEST_DELAY, min(_LONGEST_DELAY, (deadline - now) // 4))
+
+def can_still_count(ballot: Ballot, now: int) -> bool:
+    """Return whether a running ballot above can still take a council's answer, if need be in overtime."""
+    return now < ballot.current.deadline or (now < get_latest_end(ballot) and not ballot.current.closes)
 
 
 def is_recount_due(council: CoreCouncil, parent: bytes, ballot: bytes) -> bool:

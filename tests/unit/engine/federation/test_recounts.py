@@ -1,84 +1,230 @@
-"""A commune's teller asks for one tally at the closing time, even on a laptop that sleeps."""
+"""A commune's tellers record one tally, with every answer that can still arrive, whatever happens at the closing time.
 
-from contextlib import asynccontextmanager, closing
+The tellers are the node's own, with its database, clock checks and witnesses.
+"""
+
+from types import SimpleNamespace
 
 import pytest
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
 from node.engine.federation.recounts import Recounts
-from node.engine.storage.store import Store
-from tests.support.councils.real_charters import HOUR
+from protocol.log.operation import MAX_DEPS
+from tests.attacks.councils import membership
+from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.federations.tallies import Tree, found_commune, found_federation
+from tests.support.nodes.teller_rooms import Computer
 
 pytestmark = pytest.mark.trio
 
 ROOFERS = {"rule": "approval/1", "options": ["Adler", "Birk", "Cato", "Dorn"]}
+GATE = bytes([1]) * 32
+MINUTE = 60_000
 
 
-class Laptop:
-    """Mill's sole teller, which has the first three answers. Its time can jump while Trio's clock stands."""
+class Mill:
+    """A commune with three answers so far, whose phones come through a gate."""
 
-    def __init__(self):
-        top = found_federation("Valley")
-        self.mill = found_commune("Mill", top, 12)
-        self.tree = Tree(top)
+    def __init__(self, folder, nursery, tellers=1):
+        self.valley = found_federation("Valley")
+        self.tier = found_commune("Mill", self.valley, 8, tellers=tellers)
+        self.world = self.tier.world
+        self.tree = Tree(self.valley)
         self.ballot = self.tree.ask(ROOFERS)
-        self.now = self.tree.now
-        self.service = None
+        self.closing = self.tree.closing
+        self.deadline = self.tree.ballot.body.deadline
+        self.world.clock = self.valley.world.clock
+        room = SimpleNamespace(folder=folder, nursery=nursery, world=self.world, id=self.tier.id, computers=[])
+        nodes = {one.node for one in (*self.world.tellers, self.valley.world.teller)}
+        self.computers = room.computers
+        self.computers += [Computer(room, one, {GATE, *nodes} - {one.node}) for one in self.world.tellers]
+        self.hall = self.computers[0]
+        self.nursery = nursery
         for place in range(3):
-            self.mill.answer(place, self.ballot, [place])
+            self.tier.answer(place, self.ballot, [place])
 
-    @asynccontextmanager
-    async def run(self, folder):
-        teller = self.mill.world.teller
-        with closing(Store(folder / "node.db")) as store:
-            self.service = CouncilService(store, lambda: self.now, teller.node, teller.key)
-            self.service.submit_at_once([*self.tree.top.world.said, *self.mill.world.said])
-            async with trio.open_nursery() as nursery:
-                nursery.start_soon(Recounts(self.service, teller.seed, 30.0, self.service.faults).run)
-                await self.wait(1)
-                yield
-                nursery.cancel_scope.cancel()
-        assert not self.service.faults.counts
+    async def start(self, *computers):
+        for computer in computers or self.computers:
+            await computer.start()
+            computer.use_gate({GATE})
+            computer.last_minute.note_phone()
+            await computer.fetch()
+            computer.service.submit_at_once(self.valley.world.said)
+            computer.recounts = Recounts(
+                computer.service,
+                computer.who.seed,
+                0.5,
+                computer.service.faults,
+                find_time=computer.teller.find_trusted_time,
+                has_listened=computer.last_minute.has_listened_for_answers,
+            )
+            computer.duty = await self.nursery.start(self._do_duty, computer)
+        await self.run(MINUTE)
 
-    async def wait(self, minutes):
-        for _ in range(minutes):
-            self.now += 60_000
-            trio.lowlevel.current_clock().jump(60)
+    async def _do_duty(self, computer, task_status):
+        with trio.CancelScope() as scope:
+            task_status.started(scope)
+            await computer.recounts.run()
+
+    async def stop(self, computer):
+        computer.duty.cancel()
+        assert not computer.service.faults.counts
+        await computer.stop()
+
+    async def run(self, span, step=20_000):
+        """Let `span` ms pass while the computers run."""
+        end = self.world.clock + span
+        running = [one for one in self.computers if one.is_on]
+        while self.world.clock < end:
+            passing = min(step, end - self.world.clock)
+            self.world.clock += passing
+            for computer in running:
+                computer.last_minute.tick(has_run=True)
+            trio.lowlevel.current_clock().jump(passing / 1000)
             await trio.testing.wait_all_tasks_blocked()
+            said = None
+            while said != len(self.world.said):
+                said = len(self.world.said)
+                for computer in running:
+                    await computer.work()
 
-    def fetch_answer(self, place):
-        self.mill.answer(place, self.ballot, [3])
-        self.service.submit_at_once(self.mill.world.said)
+    async def run_until(self, time):
+        await self.run(time - self.world.clock, 12 * HOUR)
+
+    def answer(self, place, **more):
+        self.world.move(self.tier.people[place], self.tier.build_answer(self.ballot, [0, 3]), **more)
+        self.world.clock -= 1000  # Signing takes no time, which a teller would take for a break.
 
     def list_tallies(self):
-        """Sign the epoch that is due, and list how many answers each recorded tally has."""
-        for id in self.service.councils[self.mill.id].dag.ids:
-            self.mill.world.insert(self.service.find_envelope(self.mill.id, id))
-        self.mill.world.epoch()
-        self.service.submit_at_once(self.mill.world.said)
-        return [entry["of"] for entry in self.mill.list_entries()]
+        """List how many answers each recorded tally has."""
+        return [entry["of"] for entry in self.tier.list_entries()]
 
 
-@pytest.mark.parametrize("late", [0, 20 * HOUR])
-async def test_a_teller_first_fetches_what_others_kept_for_it_and_then_counts_once(tmp_path, mock_clock, late):
-    laptop = Laptop()
-    async with laptop.run(tmp_path):
-        laptop.now = laptop.tree.closing + late
-        await laptop.wait(3)
-        laptop.fetch_answer(3)
-        await laptop.wait(4)
-        assert laptop.list_tallies() == [4]
-        laptop.fetch_answer(4)
-        await laptop.wait(30)
-        assert laptop.list_tallies() == [4]
+@pytest.fixture
+async def open_mill(tmp_path, nursery):
+    mills = []
+
+    async def open(tellers=1):
+        mills.append(Mill(tmp_path, nursery, tellers))
+        await mills[0].start()
+        return mills[0]
+
+    yield open
+    for computer in mills[0].computers:
+        if computer.is_on:
+            await mills[0].stop(computer)
 
 
-async def test_no_lists_go_up_after_the_deadline(tmp_path, mock_clock):
-    laptop = Laptop()
-    async with laptop.run(tmp_path):
-        laptop.now = laptop.tree.ballot.body.deadline
-        await laptop.wait(30)
-        assert laptop.list_tallies() == []
+async def test_an_answer_that_is_on_its_way_counts_and_neither_a_late_one_nor_a_restart_causes_a_second_tally(
+    open_mill, mock_clock
+):
+    mill = await open_mill()
+    assert mill.hall.recounts.next_wake == mill.closing + MINUTE  # A host starts a resting council then.
+    await mill.run_until(mill.closing + 30_000)
+    mill.answer(3)
+    await mill.run(2 * MINUTE)
+    assert mill.list_tallies() == [4]
+    mill.answer(4)
+    await mill.stop(mill.hall)
+    await mill.start()
+    await mill.run(8 * MINUTE, MINUTE)
+    assert (mill.list_tallies(), mill.hall.recounts.next_wake) == ([4], None)
+
+
+@pytest.mark.parametrize(
+    ("late", "fetched", "tallies"),
+    [
+        pytest.param(20 * HOUR, 5 * MINUTE, [4], id="on the last day"),
+        pytest.param(2 * DAY, 2 * MINUTE, [4], id="in overtime"),
+        pytest.param(5 * DAY, 0, [], id="too late"),
+    ],
+)
+async def test_a_laptop_that_wakes_without_a_connection_first_fetches_what_has_waited(
+    open_mill, mock_clock, late, fetched, tallies
+):
+    mill = await open_mill()
+    hall = mill.hall
+    peers = hall.host.peers
+    hall.close_lid()
+    mill.world.clock = mill.closing + late
+    hall.host.peers = set()
+    hall.open_lid()
+    hall.last_minute.tick()
+    await mill.run(20 * MINUTE, 2 * MINUTE)
+    hall.host.peers = peers
+    await mill.run(fetched)
+    mill.answer(3)
+    await mill.run(3 * MINUTE)
+    assert mill.list_tallies() == tallies
+
+
+@pytest.mark.parametrize("is_silent", [False, True])
+async def test_a_broken_gate_is_awaited_for_half_of_the_last_day(open_mill, mock_clock, is_silent):
+    mill = await open_mill()
+    await mill.run_until(mill.closing - HOUR)
+    if is_silent:
+        mill.hall.host.silent_peers.add(GATE)
+    else:
+        await mill.hall.host.switch(GATE, on=False)
+    await mill.run_until(mill.closing)
+    await mill.run(4 * MINUTE)
+    await mill.run_until(mill.closing + 12 * HOUR - MINUTE)
+    assert mill.list_tallies() == []
+    await mill.run(3 * MINUTE)
+    assert mill.list_tallies() == [3]
+
+
+async def test_a_clock_that_the_phones_show_to_be_ahead_does_not_end_the_time_for_answers(open_mill, mock_clock):
+    mill = await open_mill()
+    hall = mill.hall
+    await mill.stop(hall)
+    hall.skew = 6 * HOUR
+    hall.has_time_server = False
+    await mill.start()
+    for time, tallies in (mill.closing - 5 * HOUR, []), (mill.closing + MINUTE, [3]):
+        await mill.run_until(time - 2 * HOUR)
+        for person in mill.tier.people:
+            hall.teller.handle_member_clock(mill.tier.id, membership(mill.world, person), mill.world.clock)
+        await mill.run_until(time)
+        await mill.run(2 * MINUTE)
+        assert mill.list_tallies() == tallies
+
+
+async def test_a_tally_builds_on_more_concurrent_answers_than_one_operation_can_name(open_mill, mock_clock):
+    mill = await open_mill()
+    await mill.run_until(mill.closing)
+    await mill.stop(mill.hall)
+    heads = tuple(mill.world.council.heads())
+    for number in range(2 * MAX_DEPS):
+        mill.world.move(mill.tier.people[3], mill.tier.build_answer(bytes([number]) * 32, [0]), deps=heads)
+    waiting = mill.world.council.heads()
+    await mill.start()
+    await mill.run(7 * MINUTE, MINUTE)
+    await mill.run(MINUTE)
+    (entry,) = mill.tier.list_entries()
+    assert all(mill.world.council.dag.builds_on(entry["reason"], [one]) for one in waiting)
+
+
+@pytest.mark.slow
+async def test_four_tellers_wait_for_a_quorum_and_ask_no_more_often_than_needed(open_mill, mock_clock):
+    mill = await open_mill(tellers=4)
+    awake = mill.computers[:2]
+    third, fourth = mill.computers[2:]
+    for computer in third, fourth:
+        await mill.stop(computer)
+        for other in awake:
+            await other.host.switch(computer.who.node, on=False)
+    await mill.run_until(mill.closing + HOUR)
+    await mill.run(2 * MINUTE)
+    for other in awake:
+        await other.host.switch(third.who.node, on=True)
+    await mill.start(third)
+    mill.answer(3)  # Only the third had it.
+    await mill.run(5 * MINUTE, MINUTE)
+    await mill.run(3 * MINUTE, 10_000)
+    mill.answer(4)
+    await mill.start(fourth)
+    await mill.run(9 * MINUTE, MINUTE)
+    assert mill.list_tallies() == [4]
+    assert sum(one.operation.kind == "teller.recount" for one in mill.world.said) == 2
