@@ -9,6 +9,7 @@ from node.client.enrolment import build_departure
 from node.client.seat_motions import submit_arrived
 from node.client.signer import MemberSigner
 from node.errors import Refused
+from node.views.messages.rule_versions import describe_outdated_applicant
 from node.views.schemas import Accepted
 from node.views.schemas.federation_start import StartApplicant, StartPlan
 from protocol.codec import decode, encode
@@ -29,7 +30,7 @@ def get_start_plan(signer: MemberSigner, councils: Sequence[str] = ()) -> StartP
 def describe_obstacle(applicant: StartApplicant) -> str:
     """Say why an applicant cannot get a seat, and what helps."""
     if applicant.obstacle == "program":
-        return f"{applicant.name} needs a newer version of Folkmoot for the rules here."
+        return describe_outdated_applicant(applicant.name)
     return f"The members of {applicant.name} have replaced its counting computer more than once. They first have to agree to this: moot seat resume --after {parse_operation_id(applicant.council).hex()}"
 
 

@@ -6,6 +6,7 @@ from node.client.delegation import sign_application
 from node.client.motions import MotionPlan, check_unattended, plan_motion, support
 from node.client.signer import MemberSigner
 from node.errors import Refused
+from node.views.messages.rule_versions import describe_outdated_applicant
 from node.views.schemas.seats import ApplicationAnswer, SeatsAnswer
 from protocol.council.operations.seats import ApplicationParts, SeatChild
 from protocol.ids import format_operation_id, parse_operation_id
@@ -72,10 +73,7 @@ def seat_councils(signer: MemberSigner, councils: Sequence[str], reason: str | N
                 f"No application of {council} has arrived. It is sent once that council has decided to join, and has a delegate.",
             )
         if arrived[council].lacks:
-            raise Refused(
-                "seat-program",
-                f"{arrived[council].name} uses a version of Folkmoot that is too old for the rules here.",
-            )
+            raise Refused("seat-program", describe_outdated_applicant(arrived[council].name))
     plans = {council: plan_seat(signer, known[council]) for council in councils if council in known}
     check_unattended(signer, list(plans.values()), reason)
     plans |= {council: plan_seat(signer, submit_arrived(signer, council).application) for council in new}

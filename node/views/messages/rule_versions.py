@@ -24,6 +24,13 @@ def list_unknown_nodes(nodes: Sequence[ListedNode]) -> list[ListedNode]:
     return [node for node in nodes if node.rules is None]
 
 
+def describe_outdated_applicant(name: str) -> str:
+    """Say in English why the council with this name cannot get a seat yet, and what it has to do."""
+    return (
+        f"{name} uses a version of Folkmoot that is too old for the rules here. Install the latest version there first."
+    )
+
+
 def describe_node_owners(nodes: Sequence[ListedNode]) -> str:
     """Describe whose nodes these are: `Ben's node and the teller 12D3KooW...`."""
     phrases: list[str] = []

@@ -7,7 +7,11 @@ from tests.support.nodes.two_computers import WAIT
 from tests.walkthroughs.terminal import Step, Terminal
 
 OFFER = "Better rules are available for Mill."
-COST = "a sixth of us, and at least three, can bind us to an answer"
+COSTS = ("a sixth of us, and at least three, can bind us to an answer", "gets all our answers together, without names")
+
+
+def count_costs(text: str) -> int:
+    return sum(cost in " ".join(text.split()) for cost in COSTS)
 
 
 @pytest.mark.slow
@@ -28,11 +32,12 @@ def test_the_offer_comes_once_and_its_cost_before_each_signature(tmp_path, real_
         assert OFFER not in home.moot().out, "a script is not told"
         first = read("moot")
         assert OFFER in first
-        assert COST in first
+        assert count_costs(first) == 2
         assert OFFER not in read("moot")
-        assert COST in " ".join(home.moot("doctor").out.split())
+        assert count_costs(home.moot("doctor").out) == 2
 
-        assert COST in read("moot --as ana motion charter --rules folkmoot/9").partition("[y/N]")[0]
+        assert count_costs(read("moot --as ana motion charter --rules folkmoot/10").partition("[y/N]")[0]) == 2
         (motion,) = home.moot("motion", "list", "--json").json["motions"]
-        assert COST in read(f"moot --as ben assent {motion['motion']} {' '.join(WAIT)}").partition("[y/N]")[0]
-        assert COST not in " ".join(home.moot("doctor").out.split())
+        agreed = read(f"moot --as ben assent {motion['motion']} {' '.join(WAIT)}")
+        assert count_costs(agreed.partition("[y/N]")[0]) == 2
+        assert count_costs(home.moot("doctor").out) == 0

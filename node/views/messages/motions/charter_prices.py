@@ -71,6 +71,12 @@ def warn_of_older_rules(old: Charter, new: Charter, language: Language) -> list[
                 "This goes back to older rules. A commune’s leading answer would no longer count, an outage could reverse an assembly’s vote, and an entry in the accounts could count twice after a restore."
             )
         ]
+    if old.behaviour.answers_tallied and not new.behaviour.answers_tallied:
+        return [
+            language.gettext(
+                "This goes back to older rules. In a federation’s choices, budgets and elections, the delegate would decide again unless enough members give exactly the same answer."
+            )
+        ]
     return []
 
 

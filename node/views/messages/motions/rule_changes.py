@@ -5,6 +5,7 @@ from typing import Any, Final
 
 from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages.ballots.secret_ballots import format_secrecy_option, list_teller_administrators
+from node.views.messages.motions.rule_upgrade import SHARED_VOTE_COUNCIL, SHARED_VOTE_FEDERATION
 from node.views.messages.people import PeopleNames
 from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
 from protocol.council.council import Council
@@ -91,6 +92,7 @@ _TEXTS_WITHOUT_SEATS: Final[tuple[_Behaviour, ...]] = (
         lambda rules: rules.mandates_continue_term,
         gettext_noop("Adding a substitute, or giving a delegate a new key, uses up none of the delegate’s terms."),
     ),
+    (lambda rules: rules.answers_tallied, SHARED_VOTE_COUNCIL),
 )
 """The same for a council of people."""
 _TEXTS_WITH_SEATS: Final[tuple[_Behaviour, ...]] = (
@@ -112,6 +114,7 @@ _TEXTS_WITH_SEATS: Final[tuple[_Behaviour, ...]] = (
             "In a federation, a commune’s leading answer counts as its vote, unless it has decided another. That does not apply to changes of the federation’s members, rules or counting computers."
         ),
     ),
+    (lambda rules: rules.tallies_count, SHARED_VOTE_FEDERATION),
 )
 """The same for a federation."""
 _COMMUNES_UPDATE: Final = gettext_noop(

@@ -10,6 +10,7 @@ from node.views.messages.failure_reasons import describe_failure
 from node.views.messages.federation.referrals import find_waiting
 from node.views.messages.motions.motion_details import preview_assent_count
 from node.views.messages.people import PeopleNames
+from node.views.messages.rule_versions import describe_outdated_applicant
 from node.views.messages.tellers.key_checks import check_effect_keys
 from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
 from node.views.queries.ballots.text_votes import find_deciding_vote
@@ -173,7 +174,7 @@ def _check_applicant(service: CouncilSource, council: Council, effect: SeatChild
                 f"{one.name} cannot get a seat yet, because its members have not decided to join {names.council(council.id)}.",
             )
         if one.application == id and one.lacks:
-            raise Refused("seat-program", f"{one.name} uses a version of Folkmoot that is too old for the rules here.")
+            raise Refused("seat-program", describe_outdated_applicant(one.name))
 
 
 def _agrees_to_join(council: Council, parent: bytes) -> bool:

@@ -12,6 +12,7 @@ from node.views.messages.overview import describe_reporter
 from node.views.queries.councils import list_invitation_addresses
 from node.views.queries.federation.texts_above import list_texts_above
 from node.web.visits import Visit
+from protocol.council.rules import NEWEST_RULES
 
 _TEXT_ROOM: Final = 5000
 """The bytes that texts may take, percent-encoded. A pasted invitation travels in a URL, which proxies limit to 8 kB."""
@@ -60,6 +61,8 @@ def format_invitation(visit: Visit, address: str, language: Language) -> str:
     for id in sorted(council.head.parents):
         if not (id in visit.service.councils and shares_debate(visit.service.councils[id])):
             parts.append(language.gettext("Also ask us which texts are in force in %(name)s.", name=names.council(id)))
+    if council.charter.behaviour.version == NEWEST_RULES:  # An older program applies, and never learns why it waits.
+        parts.append(language.gettext("Your computers need the latest version of Folkmoot to take part."))
     parts += [address, instructions]
     return "\n\n".join(filter(None, parts))
 

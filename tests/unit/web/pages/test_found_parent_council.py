@@ -43,6 +43,7 @@ async def test_a_council_of_communes_invites_communes(tmp_path: Path) -> None:
         assert "/letters" not in us
         question_page = await hall.page(ADA, "/communes")
         assert "Will you join us in The valley, to decide together what affects us all?" in question_page
+        assert "Your computers need the latest version of Folkmoot" in question_page
         assert "to test" in question_page
         assert "Texts and rules only come into force once enough communes agree. In other votes" in question_page
         assert "mootway1" in question_page

@@ -24,6 +24,10 @@ EXPLANATIONS = ("cannot withhold or outvote it", "has to come before such a loss
 OFFER = "Better rules are available"
 COST = "a sixth of us, and at least three, can bind us to an answer if they are more than half of those who take a side"
 COMMUNES_COST = "a sixth of the members, and at least three, can bind it to an answer"
+SHARED = "is shared among our answers, even if they differ. These answers are due up to a day earlier"
+COMMUNES_SHARED = "is shared among its members’ answers"
+PRIVACY = "gets all our answers together, without names"
+COMMUNES_PRIVACY = "sends the federation all its members’ answers together, without names"
 
 
 def read_proposed_rules(page: str) -> list[str]:
@@ -34,7 +38,7 @@ def read_proposed_rules(page: str) -> list[str]:
 @pytest.mark.parametrize("template", ["federation", "commune", "working-group"])
 def test_new_and_continued_councils_get_the_newest_version(template: str) -> None:
     assert build_new_charter(template, "Valley", "", {}).rules == [NEWEST_RULES]
-    for old_version in ("folkmoot/6", "folkmoot/7", "folkmoot/8", NEWEST_RULES):
+    for old_version in ("folkmoot/6", "folkmoot/7", "folkmoot/8", "folkmoot/9", NEWEST_RULES):
         old = build_new_charter("federation", "Valley", "", {"rules": old_version})
         assert old.rules == [old_version]
         new = copy_charter(old, "Valley 2", 3, "few", template)
@@ -66,7 +70,7 @@ async def test_federation_is_told_what_the_upgrade_gives_and_needs(
         motion = valley.world.move(VALLEY[0], charter_change(valley.world, rules=[NEWEST_RULES]))
         await hall.hears()
         for page in (form, await hall.page(VALLEY[1], f"/m/{format_operation_id(motion)}")):
-            assert [words for words in (*EXPLANATIONS, COMMUNES_COST) if words not in page] == []
+            assert [words for words in (*EXPLANATIONS, COMMUNES_COST, COMMUNES_PRIVACY) if words not in page] == []
             assert "Ask Mill to install the latest version of Folkmoot first" in page
 
 
@@ -79,7 +83,7 @@ async def test_upgraded_federation_is_offered_nothing(tmp_path: Path) -> None:
 
 
 @pytest.mark.trio
-@pytest.mark.parametrize("version", ["folkmoot/7", "folkmoot/8", NEWEST_RULES])
+@pytest.mark.parametrize("version", ["folkmoot/7", "folkmoot/8", "folkmoot/9", NEWEST_RULES])
 async def test_rules_for_assemblies_bring_no_upgrade_with_them(tmp_path: Path, version: str) -> None:
     street = V3World("Ben", "Cyd", rules=[version])
     async with open_pages(tmp_path, street.world) as hall:
@@ -87,7 +91,14 @@ async def test_rules_for_assemblies_bring_no_upgrade_with_them(tmp_path: Path, v
 
 
 @pytest.mark.trio
-@pytest.mark.parametrize(("version", "loss"), [("folkmoot/7", "withhold or reverse"), ("folkmoot/8", "leading answer")])
+@pytest.mark.parametrize(
+    ("version", "loss"),
+    [
+        ("folkmoot/7", "withhold or reverse"),
+        ("folkmoot/8", "leading answer"),
+        ("folkmoot/9", "exactly the same answer"),
+    ],
+)
 async def test_federation_is_warned_of_a_motion_for_older_rules(tmp_path: Path, version: str, loss: str) -> None:
     valley = DelegateFederation("Barn")
     motion = valley.world.move(VALLEY[0], charter_change(valley.world, rules=[version]))
@@ -115,11 +126,12 @@ async def test_an_older_council_is_told_once_what_it_gains_and_pays(tmp_path: Pa
     council.world.clock += DAY_MS
     async with open_pages(tmp_path, council.world) as hall:
         council.world.clock += 1000
+        tallies = (COMMUNES_SHARED, COMMUNES_PRIVACY) if kind == "federation" else (SHARED, PRIVACY)
         for path in ("", "", "/rules"):
             page = await hall.page(reader, path)
-            assert [words for words in (OFFER, gain, cost) if words not in page] == []
+            assert [words for words in (OFFER, gain, cost, *tallies) if words not in page] == []
         form = await hall.page(reader, UPGRADE)
-        assert cost in form
+        assert [words for words in (cost, *tallies) if words not in form] == []
         assert ("Every commune needs the latest" in form) == (kind == "federation")
         assert ("the vote has to be repeated" in form) == (kind != "federation")
         opened = hall.given
@@ -130,6 +142,17 @@ async def test_an_older_council_is_told_once_what_it_gains_and_pays(tmp_path: Pa
         council.world.clock += 30 * DAY_MS
         assert OFFER not in await hall.page(reader)
         assert OFFER in await hall.page(reader, "/rules")
+
+
+@pytest.mark.trio
+async def test_a_council_with_leading_answers_is_only_told_what_is_new(tmp_path: Path) -> None:
+    street = V3World("Ben", "Cyd", rules=["folkmoot/9"])
+    street.world.clock += DAY_MS
+    async with open_pages(tmp_path, street.world) as hall:
+        street.world.clock += 1000
+        for path in ("", UPGRADE):
+            page = await hall.page(street.people[0], path)
+            assert [words for words in (SHARED, PRIVACY, COST, "after a restore") if words in page] == [SHARED, PRIVACY]
 
 
 @pytest.mark.trio
@@ -153,15 +176,19 @@ async def test_whoever_is_asked_to_agree_to_an_upgrade_reads_its_cost(tmp_path: 
     pages = {"m": street.world.move(street.people[0], effect), "b": street.vote(effect)}
     async with open_pages(tmp_path / "street", street.world) as hall:
         for prefix, id in pages.items():
-            assert COST in await hall.page(street.people[1], f"/{prefix}/{format_operation_id(id)}")
+            page = await hall.page(street.people[1], f"/{prefix}/{format_operation_id(id)}")
+            assert COST in page
+            assert PRIVACY in page
         assert 'data-act="agree"' not in await hall.page(street.people[1]), "Now leads to the page"
-    cedar = found_commune("Cedar", 4, "folkmoot/7")
+    cedar = found_commune("Cedar", 4, NEWEST_RULES)  # It starts to send lists without a decision of its own.
     valley = federate(cedar, rules="folkmoot/8")
     valley.decide(valley.build_charter_change(rules=[NEWEST_RULES]))
     (subject,) = valley.world.council.head.waiting()
     question = valley.ask(subject)
     async with open_pages(tmp_path / "cedar", cedar.world) as hall:
         await hall.node.service.submit([wire(one) for one in valley.world.said])
-        assert COMMUNES_COST in await hall.page(cedar.people[1], f"/question/{format_operation_id(question)}")
+        page = await hall.page(cedar.people[1], f"/question/{format_operation_id(question)}")
+        assert COMMUNES_COST in page
+        assert COMMUNES_PRIVACY in page
         now = await hall.page(cedar.people[1])
-        assert COMMUNES_COST in now or 'data-act="tell"' not in now
+        assert COMMUNES_PRIVACY in now or 'data-act="tell"' not in now
