@@ -91,6 +91,9 @@ class DecisionCarrier(TellerTask[_Trace]):
         """
         is_awaited = False
         for legs, step in tracing.list_trace_paths(self._service, parent, ballot):
+            # Any council can call a commune its parent, but must not get the ids of its members' answers.
+            if step.is_tally and not parent.branch.seats_of(child.id):
+                continue
             counted = tracing.list_counted_operations(self._service, parent, step)
             next_leg = build_next_leg(child, tracing.build_operation_loader(self._service, child), step, counted)
             if not isinstance(next_leg, TraceLeg):

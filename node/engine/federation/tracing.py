@@ -5,7 +5,7 @@ parts come from the traces that `node.engine.federation.decision_delivery` has w
 councils.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Sequence, Set
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
@@ -14,7 +14,7 @@ from msgspec import structs
 from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from protocol.council.council import Council
-from protocol.council.federation.trace_legs import LoadEnvelope, build_first_leg, build_next_leg
+from protocol.council.federation.trace_legs import LoadEnvelope, build_first_leg, build_next_leg, list_tallied
 from protocol.council.federation.trace_seats import add_seat_epoch
 from protocol.council.voting.ballot import Ballot
 from protocol.errors import Malformed, Refusal
@@ -235,11 +235,26 @@ def _trace_to_person(
 ) -> Trace:
     verified = verify_trace(Trace(1, TRACE_FORMAT, list(legs), None))
     assert isinstance(verified, VerifiedTrace), verified
-    best = max(_list_ends(service, tuple(legs), verified.steps, person, included_vote), key=lambda end: end.worth)
+    start = _add_tallied_ids(service, tuple(legs), verified.steps)
+    best = max(_list_ends(service, *start, person, included_vote), key=lambda end: end.worth)
     if best.own is None:  # The id of an answer can be guessed, so these only leave the council with a member's own.
         best = replace(best, legs=(*best.legs[:-1], structs.replace(best.legs[-1], counted=None)))
     bound = Trace(1, TRACE_FORMAT, bind_delegate_votes(service, best.legs), best.own)
     return bound if len(bound.encode()) <= MAX_TRACE else Trace(1, TRACE_FORMAT, list(best.legs), best.own)
+
+
+def _add_tallied_ids(
+    service: CouncilSource, legs: tuple[TraceLeg, ...], steps: tuple[TraceStep, ...]
+) -> tuple[tuple[TraceLeg, ...], tuple[TraceStep, ...]]:
+    """Return a trace that ends with a tally with the ids in that, if this node has the council's log."""
+    step = steps[-1]
+    council = service.councils.get(step.line.council)
+    if council is None or step.word is None or not step.is_tally or legs[-1].counted is not None:
+        return legs, steps
+    leg = structs.replace(legs[-1], counted=list_tallied(council, step.last_number, step.word.decided))
+    listed = verify_leg(steps[-2], leg)
+    assert isinstance(listed, TraceStep), listed
+    return (*legs[:-1], leg), (*steps[:-1], listed)
 
 
 def _list_ends(
@@ -260,9 +275,9 @@ def _list_ends(
     """
     step = steps[-1]
     council = service.councils.get(step.line.council)
-    member = None if council is None or person is None else _find_membership(council, person)
-    own_vote = None if council is None or member is None else _find_own_operation(service, council, step, member)
-    yield _TraceEnd(legs, own_vote, member is not None)
+    memberships = set() if council is None or person is None else _list_memberships(council, person)
+    own_vote = None if council is None or not memberships else _find_own_operation(service, council, step, memberships)
+    yield _TraceEnd(legs, own_vote, bool(memberships))
     if own_vote is not None:
         return
     visited = {earlier.line.council for earlier in steps}
@@ -285,22 +300,21 @@ def _select_votes_of(parent: Council, child: bytes, votes: Sequence[Envelope]) -
     return [vote for vote in votes if parent.membership_of(vote.operation.id) in voters]
 
 
-def _find_membership(council: Council, person: bytes) -> Membership | None:
-    """Return a person's current or latest membership in a council, or None if they never had one."""
-    for link in reversed(council.branch.links):
-        for membership, member in link.members.items():
-            if member.person == person:
-                return membership
-    return None
+def _list_memberships(council: Council, person: bytes) -> set[Membership]:
+    """Return every membership that a person's key has had in a council. She gets a new one when she comes back."""
+    rolls = (link.members for link in council.branch.links)
+    return {membership for roll in rolls for membership, member in roll.items() if member.person == person}
 
 
-def _find_own_operation(service: CouncilSource, council: Council, step: TraceStep, member: Membership) -> bytes | None:
+def _find_own_operation(
+    service: CouncilSource, council: Council, step: TraceStep, memberships: Set[Membership]
+) -> bytes | None:
     """Return the encoded envelope of the member's vote or assent that counted in a decision, or None.
 
     step: the verified decision of this council.
     """
     for id in sorted(step.voices):
-        if id in council and council.membership_of(id) == member:
+        if id in council and council.membership_of(id) in memberships:
             envelope = build_operation_loader(service, council)(id)
             if envelope.operation.kind != "proxy.cast":  # That is someone else's vote.
                 return envelope.bare().encode()

@@ -47,7 +47,10 @@ def draw_trace(trace: TraceSummary) -> Drawing:
     height = _TOP + (_CARD_HEIGHT + _CARD_GAP) * len(trace.steps) + 44
     title = first.title or f"A decision of {first.name}"
     drawing = Drawing(
-        _WIDTH, height, title=title, description=" · ".join(f"{step.name}: {step.figures}" for step in trace.steps)
+        _WIDTH,
+        height,
+        title=title,
+        description=" · ".join(f"{step.name}: {step.said if step.is_tally else step.figures}" for step in trace.steps),
     )
     drawing.text(_MARGIN, 52, shorten_to_width(title, 28, _WIDTH - 2 * _MARGIN), size=28, bold=True)
     subtitle = f"{first.name}: {first.words or ''} How it came to that:"
@@ -66,19 +69,26 @@ def draw_trace(trace: TraceSummary) -> Drawing:
     if trace.choice is not None:
         x = _get_path_position(trace.steps[-1], trace.choice)
         _draw_dot(drawing, x, y - 8, _ANSWER_COLOURS.get(trace.choice, OTHER_COLOUR), chosen=True)
-        drawing.text(x + 22, y - 2, "counted", size=15, colour=HINT_COLOUR)
+        drawing.text(
+            x + 22, y - 2, "in the tally" if trace.steps[-1].is_tally else "counted", size=15, colour=HINT_COLOUR
+        )
     return drawing
 
 
 def _label_answer(trace: TraceSummary, index: int, choice: str) -> str:
     """Say who gave the answer `choice` in the step with this index, and what it meant."""
-    action = describe_indirect_answer(choice, trace.steps[: index + 1])
+    is_in_tally = trace.steps[index].is_tally
+    action = None if is_in_tally else describe_indirect_answer(choice, trace.steps[: index + 1])
     if index + 1 < len(trace.steps):
         below = trace.steps[index + 1]
+        if below.is_tally:
+            return f"{below.name}: {choice}"
         if below.answer is not None:
             return f"{below.name} answered {below.answer}, which counted as {choice} here"
         who = below.name if below.delegate is None else f"The delegate of {below.name}"
         return f"{who} {action}" if action else f"{who} said {choice}"
+    if is_in_tally:
+        return f"one answer: {choice}"
     if action:
         return f"one member {action}"
     if trace.steps[index].is_lead and trace.steps[index].people is None:
@@ -99,6 +109,8 @@ def _draw_card(drawing: Drawing, y: float, step: TraceSummaryStep, below: str | 
     count = f"{step.voted} assented" if step.people is None else f"{step.voted} of {step.people} voted"
     if step.is_lead and step.people is None:
         count = f"{step.voted} first made it lead"
+    if step.is_tally:
+        count = f"{step.voted} answered, by its own count"
     max_width = _NAME_WIDTH - estimate_width(f" · {count}", 16)
     figure = count if step.figures is None else f"{shorten_to_width(step.figures, 16, max_width)} · {count}"
     drawing.text(_WIDTH - _MARGIN, y + 30, step.approval or figure, size=16, anchor="end", colour=HINT_COLOUR)
@@ -129,7 +141,7 @@ def _list_dot_colours(step: TraceSummaryStep) -> list[str]:
         if votes.isdecimal()
         for _ in range(int(votes))
     ]
-    if step.people is None:
+    if step.people is None and not step.is_tally:
         return [GOOD_COLOUR] * step.voted
     return colours if len(colours) == step.voted else [OTHER_COLOUR] * step.voted
 

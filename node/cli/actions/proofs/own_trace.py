@@ -1,18 +1,42 @@
 """Add what only this computer knows to a trace: whose vote it follows, and what became of the result."""
 
+import dataclasses
+
 from msgspec.structs import replace
 
-from node.cli.actions.federation.answer_standing import fetch_standing
-from node.cli.actions.proofs.traces import summarize_with_quotes
+from node.cli.actions.federation.answer_standing import fetch_any_standing, fetch_standing
+from node.cli.actions.proofs.traces import CheckedTrace, summarize_with_quotes
 from node.cli.actions.signing import connect_to_node
 from node.cli.terminal.context import CommandContext
 from node.errors import Refused
-from node.formats.documents.trace_text import TraceSummary, describe_trace
+from node.formats.documents.trace_text import TraceSummary, describe_trace, summarize_trace
 from node.views.schemas import MemberAnswer
 from node.views.schemas.ballots import BallotAnswer
+from node.views.schemas.leads import AnswerStanding
 from node.views.schemas.log import ProgressAnswer
 from node.views.schemas.mandates import WordAnswer
+from protocol.ids import format_operation_id
 from protocol.light_client.trace import VerifiedTrace
+from protocol.log.operation import decode_envelope
+
+
+def add_own_list(caller: CommandContext, trace: CheckedTrace) -> CheckedTrace:
+    """Add the list of an answer in a tally that only agrees to an equal one, if this computer has that motion.
+
+    The file leaves the motion out, since it would show another member's answer with her key.
+    """
+    last = trace.verified.steps[-1]
+    own = trace.verified.own
+    id = own.body.get("motion") if own is not None and own.kind == "motion.assent" else None
+    if not last.is_tally or not isinstance(id, bytes):
+        return trace
+    path = f"/v1/councils/{format_operation_id(last.line.council)}/operations/{format_operation_id(id)}/envelope"
+    try:
+        motion = decode_envelope(b"".join(connect_to_node(caller).read(path))).operation
+    except Refused:
+        return trace
+    verified = dataclasses.replace(trace.verified, own_list=last.find_list(motion))
+    return trace._replace(verified=verified, summary=summarize_trace(verified))
 
 
 def describe_briefly(caller: CommandContext, trace: VerifiedTrace, *, was_searched: bool) -> list[str]:
@@ -36,7 +60,7 @@ def describe_for_reader(
     caller: CommandContext, summary: TraceSummary, ballot: BallotAnswer | None, person: str | None, *, is_mine: bool
 ) -> list[str]:
     """Return an indented line for each council, one about the vote at the end, and any notes for `person`."""
-    names, notes = _load_local_details(caller, summary, person)
+    names, notes = _load_local_details(caller, summary, person, is_mine=is_mine and summary.choice is not None)
     sentences = describe_trace(summary, is_mine, names)
     if summary.choice is None and (by_proxy := _describe_proxy_vote(ballot, person)):
         sentences[-1] = by_proxy
@@ -94,8 +118,16 @@ def _describe_proxy_vote(ballot: BallotAnswer | None, person: str | None) -> str
     return ""
 
 
+def _list_tally_notes(standing: AnswerStanding | None, *, is_mine: bool) -> list[str]:
+    """Return what this computer's copy says about the reader's answer, unless her own trace says the same."""
+    tally = None if standing is None else standing.tally
+    if tally is None or not tally.own_words or (is_mine and tally.own == "counted"):
+        return []
+    return [tally.own_words]
+
+
 def _load_local_details(
-    caller: CommandContext, summary: TraceSummary, person: str | None
+    caller: CommandContext, summary: TraceSummary, person: str | None, *, is_mine: bool
 ) -> tuple[dict[str, str], list[str]]:
     """Return `(names, notes)` to print with a trace (the path from a result down to one vote), from this node's logs.
 
@@ -106,7 +138,8 @@ def _load_local_details(
     summary: the trace in readable form.
     """
     last = summary.steps[-1]
-    parent_ballot = summary.steps[-2].ballot if len(summary.steps) > 1 else None
+    above = [step for step in summary.steps[:-1] if not step.is_tally]
+    parent_ballot = above[-1].ballot if above else None
     if last.answer is not None:
         parent_ballot = summary.steps[0].ballot  # Its members' motions name the question itself.
     try:
@@ -117,6 +150,8 @@ def _load_local_details(
     me = next((member.membership for member in roll if member.person == person), None)
     if parent_ballot is None or me is None:
         return {member.person: member.name for member in roll}, []
+    if last.is_tally:
+        return {}, _list_tally_notes(fetch_any_standing(client, last.council, parent_ballot, me), is_mine=is_mine)
     if (standing := fetch_standing(client, last.council, parent_ballot)) is not None:
         path = f"/v1/councils/{last.council}/operations/{parent_ballot}/progress"
         own = client.get(path, ProgressAnswer, membership=me).answer

@@ -91,9 +91,13 @@ def report_trace(trace: CheckedTrace, seals: Set[str] = frozenset(), *, is_mine:
         sentences[-1] = "The trace does not go down to a person's vote."
     signers = "Its counting computer" if top.tellers == 1 else f"{top.signed} of its {top.tellers} counting computers"
     proved = [f"{signers} signed the result of {quote_name(top.name)}."]
-    if len(trace.summary.steps) > 1:
+    if any(step.is_tally for step in trace.summary.steps):
+        proved.append("The vote of each council shown was counted by the council above it.")
+    elif len(trace.summary.steps) > 1:
         proved.append("Each answer shown was counted in the result above it.")
-    if trace.summary.choice is not None:
+    if trace.summary.choice is not None and trace.summary.steps[-1].is_tally:
+        proved.append("The answer at the end was signed, and is in its council's tally.")
+    elif trace.summary.choice is not None:
         proved.append("The vote at the end was signed, and counted.")
     if top.title is not None:
         proved.append("The titles shown are those that were put to the vote.")

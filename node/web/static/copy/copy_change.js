@@ -60,7 +60,7 @@ export class CopyChange {
       const next = state.epoch ? await followEpoch(state.epoch, operation, state.roll) : readFounding(operation, parseOperation(this.store.council));
       const { epoch, effects = [], roll = known.get(epoch.roll) } = next;
       Object.assign(state, { epoch, roll });
-      this.changed.set(`epoch ${epoch.number}`, { ...epoch, decisions: effects.filter(({ kind }) => kind !== "lapse" && kind !== "lead").length });
+      this.changed.set(`epoch ${epoch.number}`, { ...epoch, decisions: effects.filter(({ kind }) => !["lapse", "lead", "tally"].includes(kind)).length });
       if (!epoch.number) this.changed.set(`device ${operation.author}`, operation.id);
       for (const effect of effects) {
         if (ENROLLING_EFFECTS.includes(effect.kind)) this.changed.set(`device ${hex(effect.device)}`, hex(effect.membership));

@@ -19,7 +19,7 @@ function claimVotes(council, name, votes, epochs) {
 
 function claimStep({ council, name, vote, seat, epochs }) {
   const claims = claimVotes(council, name, vote ? [vote] : [], epochs.slice(1).map(({ number, digest }) => ({ number, digest: hex(digest) })));
-  return { ...claims, motions: !vote && !seat.isLead && seat.effect.reason ? [operationText(seat.effect.reason)] : [] };
+  return { ...claims, motions: !vote && !seat.isLead && !seat.isTally && seat.effect.reason ? [operationText(seat.effect.reason)] : [] };
 }
 
 // Return what a proof claims about each of its councils. proof: from `checkFile`.

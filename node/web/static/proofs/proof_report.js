@@ -4,11 +4,12 @@ import { countApproval, isAdopted } from "./proof_certificate.js";
 import { ITEM_DECIDED, listTicks, listUnchosen, listUnseated, NO_WINNER_BACKED, TOO_FEW, TOO_FEW_AGREED, TOO_FEW_ASKED, winsOnlyByChosenWeights } from "./proof_elections.js";
 import { computeOvertime, findProvedEnd } from "./proof_overtime.js";
 import { isTickedElection } from "./ticked_elections.js";
-import { meets } from "./proof_results.js";
+import { isPlainChoice, meets } from "./proof_results.js";
 import { readText } from "./proof_signatures.js";
 
 const DAY = 86400000;
 const LAST_TIME = 8.64e15;  // the latest that browsers can show, ms
+const SEAT_UNITS = 720720;  // in the tally of a council with seats, those of one member (7.14)
 const UNENDED = "unended";  // a doubt that is no warning, since an assembly may leave a seat free
 const LAPSES = { [TOO_FEW]: "thinner", [ITEM_DECIDED]: "superseded", [TOO_FEW_ASKED]: "unasked", [TOO_FEW_AGREED]: "unagreed", [NO_WINNER_BACKED]: "unbacked" };
 const ANSWERS = ["yes", "no", "abstain", "agree", "disagree", "block"];
@@ -229,11 +230,11 @@ export class Report {
   }
 
   // step: the step of a trace in which the choice was counted.
-  describeChoice(choice, step) {
-    const options = (step.vote?.opening.body.question.options ?? []).map(quote);
-    if (choice === null) return this.say("hidden");
+  describeChoice(choice, { question, seat }) {
+    const options = (question?.options ?? []).map(quote);
+    if (choice === null || (seat?.isTally && !isPlainChoice(choice, question))) return this.say("hidden");
     if (typeof choice === "string") return this.say(choice);
-    const rule = step.vote.opening.body.question.rule, isGraded = ["score/1", "majority-judgement/1"].includes(rule);
+    const { rule } = question, isGraded = ["score/1", "majority-judgement/1"].includes(rule);
     const name = (part, index) => {
       if (isGraded) return `${options[index]} ${part ?? 0}`;
       return rule.startsWith("equal-shares") ? `${options[part[0]]} ${part[1]}` : [part].flat().map((option) => options[option]).join(" = ");
@@ -241,8 +242,15 @@ export class Report {
     return this.formatList(choice.map(name)) || this.say("abstain");
   }
 
+  // A commune's lists are only shown at home.
+  describeTally({ parts, of }, above) {
+    const number = parts.reduce((sum, [units]) => sum + units, 0);
+    return this.say(of % SEAT_UNITS ? "shared" : "pooled", { council: quote(above.name), number });
+  }
+
   // Return the sentence about how the council of a step was counted in the step above.
   describeSeat({ seat, vote }, above) {
+    if (seat.isTally) return this.describeTally(seat.effect, above);
     const parts = seat.split.map(([a, b, choice]) => this.describeChoice(choice, above) + (a === b ? "" : ` (${a}/${b})`));
     const words = { council: quote(above.name), choice: this.formatList(parts) };
     if (seat.answer !== undefined) {
@@ -261,12 +269,12 @@ export class Report {
       if (seat) yield ["plain", this.describeSeat(step, above)];
       if (seat && !seat.isBound) yield ["warning", this.say("unbound", { council: quote(above.name) })];
       if (vote) yield* [[index ? "text" : "title", vote.title ?? this.say("missing")], ...this.describeVote(vote, index > 0)];
-      else yield ["result", this.say(seat.isLead ? "supporters" : "assents", { number: voices.length })];
+      else if (!seat.isTally) yield ["result", this.say(seat.isLead ? "supporters" : "assents", { number: voices.length })];
       if (isReplaced) yield ["warning", this.say("ousted", { council: quote(name) })];
     }
     const last = steps.at(-1);
     if (own && !last.vote && last.seat.isLead) yield ["plain", this.say("supporter")];
-    else if (own) yield ["plain", this.say("own", { choice: this.describeChoice(own.choice, last) })];
+    else if (own) yield ["plain", this.say(last.seat?.isTally ? "tallied" : "own", { choice: this.describeChoice(own.choice, last) })];
   }
 
   listTraceLimits(steps, isOwn) {

@@ -14,6 +14,7 @@ import { formatAmount, sumPledges } from "./readable_questions.js";
 
 const MAX_LINES = 12;
 const VOTE_UNIT = 100000n;
+const STV_SCALE = 1000n;
 const AMOUNT_NAMES = ["Easy", "If that is not enough", "The most"];
 const TOTAL_NAMES = ["the first amounts", "the second amounts", "the most that all can give"];
 /** @type {Record<string, string>} */
@@ -167,6 +168,25 @@ function explainRunOff(question, rounds, index) {
   if (excluded === null) return `${counts}.`;
   const settled = rounds.slice(0, index).map((round) => round.excluded);
   return `${counts}; ${question.options[excluded]} is eliminated${explainExclusion(question, excluded, rounds.slice(0, index + 1), settled)}.`;
+}
+
+// Return the factor of all weights in a count, as node/formats/documents/shown_figures.py does.
+/** @type {(record: {result: Result, equal?: Result, voted: number}) => bigint} */
+export function findScale({ result, equal, voted }) {
+  const first = (equal ?? result).rounds?.[0];
+  if (!first || !("quota" in first)) return 1n;
+  const total = /** @type {Figure[]} */ (first.votes).map(BigInt).reduce((sum, votes) => sum + votes, 0n);
+  return total > BigInt(voted) * VOTE_UNIT ? STV_SCALE : 1n;
+}
+
+// Return a result in which the figures that explain each stage are divided by `scale`, and rounded down.
+/** @type {(result: Result, scale: bigint) => Result} */
+export function divideStages(result, scale) {
+  if (scale === 1n || !("quota" in (result.rounds?.[0] ?? {}))) return result;
+  /** @type {(figure: Figure) => bigint} */
+  const divide = (figure) => BigInt(figure) / scale;
+  const rounds = result.rounds.map((stage) => ({ ...stage, votes: stage.votes.map(divide), exhausted: divide(stage.exhausted), lost: divide(stage.lost), quota: divide(stage.quota) }));
+  return { ...result, rounds };
 }
 
 /** @type {(question: Question, stages: Round[], index: number) => string} */

@@ -6,7 +6,7 @@ import { decode } from "../base/codec.js";
 import { hex, operationText, personText } from "../base/ids.js";
 import { listUnchosen, winsOnlyByChosenWeights } from "./proof_elections.js";
 import { readText } from "./proof_signatures.js";
-import { describeOutcome, describeTies, explainRounds, formatResult, listWinners } from "./readable_counts.js";
+import { describeOutcome, describeTies, divideStages, explainRounds, findScale, formatResult, listWinners } from "./readable_counts.js";
 import { decodeVote, describeTerms, describeWeights, formatChoice, readQuestion } from "./readable_questions.js";
 
 /**
@@ -55,7 +55,7 @@ function listSummaries(vote, question) {
     figures: formatResult(question, result),
     equal: equal ? formatResult(question, equal) : null,
     classes: /** @type {ClassResult[]} */ (classes).map(([name, people, , own]) => `${name}: ${formatResult(question, own)} of ${people}, ${own.rounds?.[0].outcome ?? "not countable"}`),
-    explanation: explainRounds(question, result),
+    explanation: explainRounds(question, divideStages(result, findScale(vote.record))),
     ties: describeTies(question, result, liars),
     elected: listWinners(question, result),
   };
