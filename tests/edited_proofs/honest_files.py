@@ -20,6 +20,7 @@ from tests.support.councils.small_councils import Teller
 from tests.support.federations.federation_ballots import SIMPLE
 from tests.support.federations.federations import decide, epochs_of
 from tests.support.federations.traced_decisions import ChainLevel, CouncilChain
+from tests.support.federations.traced_tallies import MOVER, get_tallied_vote
 from tests.vectors.council_histories import cast_in_ballot, open_ballot, replace_tellers
 
 from .counted_votes import SCENES
@@ -58,7 +59,7 @@ class HonestFile(NamedTuple):
 @cache
 def list_honest_files():
     traces = (*_trace_three_tiers(), _trace_changed_instruction(), _trace_delegate(), _trace_one_council())
-    return [*traces, *_list_assembly_files(), *_list_certificates()]
+    return [*traces, *_trace_tallies(), *_list_assembly_files(), *_list_certificates()]
 
 
 def _list_certificates():
@@ -149,6 +150,17 @@ def _trace_delegate():
     _hand_over(shore, (Teller("pier"),))
     _hand_over(port, _FOUR_TELLERS)
     return _save_trace("trace of a delegate's vote", chain, trace)
+
+
+def _trace_tallies():
+    vote = get_tallied_vote()
+    epochs = tuple(epoch for tier in vote.tree.tiers for epoch in epochs_of(tier.council, tier.world.said))
+    traces = {
+        "trace of tallies": vote.trace(vote.mill, vote.answers[MOVER]),
+        "trace of a decision in a tally": vote.trace(vote.barn),
+        "trace of a delegate's answer in a tally": vote.trace(vote.pond),
+    }
+    return [HonestFile(name, "tallies", trace.encode(), epochs) for name, trace in traces.items()]
 
 
 def _trace_one_council():

@@ -20,7 +20,7 @@ const describeStep = ({ council, vote, seat, voices }) => ({
   signed: vote?.signed ?? 0,
   tellers: vote?.tellers.length ?? null,
   voted: voices.length,
-  split: seat?.split.map(([a, b, choice]) => [b === 1 ? `${a}` : `${a}/${b}`, choice]) ?? null,
+  split: seat?.isTally ? "tally" : seat?.split.map(([a, b, choice]) => [b === 1 ? `${a}` : `${a}/${b}`, choice]) ?? null,
 });
 
 const describeBallot = (vote, isAssembly) => ({

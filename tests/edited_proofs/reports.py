@@ -136,11 +136,12 @@ def _read_trace(report):
 
 
 def _share_step(step, checked):
+    split = checked.word and [[str(share), choice] for share, choice in checked.word.parts]
     return {
         "council": checked.line.council.hex(),
         "record": checked.shown and digest(checked.shown.record).hex(),
         "signed": step["signed"],
         "tellers": checked.shown and step["tellers"],
-        "voted": step["voted"],
-        "split": checked.word and [[str(share), choice] for share, choice in checked.word.parts],
+        "voted": len(checked.voices),
+        "split": "tally" if step["is_tally"] else split,
     }

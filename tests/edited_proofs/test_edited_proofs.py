@@ -52,7 +52,9 @@ def describe(judge):
     return "\n".join(map(str, judge.findings))
 
 
-@pytest.mark.parametrize("name", ["trace of one council", "assembly", "vote with a proxy", RETURNED_MEMBER])
+@pytest.mark.parametrize(
+    "name", ["trace of one council", "trace of tallies", "assembly", "vote with a proxy", RETURNED_MEMBER]
+)
 def test_an_edited_proof_is_refused_or_proves_nothing_new(judge, name):
     start_search(judge, name).run(20)
     assert not judge.findings, describe(judge)

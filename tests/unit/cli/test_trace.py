@@ -13,15 +13,18 @@ import pytest
 from node.engine.home.keystore import Keystore
 from node.views.queries.federation import traces
 from node.views.schemas import Outcome
+from protocol.codec import decode, encode
 from protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from protocol.light_client.trace import TRACE_FORMAT, Trace
 from protocol.light_client.trace_leg import TraceLeg
 from protocol.log.operation import Content, decode_envelope
 from tests.support.councils.small_councils import Person, wire
+from tests.support.federations import traced_tallies
 from tests.support.federations.brought_traces import bring_traces_down
 from tests.support.federations.federation_ballots import SIMPLE
+from tests.support.federations.tallies import Tier, Tree, found_commune, found_federation
 from tests.support.federations.traced_decisions import ChainLevel, CouncilChain
-from tests.support.nodes.homes import CHEAP, Home, run_in_thread
+from tests.support.nodes.homes import CHEAP, Home, PreviousReleaseHome, run_in_thread
 from tests.vectors.council_histories import open_ballot
 
 # These tests share their nodes, so they stay on one worker.
@@ -56,7 +59,7 @@ def held(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TraceNodes]:
         yield TraceNodes(high.home, low.home, tower, format_operation_id(ballot), format_operation_id(later))
 
 
-def submit_logs(home: Home, *floors: ChainLevel) -> None:
+def submit_logs(home: Home, *floors: ChainLevel | Tier) -> None:
     """Submit the whole logs of these councils to the node of a data folder."""
     for floor in floors:
         for envelope in floor.world.said:
@@ -188,3 +191,50 @@ def test_an_answer_is_followed_through_four_tiers_with_the_two_lowest_logs(tmp_p
     assert "This counted as yes to giving the answer that was proposed in “The valley”.\n" in done.out
     assert "You supported that answer (no), and this was counted.\n" in done.out
     assert [(step["said"], step["answer"]) for step in steps[1:]] == [("no", None), ("yes", "no"), ("yes", "no")]
+
+
+def test_a_member_proves_that_her_list_is_in_the_tally(tmp_path: Path) -> None:
+    vote = traced_tallies.hold_tallied_vote()
+    traced_tallies.bring_down(tmp_path / "tellers", vote.tree.top, vote.valley, vote.mill)
+    ballot = format_operation_id(vote.tree.ballot.id)
+    file = tmp_path / "roof.trace"
+    with run_in_thread(tmp_path / "member") as node:
+        home = node.home
+        submit_logs(home, vote.tree.top, vote.valley, vote.mill)
+        for name, place in (("twin", traced_tallies.TWIN), ("late", traced_tallies.LATE)):
+            store_key(home, name, vote.mill.people[place])
+        twin = home.moot("trace", ballot, "--as", "twin", "--file", str(file)).out
+        fields = home.moot("trace", ballot, "--as", "twin", "--json").json
+        late = home.moot("trace", ballot, "--as", "late").out
+    assert twin.splitlines()[1:4] == [
+        "  The vote of “Valley” there was shared among the answers of its communes, by its own count.",
+        "    The part of “Mill” in that was shared among 5 answers, by its own count.",
+        "      Your answer is one of them: “Adler”, “Birk”.",
+    ]
+    assert [(step["is_tally"], step["is_lead"], step["voted"]) for step in fields["steps"][1:]] == [
+        (True, False, 4),
+        (True, False, 5),
+    ]
+    assert (fields["choice"], fields["mine"]) == ("Adler, Birk", True)
+    assert "Yours is not one of them." in late
+    # Her assent names her neighbour's motion, which the file does not have.
+    handed_on = Home(tmp_path / "stranger").moot("verify", str(file), "--details").out
+    assert "The answer of the owner of this trace is one of them.\n" in handed_on
+    assert "Dorn" not in twin + late + handed_on + str(fields)
+
+
+def test_the_previous_release_checks_a_trace_from_an_older_federation_into_a_newer_commune(tmp_path: Path) -> None:
+    valley = found_federation("Valley", rules="folkmoot/9")
+    mill = found_commune("Mill", valley, 6)
+    tree = Tree(valley)
+    ballot = tree.ask(traced_tallies.ROOFERS)
+    answers = [mill.answer(place, ballot, [0]) for place in range(3)]
+    mill.recount(ballot)  # No honest teller asks for it, and this parent ignores it.
+    mill.world.epoch()
+    tree.count()
+    data = traced_tallies.build_trace(tree, mill, answers[0]).encode()
+    assert encode(mill.list_entries()[0]) in data
+    assert [sorted(leg) for leg in decode(data, len(data))["legs"]] == [["ballot", "epochs", "founding", "spoken"]] * 2
+    (tmp_path / "roof.trace").write_bytes(data)
+    checked = PreviousReleaseHome(tmp_path / "old").moot("verify", str(tmp_path / "roof.trace"), "--json")
+    assert checked.json["steps"][1]["is_lead"]

@@ -8,7 +8,8 @@ import pytest
 import tests.vectors
 from protocol.errors import Malformed, Refusal
 from protocol.light_client.trace import read_trace, verify_trace
-from tests.support.federations.home_made_traces import build_home_made_trace
+from tests.support.federations.home_made_traces import build_home_made_tallies, build_home_made_trace
+from tests.support.federations.traced_tallies import MOVER, NONSENSE, TWIN, get_tallied_vote
 from tests.support.pages.proof_checker import check_files
 
 pytestmark = pytest.mark.slow
@@ -172,3 +173,59 @@ def test_page_reads_a_lead_like_the_library_whatever_was_signed(tmp_path, by_ans
             assert f": {vote.title()}.\nMembers who gave this answer" in report, case
             votes.add(vote)
     assert votes == {"yes", "no"}
+
+
+def test_page_calls_no_tally_a_decision_and_shows_only_the_owners_list(tmp_path):
+    vote = get_tallied_vote()
+    traces = [vote.trace(vote.mill, vote.answers[place]) for place in (MOVER, TWIN, NONSENSE)]
+    traces += [vote.trace(tier) for tier in (vote.barn, vote.kiln, vote.pond)]
+    reports = check_files(tmp_path, [trace.encode() for trace in traces])
+    mover, twin, nonsense, barn, kiln, pond = (report.partition("\nValley\n")[2] for report in reports)
+    shared = (
+        "This federation’s vote in “Land” was shared among the answers of its communes.\nMill\n"
+        "The commune’s vote in “Valley” was shared among 5 answers, by its own count.\n"
+        "The file ends with one of these answers: "
+    )
+    assert mover.startswith(f"{shared}“Adler”, “Birk”.\n")
+    assert twin.startswith(f"{shared}(not shown).\n")
+    assert nonsense == twin
+    assert "was counted there with: “Adler”." in barn
+    assert "counted it as the commune’s vote: “Adler”." in kiln
+    assert "a delegate, who was counted in “Valley” with: “Birk”." in pond
+
+
+def list_tally_edits(parts):
+    """Yield changes to the parts of `build_home_made_tallies`."""
+    (tally,) = parts["commune"]
+    _, body = parts["answer"]
+    decision = body["effect"]
+    rivals = [tally | {"ballot": bytes([255] * 31 + [number])} for number in range(64)]
+    entries = [*list_variants(tally), decision, *(decision | {"alone": one} for one in (True, False, 1))]
+    entries += [tally | {"of": of} for of in (1, 2, 2**32, 2**32 + 1)]
+    entries += [tally | {"parts": [[1, [1]], [1, [bytes(size)]]]} for size in (32_757, 32_758)]
+    for effects in (*([one] for one in entries), *([tally, one] for one in entries[::3] + entries[-9:])):
+        yield {"commune": effects}
+    yield from ({"commune": [tally, *rivals[:count]]} for count in (63, 64))
+    yield from ({"answer": ["motion.move", one]} for one in list_variants(body))
+    yield from ({"answer": [kind, body]} for kind in ("motion.assent", "ballot.cast"))
+    for name in ("part", "standpoint"):
+        yield from ({name: one} for one in (parts[name][:2], [*parts[name][:3], "lead"], [bytes(32), *parts[name][1:]]))
+    file = parts["file"]
+    for at, leg in enumerate(file["legs"]):
+        changes = [{"counted": ids} for ids in (None, [], [bytes(32)], [b""], leg.get("counted", []) * 2)]
+        for change in (*changes, {"ballot": file["legs"][0]["ballot"]}):
+            legs = [*file["legs"][:at], leg | change, *file["legs"][at + 1 :]]
+            yield from ({"file": file | {"legs": legs, "own": own}} for own in (file["own"], None))
+
+
+@pytest.mark.long
+def test_page_and_library_read_tallies_alike_whatever_was_signed(tmp_path):
+    parts = {}
+    build_home_made_tallies(parts.setdefault)
+    edits = [{}, *list_tally_edits(parts)]
+    files = [build_home_made_tallies(edit.get) for edit in edits]
+    verdicts = list(map(is_valid, files))
+    reports = check_files(tmp_path, files)
+    assert [edit for edit, one, report in zip(edits, verdicts, reports, strict=True) if one != is_report(report)] == []
+    assert verdicts[0]
+    assert 20 < sum(verdicts) < len(verdicts) - 100
