@@ -207,7 +207,7 @@ def test_a_member_proves_that_her_list_is_in_the_tally(tmp_path: Path) -> None:
         fields = home.moot("trace", ballot, "--as", "twin", "--json").json
         late = home.moot("trace", ballot, "--as", "late").out
     assert twin.splitlines()[1:4] == [
-        "  The vote of “Valley” there was shared among the answers of its communes, by its own count.",
+        "  The vote of “Valley” there was shared among the answers from 4 councils, by its own count.",
         "    The part of “Mill” in that was shared among 5 answers, by its own count.",
         "      Your answer is one of them: “Adler”, “Birk”.",
     ]

@@ -14,12 +14,13 @@ from node.formats.parsing.ballot_question import describe_terms
 from node.formats.parsing.choice import format_choice
 from node.formats.parsing.elections import TickedElection
 from node.formats.parsing.pledges import PledgeRound, build_pledge_question
-from protocol.council.voting.certificate import read_certificate
+from protocol.council.voting.certificate import build_certificate, read_certificate
 from protocol.counting.rules import COUNTING_RULES
 from protocol.errors import Malformed
 from protocol.secret_ballots.elliptic_curve_group import MESSAGE_SIZE
 from protocol.tellers.ballot_question import BallotQuestion, tally_votes
 from protocol.tellers.secret_votes import decode_secret_choice
+from tests.support.federations.traced_tallies import ROOFERS, hold_tallied_vote
 from tests.support.pages.proof_checker import check_files, run_with_scripts
 from tests.unit.features.test_proof_check import VECTORS, build_vote, certify_votes
 
@@ -185,3 +186,13 @@ def test_the_page_refuses_an_edit_of_any_field_of_the_readable_part(tmp_path):
     assert [path for path, file in edits.items() if not is_refused_by_command(file)] == []
     refusals = dict(zip(edits, check_files(tmp_path, edits.values()), strict=True))
     assert [path for path, refusal in refusals.items() if refusal != "edited"] == []
+
+
+def test_the_page_reads_the_scaled_stages_of_shared_votes(tmp_path):
+    vote = hold_tallied_vote({**ROOFERS, "rule": "stv-scottish/1", "seats": 2}, lambda ticks: [[one] for one in ticks])
+    land = vote.tree.top
+    load = {one.operation.id: one for one in land.world.said}.__getitem__
+    readable = to_json(build_certificate(vote.tree.ballot, vote.tree.ballot.final, load, casts=False))
+    assert "The quota is 0.6" in readable["reads"]["explanation"][0]
+    (report,) = check_files(tmp_path, [json.dumps(readable).encode()])
+    assert "Chosen: “Adler”" in report

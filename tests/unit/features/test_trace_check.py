@@ -199,13 +199,13 @@ def list_tally_edits(parts):
     (tally,) = parts["commune"]
     _, body = parts["answer"]
     decision = body["effect"]
-    rivals = [tally | {"ballot": bytes([255] * 31 + [number])} for number in range(64)]
+    rivals = [tally | {"ballot": bytes([255] * 31 + [number])} for number in range(256)]
     entries = [*list_variants(tally), decision, *(decision | {"alone": one} for one in (True, False, 1))]
     entries += [tally | {"of": of} for of in (1, 2, 2**32, 2**32 + 1)]
     entries += [tally | {"parts": [[1, [1]], [1, [bytes(size)]]]} for size in (32_757, 32_758)]
     for effects in (*([one] for one in entries), *([tally, one] for one in entries[::3] + entries[-9:])):
         yield {"commune": effects}
-    yield from ({"commune": [tally, *rivals[:count]]} for count in (63, 64))
+    yield from ({"commune": [tally, *rivals[:count]]} for count in (255, 256))
     yield from ({"answer": ["motion.move", one]} for one in list_variants(body))
     yield from ({"answer": [kind, body]} for kind in ("motion.assent", "ballot.cast"))
     for name in ("part", "standpoint"):

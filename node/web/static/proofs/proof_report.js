@@ -50,6 +50,12 @@ export class Report {
     return new Intl.ListFormat(this.texts.language, { type: "unit" }).format(items);
   }
 
+  // Shared votes give sums such as "8648639/720720".
+  formatWeight(figure) {
+    const [, numerator, denominator] = /^(\d+)\/(\d+)$/.exec(figure) ?? [];
+    return denominator ? (numerator / denominator).toLocaleString(this.texts.language, { minimumFractionDigits: 2, maximumFractionDigits: 2 }) : figure;
+  }
+
   formatDate(time, options) {
     return new Intl.DateTimeFormat(this.texts.language, { dateStyle: "long", ...options }).format(Math.min(Number(time), LAST_TIME));
   }
@@ -71,7 +77,7 @@ export class Report {
   }
 
   describeFigures({ options = [] }, { rounds, elected }) {
-    const { answers, sums, medians } = rounds?.[0] ?? {}, pair = (numbers) => this.formatList(options.map((name, option) => `${quote(name)} ${numbers[option] ?? 0}`));
+    const { answers, sums, medians } = rounds?.[0] ?? {}, pair = (numbers) => this.formatList(options.map((name, option) => `${quote(name)} ${this.formatWeight(numbers[option] ?? 0)}`));
     if (answers) return this.say(answers[0][0] === "yes" ? "figures" : "consent", { ...Object.fromEntries(answers), rest: Object.fromEntries(answers).abstain });
     if (sums || medians) return this.say(sums ? "sums" : "medians", { list: pair(sums ?? medians) });
     return elected.length ? this.say("chosen", { names: this.formatList(elected.map((option) => quote(options[option]))) }) : this.say("nothing");
@@ -93,7 +99,7 @@ export class Report {
   }
 
   *describeTicks({ options }, result) {
-    for (const { option, yes, no } of listTicks(result)) yield this.say("candidate", { name: quote(options[option]), yes, no });
+    for (const { option, yes, no } of listTicks(result)) yield this.say("candidate", { name: quote(options[option]), yes: this.formatWeight(yes), no: this.formatWeight(no) });
     // A tie for several places takes several lots, and only the first has all of its options.
     const lot = result.ties?.lots.find(({ purpose }) => purpose === "elect");
     if (lot) yield this.say("tied", { names: this.formatList(lot.among.map((option) => quote(options[option]))) });

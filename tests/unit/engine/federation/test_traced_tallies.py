@@ -25,7 +25,7 @@ from tests.support.federations.traced_decisions import require_valid_trace
 pytestmark = [pytest.mark.xdist_group("traced tallies"), pytest.mark.slow]
 
 IN_MILL = [
-    "The vote of Valley there was shared among the answers of its communes, by its own count.",
+    "The vote of Valley there was shared among the answers from 4 councils, by its own count.",
     "The part of Mill in that was shared among 5 answers, by its own count.",
 ]
 NOT_SHOWN = "The trace does not show that an answer of yours is one of them."
