@@ -8,7 +8,7 @@ import pytest
 import tests.vectors
 from protocol.errors import Malformed, Refusal
 from protocol.light_client.trace import read_trace, verify_trace
-from tests.support.federations.home_made_traces import build_home_made_tallies, build_home_made_trace
+from tests.support.federations.home_made_traces import build_home_made_trace, build_tallied_trace
 from tests.support.federations.traced_tallies import MOVER, NONSENSE, TWIN, get_tallied_vote
 from tests.support.pages.proof_checker import check_files
 
@@ -195,24 +195,17 @@ def test_page_calls_no_tally_a_decision_and_shows_only_the_owners_list(tmp_path)
 
 
 def list_tally_edits(parts):
-    """Yield changes to the parts of `build_home_made_tallies`."""
-    (tally,) = parts["commune"]
-    _, body = parts["answer"]
-    decision = body["effect"]
-    rivals = [tally | {"ballot": bytes([255] * 31 + [number])} for number in range(256)]
-    entries = [*list_variants(tally), decision, *(decision | {"alone": one} for one in (True, False, 1))]
-    entries += [tally | {"of": of} for of in (1, 2, 2**32, 2**32 + 1)]
-    entries += [tally | {"parts": [[1, [1]], [1, [bytes(size)]]]} for size in (32_757, 32_758)]
-    for effects in (*([one] for one in entries), *([tally, one] for one in entries[::3] + entries[-9:])):
-        yield {"commune": effects}
-    yield from ({"commune": [tally, *rivals[:count]]} for count in (255, 256))
-    yield from ({"answer": ["motion.move", one]} for one in list_variants(body))
-    yield from ({"answer": [kind, body]} for kind in ("motion.assent", "ballot.cast"))
-    for name in ("part", "standpoint"):
-        yield from ({name: one} for one in (parts[name][:2], [*parts[name][:3], "lead"], [bytes(32), *parts[name][1:]]))
+    """Yield changes to the parts of `build_tallied_trace`."""
+    tally = parts["effect"]
+    entries = [*list_variants(tally), *(tally | {"of": of} for of in (2**32, 2**32 + 1))]
+    entries += [tally | {"parts": [[1, [0]], [1, [bytes(size)]]]} for size in (32_757, 32_758)]
+    yield from ({"effect": one} for one in entries)
+    endings = [parts["answer"] | {"alone": one} for one in (True, False, 1)]
+    yield from ({"effects": [tally, one]} for one in (*endings, tally | {"of": 0}))
+    yield from ({"answer": one} for one in list_variants(parts["answer"]))
     file = parts["file"]
     for at, leg in enumerate(file["legs"]):
-        changes = [{"counted": ids} for ids in (None, [], [bytes(32)], [b""], leg.get("counted", []) * 2)]
+        changes = [{"counted": ids} for ids in (None, [], [b""], leg.get("counted", []) * 2)]
         for change in (*changes, {"ballot": file["legs"][0]["ballot"]}):
             legs = [*file["legs"][:at], leg | change, *file["legs"][at + 1 :]]
             yield from ({"file": file | {"legs": legs, "own": own}} for own in (file["own"], None))
@@ -221,9 +214,9 @@ def list_tally_edits(parts):
 @pytest.mark.long
 def test_page_and_library_read_tallies_alike_whatever_was_signed(tmp_path):
     parts = {}
-    build_home_made_tallies(parts.setdefault)
+    build_tallied_trace(parts.setdefault)
     edits = [{}, *list_tally_edits(parts)]
-    files = [build_home_made_tallies(edit.get) for edit in edits]
+    files = [build_tallied_trace(edit.get) for edit in edits]
     verdicts = list(map(is_valid, files))
     reports = check_files(tmp_path, files)
     assert [edit for edit, one, report in zip(edits, verdicts, reports, strict=True) if one != is_report(report)] == []

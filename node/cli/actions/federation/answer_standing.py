@@ -12,10 +12,10 @@ def fetch_standing(client: Client, council: str, ballot: str) -> AnswerStanding 
     return standing if standing is not None and standing.counts else None
 
 
-def fetch_any_standing(client: Client, council: str, ballot: str) -> AnswerStanding | None:
+def fetch_any_standing(client: Client, council: str, ballot: str, me: str | None = None) -> AnswerStanding | None:
     """Return how a commune's answers stand, even if no lead counts. None before `folkmoot/9`, or without the logs."""
     try:
-        return client.get(f"/v1/councils/{council}/standing/{ballot}", AnswerStanding)
+        return client.get(f"/v1/councils/{council}/standing/{ballot}", AnswerStanding, membership=me)
     except Refused as refused:
         if refused.rule not in ("no-standing", "unknown-council"):
             raise
