@@ -28,12 +28,6 @@ def fetch_asked_item(client: Client, council: str, ballot: str) -> AskedItem | N
     return item if item.id == ballot else None
 
 
-def fetch_passed_item(client: Client, council: str, ballot: str) -> AskedItem | None:
-    """Return the vote with this id if tellers have passed it on to a council, and otherwise None."""
-    item = fetch_asked_item(client, council, ballot)
-    return item if item is not None and item.passed is not None else None
-
-
 def build_passed_question(item: AskedItem) -> "BallotQuestion":
     """Return a question that takes the same answers as such a vote."""
     from protocol.tellers.question_fields import BallotQuestion

@@ -117,7 +117,8 @@ class Reader:
         further up is followed into the common council's ballots, and no further. A node without that council's log
         cannot tell whether an answer was counted, and refuses with `kind` once it hears of the outcome.
 
-        Under `folkmoot/9`, an answer is also done while it leads, once the federation's tellers have confirmed that.
+        From `folkmoot/9` on, an answer is also done while it leads, once the federation's tellers have confirmed that.
+        Under `folkmoot/10`, a list is done when it has reached the federation in a tally, after the closing time.
         `get("/standing/BALLOT")` tells how the answers stand.
 
         Raise `Refused` if one has failed, with the rule `late`, `replaced`, `overridden`, `cancelled`, `rejected`,

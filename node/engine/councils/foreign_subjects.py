@@ -31,11 +31,17 @@ def find_subject(councils: Mapping[bytes, Council], council: bytes, on: bytes) -
 def find_asking_council(councils: Mapping[bytes, Council], parent: bytes, ballot: bytes) -> Council | None:
     """Return the council that holds the ballot of an instruction for `parent`, or else `parent`, if its log is here.
 
-    A commune also answers the votes one tier further up, if it may read them.
+    A commune also answers the votes one tier further up, if it may read them, and those beyond that take its lists.
     """
     council = councils.get(parent)
-    above = () if council is None else (councils[id] for id in council.head.parents & councils.keys())
-    return next((one for one in above if ballot in one.box.ballots and one.charter.visibility != "members"), council)
+    tiers = [] if council is None else [council]
+    for child in tiers:  # The list grows meanwhile.
+        for one in (councils[id] for id in sorted(child.head.parents & councils.keys())):
+            found = one.box.ballots.get(ballot) if one.charter.visibility != "members" else None
+            if found and (child is council or (found.standpoints.counts_tallies and found.body.question.options)):
+                return one
+            tiers += [] if one in tiers else [one]
+    return council
 
 
 def can_pass(*path: Council) -> bool:

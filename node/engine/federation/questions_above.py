@@ -33,7 +33,7 @@ def list_questions_above(councils: Mapping[bytes, Council], council: Council) ->
     for parent in sorted(council.head.parents & councils.keys()):
         for asking, child in _list_tiers_above(councils, councils[parent], council):
             for ballot in asking.box.running.values():
-                if not _is_asked(asking, ballot, child):
+                if not ballot.accepted() or not _is_asked(asking, ballot, child):
                     continue
                 if sends_tallies(council) and _asks_for_lists(ballot):
                     yield QuestionAbove(parent, ballot.id, compute_closing_time(asking, ballot), ballot)
@@ -91,13 +91,18 @@ def sends_tallies(council: Council) -> bool:
 
 def _is_asked(parent: Council, ballot: Ballot, child: Council) -> bool:
     """Return whether a parent's ballot asks `child`, takes leads, and has a result or can get one."""
-    if not ballot.standpoints.counts_leads or not ballot.accepted() or not can_count(parent, ballot):
+    if not ballot.standpoints.counts_leads or not can_count(parent, ballot):
         return False
     return any(voter.seat is not None and voter.person == child.id for voter in ballot.roll.values())
 
 
 def _asks_for_lists(ballot: Ballot) -> bool:
     """Return whether a ballot takes tallies. A commune's pledge gets none, since it is a sum and not an average."""
-    if not ballot.standpoints.counts_tallies or not ballot.body.question.options or ballot.drawn:
+    return ballot.standpoints.counts_tallies and takes_lists(ballot)
+
+
+def takes_lists(ballot: Ballot) -> bool:
+    """Return whether a ballot has options, and members below can give their own lists, under whichever rules."""
+    if not ballot.body.question.options or ballot.drawn or ballot.body.hidden:
         return False
     return not isinstance(get_ballot_question(ballot.body, ballot.charter), PledgeRound)

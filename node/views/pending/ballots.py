@@ -17,6 +17,7 @@ from node.views.pending.feature import (
     MemberSet,
     PendingItem,
 )
+from node.views.pending.list_questions import FALLBACK, expire_at_fallback, is_delegate_fallback, is_delegate_spared
 from node.views.pending.notice_expiry import NoticeExpiry
 from node.views.pending.vote_notes import describe_last_answer, list_proxy_pairs, list_vote_notes, needs_note
 from node.views.queries.ballots.ballot_states import find_standing
@@ -87,10 +88,12 @@ class _VoterStatus(NamedTuple):
 
     ask: the request, such as to vote or to vote again; None if there is none.
     can: whether they can vote now, or change their vote.
+    is_spared: whether a delegate who has not voted is not asked, since her members' lists are expected to count.
     """
 
     ask: ActionRequest | None
     can: bool = True
+    is_spared: bool = False
 
 
 def _ask_again(facts: BallotFacts, who: Membership, casts: list[CastVote]) -> ActionRequest | None:
@@ -144,17 +147,20 @@ def _get_voter_statuses(facts: BallotFacts, *voters: bytes) -> dict[bytes, _Vote
             continue
         if voter.seat is not None:
             position = facts.seats.find_position(who, casts)
+            if position.is_asked and is_delegate_spared(facts.service, voter.person, ballot):
+                statuses[who] = _VoterStatus(None, is_spared=True)
             # Another delegate voted for the seat, or this one did with another key, so that vote no longer counts.
-            if position.is_asked and position.former_votes and not position.own_votes:
+            elif position.is_asked and position.former_votes and not position.own_votes:
                 seat = facts.seats.build(who, casts)
-                says = _DELEGATE_KEY_CHANGED if seat.delegate in seat.before else _DELEGATE_CHANGED
+                says: str | None = _DELEGATE_KEY_CHANGED if seat.delegate in seat.before else _DELEGATE_CHANGED
                 statuses[who] = _VoterStatus(
                     ActionRequest("vote", [who], words=", ".join(seat.before), says=says, urgency=3)
                 )
             elif again := _ask_again(facts, who, casts):
                 statuses[who] = _VoterStatus(again)
             elif position.is_asked:
-                statuses[who] = _VoterStatus(ActionRequest("vote", [who]))
+                says = FALLBACK if is_delegate_fallback(facts.service, voter.person, ballot) else None
+                statuses[who] = _VoterStatus(ActionRequest("vote", [who], says=says))
             elif again := _ask_after_new_advice(facts, who):
                 statuses[who] = _VoterStatus(again)
             else:
@@ -207,10 +213,13 @@ def _build_open_item(snapshot: CouncilSnapshot, ballot: Ballot, title: str | Non
     facts = BallotFacts(service, council, ballot)
     if council.head.seats:
         snapshot.has_passed(compute_last_day(until))  # Delegates may be asked again from then on.
+        for voter in (one for one in ballot.roll.values() if one.seat is not None):
+            expire_at_fallback(snapshot, voter.person, ballot)
     voters = _get_voter_statuses(facts, *asked)
     proxies = list(_list_proxy_requests(facts))
     reminders = list(_list_proxy_reminders(snapshot, ballot))
     requests = {who: status.ask for who, status in voters.items() if status.ask is not None}
+    silent = requests.keys() | {who for who, status in voters.items() if status.is_spared}
     first_time_voters = [who for who, request in requests.items() if request == ActionRequest("vote", [who])]
     others = [request for who, request in requests.items() if request != ActionRequest("vote", [who])]
     dated_requests = tuple(
@@ -227,7 +236,7 @@ def _build_open_item(snapshot: CouncilSnapshot, ballot: Ballot, title: str | Non
         until,
         can={"ballot.cast": frozenset(who for who, status in voters.items() if status.can)},
         undoable={"ballot.open": snapshot.members & {ballot.opener} if _is_unused_by_others(ballot) else NO_MEMBERS},
-        answered=frozenset(asked - requests.keys()).difference(*(request.members for request in proxies + reminders)),
+        answered=frozenset(asked - silent).difference(*(request.members for request in proxies + reminders)),
         participants=frozenset(cast.voter for cast in ballot.casts.values()) & snapshot.members,
         page=f"assembly/{format_operation_id(ballot.body.call)}" if isinstance(ballot, ItemBallot) else "",
         has_own_command=isinstance(ballot, ItemBallot),

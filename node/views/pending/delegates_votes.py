@@ -18,6 +18,7 @@ from node.views.queries.ballots.refused_yes import describe_possible_answers
 from node.views.queries.federation.answer_windows import find_answer_window, find_voting_seat
 from node.views.queries.federation.councils_above import find_item_above, list_tiers_above
 from node.views.queries.federation.helper_ballots import is_helper_ballot
+from node.views.queries.federation.list_routes import find_list_route
 from node.views.queries.federation.mandates import list_all_seats, list_delegate_seats
 from node.views.queries.federation.passed_progress import describe_lack_of_force
 from node.views.queries.federation.passed_questions import find_passed_question
@@ -60,6 +61,8 @@ def _is_unasked(snapshot: CouncilSnapshot, origin: Council, ballot: Ballot, answ
     """
     service = snapshot.service
     home = snapshot.council
+    if find_list_route(service, home, ballot) is not None:
+        return False
     seat = find_voting_seat(answering, ballot)
     if seat is None:
         return True

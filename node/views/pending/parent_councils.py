@@ -16,6 +16,7 @@ from node.views.pending.delegates_votes import list_votes_above
 from node.views.pending.feature import (
     NO_MEMBERS,
     ActionRequest,
+    AnswerNote,
     CouncilSnapshot,
     Feature,
     ItemKind,
@@ -23,8 +24,9 @@ from node.views.pending.feature import (
     Responsibility,
 )
 from node.views.pending.leads import add_lead
+from node.views.pending.list_questions import ANSWER_DISPUTED, ASKS_US, list_question_items, list_tally_notes
 from node.views.pending.passed_questions import list_passed_items
-from node.views.pending.tier_questions import ASKS_US, list_tier_items
+from node.views.pending.tier_questions import list_tier_items
 from node.views.queries.ballots.ballot_states import find_standing, is_open, list_running
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.ballots.refused_yes import describe_possible_answers
@@ -60,9 +62,6 @@ _NOT_REPRESENTED: Final = gettext_noop("No one represents us in %(words)s.")
 _DELEGATE_AWAY: Final = gettext_noop(
     "%(words)s is voting on this %(until)s, and our delegate there is away. What should we say?"
 )
-_ANSWER_DISPUTED: Final = gettext_noop(
-    "Some of us would answer %(words)s differently. We can change it %(until)s. What do you think?"
-)
 _VOTE_MISSING: Final = gettext_noop("%(words)s is voting on this %(until)s without us: no one can vote for us there.")
 _MANDATE_ENDS: Final = gettext_noop(
     "%(name)s represents us in %(words)s %(until)s. Who would like to do it after that?"
@@ -92,7 +91,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     service = snapshot.service
     council = snapshot.council
     yield from _list_missing_delegates(snapshot)
-    questions = [*list_tier_items(snapshot), *list_passed_items(snapshot)]
+    questions = [*list_tier_items(snapshot), *list_passed_items(snapshot), *list_question_items(snapshot)]
     for id in sorted(council.head.parents & service.councils.keys()):
         questions += _list_parent_votes(snapshot, service.councils[id])
     yield from (add_lead(snapshot, item) for item in questions)
@@ -128,7 +127,7 @@ def _ask_for_endorsement(snapshot: CouncilSnapshot, asked: AskedAnswer) -> Itera
     is_due = is_decided or snapshot.has_passed(compute_request_time(parent, above))
     if not is_due and not list_proposed_instructions(council, above.id):
         return
-    says = _ANSWER_DISPUTED if is_decided else _choose_endorsement_sentence(asked)
+    says = ANSWER_DISPUTED if is_decided else _choose_endorsement_sentence(asked)
     request = ActionRequest("endorse", NO_MEMBERS, words=text.asker, says=says)
     item = _build_instruction_item(snapshot, window, request, is_decided)._replace(title=text.title, how=text.choices)
     yield item if is_decided else _ask_for_votes(snapshot, above, item)
@@ -271,8 +270,8 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
             )
             continue
         window = find_answer_window(service, council, ballot)
-        if window is None or window.tier is not None:
-            continue  # See `list_tier_items`.
+        if window is None or window.tier is not None or window.route is not None:
+            continue  # See `list_tier_items` and `list_question_items`.
         vote = build_seat_vote(service, parent, ballot, seat)
         is_decided = (vote.told is not None and not vote.is_lead) or (vote.later is not None and not vote.is_later_lead)
         # Delegates vote there themselves, so they are never asked for an instruction. Once they have voted, they have
@@ -281,7 +280,7 @@ def _list_parent_votes(snapshot: CouncilSnapshot, parent: Council) -> Iterator[P
         is_away = bool(delegates) and vote.said is None and delegates <= list_absent_members(council)
         says = None
         if is_decided:
-            says = _ANSWER_DISPUTED
+            says = ANSWER_DISPUTED
         elif vote.delegate is None:
             says = _NO_DELEGATE
         elif is_away:
@@ -377,6 +376,11 @@ def _build_instruction_item(
     )
 
 
+def _list_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
+    yield from list_votes_above(snapshot)
+    yield from list_tally_notes(snapshot)
+
+
 def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility]:
     for who in snapshot.members if snapshot.council.head.parents else ():
         for parent, _ in list_delegate_seats(snapshot.service, snapshot.council, who):
@@ -388,7 +392,7 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
 
 FEATURE: Final = Feature(
     list_items=_list_items,
-    list_notes=list_votes_above,
+    list_notes=_list_notes,
     list_responsibilities=_list_responsibilities,
     item_kinds={
         "instruct": ItemKind(

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from node.views.pending.feature import NO_MEMBERS, ActionRequest, AnswerNote, CouncilSnapshot, PendingItem
-from node.views.pending.tier_questions import ASKS_US
+from node.views.pending.list_questions import ASKS_US
 from node.views.queries.federation.answer_tallies import list_leading, list_tier_voters
 from node.views.queries.federation.instructions import list_proposed_instructions
 from node.views.queries.federation.passed_progress import describe_lack_of_force

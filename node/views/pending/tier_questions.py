@@ -8,17 +8,18 @@ from node.formats.i18n.languages import gettext_noop
 from node.views.messages.discussion.attachments import signed_at
 from node.views.pending.ballots import list_allowed_openers
 from node.views.pending.feature import NO_MEMBERS, ActionRequest, CouncilSnapshot, PendingItem
+from node.views.pending.list_questions import ASKS_US
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.ballots.refused_yes import describe_possible_answers
 from node.views.queries.federation.answer_windows import find_tier_window
 from node.views.queries.federation.instructions import own_instruction
+from node.views.queries.federation.list_routes import find_tally_route
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.tier_ballots import TierQuestion, list_supporters, list_tier_questions
 from node.views.queries.federation.unasked_votes import is_left_to_tier
 from protocol.council.operations.seats import Instruct
 from protocol.ids import format_operation_id
 
-ASKS_US: Final = gettext_noop("%(words)s asks us. We can answer %(until)s.")
 _CONTRARY: Final = gettext_noop("Our delegate is not following our answer to %(words)s. We can insist on it %(until)s.")
 _SILENT: Final = gettext_noop("Our answer to %(words)s has not been passed on yet. We can insist on it %(until)s.")
 START_REMINDER: Final = gettext_noop(
@@ -33,6 +34,8 @@ def list_tier_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         window = find_tier_window(snapshot.council, question)
         if window is None or snapshot.has_voting_ended(window):
             continue
+        if find_tally_route(service, snapshot.council, question.above) is not None:
+            continue  # It also has a way by which its lists count: see `list_question_items`.
         origin = question.origin
         above = question.above
         ask = _ask_delegates if question.middle is snapshot.council else _ask_members

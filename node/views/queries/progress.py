@@ -15,7 +15,7 @@ from node.views.queries.ballots.vote_progress import (
     build_vote_progress,
 )
 from node.views.queries.federation.endorsements import get_endorsement
-from node.views.queries.federation.lead_progress import build_lead_progress
+from node.views.queries.federation.lead_progress import build_answer_progress
 from node.views.queries.ineffective_operations import reason_without_effect
 from node.views.queries.motions.assent_fate import find_item_fate
 from node.views.queries.motions.assent_lines import describe_assent_fate
@@ -112,12 +112,12 @@ def _follow_motion(service: CouncilSource, council: Council, id: bytes) -> Progr
     if any(map(is_equal, council.coming_effects())):
         return _UNRECORDED
     assert isinstance(fact.body, Move)
-    if (progress := build_lead_progress(service, council, fact.body.effect)) is not None:
+    if (progress := build_answer_progress(service, council, fact.body.effect)) is not None:
         return progress
     motion = build_motion_answer(service, council, PeopleNames(service, council), fact)
     if motion.state == "lapsed":
         return ProgressAnswer.failed("lapsed", f"This did not take effect: {describe_failure(motion.why)}.")
-    if not motion.met and motion.standing is not None:
+    if not motion.met and motion.standing is not None and motion.standing.tally is None:
         return ProgressAnswer.pending(f"This answer does not lead. {motion.standing.summary}")
     if not motion.met:
         return ProgressAnswer.pending(f"The motion is open: {motion.yes} of the {motion.needed} needed agree.")

@@ -130,6 +130,17 @@ class SuggestionBase(Answer, frozen=True):
     """The number of characters at the start of the item's `text` that are its wording."""
 
 
+class AnswerRoute(Answer, frozen=True):
+    """How to answer a vote with options that takes tallies, from any number of tiers up."""
+
+    parent: _Id
+    """The council that an answer names, together with the id of the vote. The plan for it names any further one."""
+    origin: _Id
+    """The council that holds the ballot."""
+    is_shared: bool
+    """True if this council's vote is shared among its members' answers, as `GET .../standing/{ballot}` tells."""
+
+
 class AskedItem(_Heading, frozen=True):
     """A ballot or proposal of a council above, with what is said about it there and at home."""
 
@@ -194,6 +205,9 @@ class AskedItem(_Heading, frozen=True):
     passed: PassedVote | None = None
     """Null unless it is a yes-or-no vote that tellers pass down. Its `origin` can be further up than `council`."""
     advice_only: str | None = None
-    """Why this council's answer to an open yes-or-no vote beyond its parent cannot bind; otherwise null."""
+    """Why this council's answer to an open yes-or-no vote beyond its parent cannot bind, or why its members' lists
+    do not share its vote; otherwise null."""
     extension: str | None = None
     """Why the running vote was extended, and until when; null if it was not, or its log is not here."""
+    route: AnswerRoute | None = None
+    """Null unless it is a vote with options that takes tallies, and this council's answers can get there."""

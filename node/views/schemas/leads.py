@@ -5,7 +5,7 @@ from typing import Any, Literal
 from node.views.schemas.base import Answer
 
 TallyState = Literal["open", "due", "short", "recorded", "decided", "none"]
-OwnPart = Literal["given", "counted", "earlier", "left out", "none"]
+OwnPart = Literal["given", "counted", "earlier", "left out", "none", "members"]
 
 
 class SupportedAnswer(Answer, frozen=True):
@@ -51,7 +51,8 @@ class TallyStanding(Answer, frozen=True):
     """True in a middle tier. It adds up its member councils again whenever one of them changes."""
     own: OwnPart | None
     """The list of the member who was asked about: `given` or `none`, and once recorded `counted`, `left out`, `none`,
-    or `earlier` if she has changed it since. Null without a member, in a middle tier, or if unknown."""
+    or `earlier` if she has changed it since. In a middle tier, `members` if the council that she represents has
+    answered, and else null. Null also without a member, or if unknown."""
     terms: str = ""
     """What an answer does, and who reads it, in sentences. Empty once no answer is taken, or after a decision."""
     summary: str = ""

@@ -16,14 +16,16 @@ _SHORTEST_DELAY: Final = 1_000
 
 
 def compute_closing_time(council: CoreCouncil, ballot: Ballot) -> int:
-    """Return until when the members below can answer an accepted ballot of `council` with lists, in ms.
+    """Return until when the members below can answer a ballot of `council` with lists, in ms.
 
-    Its length is taken from its tellers. The opener's own time could move the closing time beyond the deadline.
+    Its length is taken from its tellers. The opener's own time could move the closing time beyond the deadline, and
+    only serves until enough of them have accepted it.
     """
     accepted: dict[bytes, int] = {}
     for id, (teller, _) in ballot.accepts.items():
         accepted[teller] = min(council.time_of(id), accepted.get(teller, council.time_of(id)))
-    length = ballot.body.deadline - sorted(accepted.values())[ballot.profile.f]
+    start = min(sorted(accepted.values())[ballot.profile.f :], default=council.time_of(ballot.id))
+    length = ballot.body.deadline - start
     return ballot.body.deadline - min(DAY_MS, length // 4)
 
 

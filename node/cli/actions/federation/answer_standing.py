@@ -1,4 +1,4 @@
-"""Fetch and print how a commune's answers to a question from above stand, where the leading one counts."""
+"""Fetch and print how a commune's answers to a question from above stand, where a lead or a tally counts."""
 
 from node.cli.terminal.formatting import one_line
 from node.client import Client
@@ -6,9 +6,12 @@ from node.errors import Refused
 from node.views.schemas.leads import AnswerStanding
 
 
-def fetch_standing(client: Client, council: str, ballot: str) -> AnswerStanding | None:
-    """Return how a council's answers stand. None unless a lead counts in that ballot, and the logs are here."""
-    standing = fetch_any_standing(client, council, ballot)
+def fetch_standing(client: Client, council: str, ballot: str, me: str | None = None) -> AnswerStanding | None:
+    """Return how a council's answers stand. None unless a lead or a tally counts there, and the logs are here.
+
+    me: the reader's membership, to say whether her answer is in the tally.
+    """
+    standing = fetch_any_standing(client, council, ballot, me)
     return standing if standing is not None and standing.counts else None
 
 
@@ -23,11 +26,12 @@ def fetch_any_standing(client: Client, council: str, ballot: str, me: str | None
 
 
 def format_standing(standing: AnswerStanding | None, indent: str = "") -> list[str]:
-    """Return a line about the lead, and one with the number of each answer if they differ. Empty without `standing`."""
+    """Return a line about the lead or the tally, and one with the number of each answer unless they share the vote."""
     if standing is None:
         return []
     lines = [f"{indent}{one_line(standing.summary, 2000)}"]
-    if len(standing.answers) > (standing.lead is not None):
+    is_shared = standing.tally is not None and standing.tally.state not in ("short", "none")
+    if not is_shared and len(standing.answers) > (standing.lead is not None):
         figures = "; ".join(f"{one_line(one.words, 200)}: {one.count}" for one in standing.answers)
         lines.append(f"{indent}Our answers: {figures}")
     return lines

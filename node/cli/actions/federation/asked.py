@@ -112,16 +112,19 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         show_comment(comment)
         if reader := answer.arrived.get(comment.comment):
             print_lines(f"    (passed on to {one_line(reader, 80)})")
-    standing = fetch_standing(client, council, answer.id) if client and answer.asks else None
+    is_asked = answer.asks or answer.route is not None
+    standing = fetch_standing(client, council, answer.id, me) if client and is_asked else None
     if answer.passed is not None:
         print_lines(["", *(one_line(line, 600) for line in (answer.binds, *answer.passed.progress) if line)])
     elif standing is not None:
-        print_lines(["", *([one_line(answer.binds, 600)] if answer.binds else []), *format_standing(standing)])
-    elif answer.asks:
+        print_lines(["", *([one_line(answer.binds, 2000)] if answer.binds else []), *format_standing(standing)])
+    elif is_asked:
         print_lines(["", f"Our answer: {one_line(answer.instruction or 'not decided', 400)}"])
-    print_lines([HEAD_NOTICE] if answer.binds and not (answer.passed and answer.passed.by_vote) else [])
+    is_shared = standing is not None and standing.tally is not None
+    is_by_vote = answer.passed is not None and answer.passed.by_vote
+    print_lines([HEAD_NOTICE] if answer.binds and not (is_shared or is_by_vote) else [])
     if answer.advice_only and is_read_at_terminal():
-        print_lines(["", one_line(answer.advice_only, 400)])
+        print_lines(["", one_line(answer.advice_only, 600)])
     if client and not endorsement and answer.passed is None:
         totals = fetch_totals(client, council, answer.id)
         print_lines(format_totals(totals) if standing is None else format_option_totals(totals))
@@ -129,7 +132,7 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
     print_lines(describe_deciding_votes(answer, council))
     if client and answer.instruction and answer.passed is None:
         show_instruction_reason(client, council, answer.id)
-    if client and answer.asks:
+    if client and is_asked:
         show_last_answer(client, council, answer.id, me, is_assent=False)
     if not is_action_offered(council):
         return

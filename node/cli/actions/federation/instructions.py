@@ -39,6 +39,7 @@ if TYPE_CHECKING:
 
 _MAX_DENOMINATOR = 1_000_000
 IMPLIED_ANSWER = "Your yes also makes the proposed answer your own answer to that vote, in place of any earlier one."
+REPLACES_TALLY = "This is not one answer among others. It needs a decision of your council, and then takes the place of the members' answers."
 _SECOND_SEAT = "Your council also has a seat of its own in that vote. You give the same answer for both."
 
 
@@ -90,6 +91,8 @@ def summarize_force(signer: Signer, ballot: str, binds: str | None = None) -> di
     if not binds and is_at_terminal(signer.caller):
         item = fetch_answerable(signer.client, signer.council.council, ballot)
         binds = None if item is None else item.binds
+        if binds and item is not None and item.route is not None and item.route.is_shared:
+            return {"Effect": binds}  # It says what the federation learns.
     return summarize_binding(signer, binds)
 
 
@@ -164,12 +167,15 @@ def instruct_seat(
 
 
 def _show_how_answers_count(signer: Signer, effect: "Instruct") -> None:
-    """Where a lead counts, say how to change one's answer. A terminal has shown the members' sentence before."""
+    """Where a lead or a tally counts, say how to change one's answer. A terminal has shown the terms before."""
     ballot = format_operation_id(effect.ballot)
-    if signer.caller.as_json or fetch_standing(signer.client, signer.council.council, ballot) is None:
+    me = signer.me.membership
+    standing = None if signer.caller.as_json else fetch_standing(signer.client, signer.council.council, ballot, me)
+    if standing is None or (standing.tally is not None and len(effect.split) != 1):
         return
+    print_lines([standing.tally.own_words] if standing.tally and standing.tally.own_words else [])
     if (item := fetch_answerable(signer.client, signer.council.council, ballot)) is not None:
-        print_lines([] if is_at_terminal(signer.caller) else [one_line(item.binds or "", 600)])
+        print_lines([] if is_at_terminal(signer.caller) else [one_line(item.binds or "", 2000)])
         print_lines("To change your answer, type the same command with another one.")
 
 
@@ -238,5 +244,5 @@ def show_parent_question(signer: Signer, mandate: MandateAnswer, ballot: BallotA
     for number, option in enumerate(format_options(ballot), 1):
         print_lines(f"  {number:>3}. {option}")
     if item is not None and item.advice_only and is_at_terminal(signer.caller):
-        print_notes([one_line(item.advice_only, 400)])
+        print_notes([one_line(item.advice_only, 600)])
     print_notes(describe_deciding_votes(item, signer.council.council))

@@ -27,19 +27,28 @@ if TYPE_CHECKING:
 
 
 def pick_ballot_above(client: Client, mandate: MandateAnswer, query: str) -> tuple[MandateAnswer, BallotAnswer]:
-    """Return the ballot that `query` names in the parent or else one tier further up, and the mandate there."""
+    """Return the ballot that `query` names in the parent or else in the nearest tier above, and the mandate there."""
     try:
         return mandate, pick_parent_ballot(client, mandate, query)
     except Refused as refused:
         if refused.rule != "id-unknown":
             raise
-        for higher in client.get(f"/v1/councils/{mandate.parent}/mandates", list[MandateAnswer]):
+        for higher in _list_mandates_above(client, mandate):
             try:
                 return higher, pick_parent_ballot(client, higher, query)
             except Refused as other:
-                if other.rule not in ("id-unknown", "parent-log"):
+                if other.rule != "id-unknown":
                     raise
         raise
+
+
+def _list_mandates_above(client: Client, mandate: MandateAnswer) -> list[MandateAnswer]:
+    """List one mandate for each council beyond the parent whose log is here, the nearest first."""
+    found = [mandate]
+    for below in found:  # The list grows meanwhile.
+        above = client.get(f"/v1/councils/{below.parent}/mandates", list[MandateAnswer])
+        found += [one for one in above if one.here and all(one.parent != other.parent for other in found)]
+    return found[1:]
 
 
 def fetch_tier_votes(signer: Signer, effect: "Instruct") -> TierVotes:

@@ -35,6 +35,7 @@ _OWN_PARTS: Final[dict[OwnPart, str]] = {
     "earlier": gettext_noop("Your earlier answer is one of them. Your change came too late."),
     "left out": gettext_noop("Yours is not one of them."),
     "none": gettext_noop("None of them is yours."),
+    "members": gettext_noop("The members whom you represent have answered, so your own answer does not count."),
 }
 
 
@@ -151,6 +152,6 @@ def _describe_recorded(standing: TallyStanding, language: Language) -> str:
 
 def describe_own_part(standing: TallyStanding, language: Language) -> str:
     """Return `TallyStanding.own_words`."""
-    if standing.state != "recorded" or standing.own is None:
+    if standing.own is None or (standing.state != "recorded" and standing.own != "members"):
         return ""
     return language.gettext(_OWN_PARTS[standing.own])

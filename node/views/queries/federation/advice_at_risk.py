@@ -45,7 +45,7 @@ def compute_last_day(end: int) -> int:
 def find_advice_risk(service: CouncilSource, home: Council, ballot: Ballot) -> AdviceRisk | None:
     """Return how the advice of `home` would be lost in a ballot in which it has a vote.
 
-    None unless that ballot is open and in its last day, the answers add up to an advice, and no instruction binds.
+    None unless that ballot is open and in its last day, the answers add up to an advice, and the delegate is free.
     """
     top = service.councils[ballot.council]
     standing = find_standing(service, top, ballot)
@@ -59,7 +59,7 @@ def find_advice_risk(service: CouncilSource, home: Council, ballot: Ballot) -> A
     if seats.find_instructions(seat).binding is not None:
         return None
     totals = build_answer_totals(service, home, ballot)
-    if totals is None or totals.choice is None:
+    if totals is None or totals.choice is None or totals.bound:
         return None
     delegate = seats.build(seat, ballot.own(seat)).delegate
     state: RiskState

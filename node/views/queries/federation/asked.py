@@ -51,6 +51,7 @@ from node.views.queries.federation.foreign_debates import SubjectReader
 from node.views.queries.federation.helper_ballots import is_helper_ballot
 from node.views.queries.federation.home_votes import list_deciding_votes
 from node.views.queries.federation.instructions import own_instruction
+from node.views.queries.federation.list_routes import find_list_route, find_question_route, list_running_routes
 from node.views.queries.federation.outcomes_above import OutcomesAbove
 from node.views.queries.federation.passed_progress import (
     build_passed_vote,
@@ -71,7 +72,7 @@ from node.views.queries.federation.upward_proposals import can_propose_up
 from node.views.queries.federation.upward_suggestions import read_wording
 from node.views.queries.operations import find_title
 from node.views.queries.outcomes.question_outcomes import QuestionOutcomes
-from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments, SuggestionBase, TierStanding
+from node.views.schemas.asked import AnswerRoute, AskedItem, AskedLine, CommuneArguments, SuggestionBase, TierStanding
 from node.views.schemas.endorsements import AnswerTime
 from node.views.schemas.news import DecidedAnswer
 from protocol.council.council import Council
@@ -120,11 +121,13 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
     tier = find_tier_question(service, home, parse_operation_id(answer.id))
     obstacle, other_votes = ("", []) if tier is None else describe_obstacle(tier, home)
     deciding = [] if window is None else list_deciding_votes(service, home, window)
+    through = None if tier is None or tier.middle is home else format_operation_id(tier.middle.id)
     return replace(
         _add_discussion(service, home, answer),
+        route=_build_route(service, home, parse_operation_id(answer.id), through),
         deciding_votes=[format_operation_id(one.id) for one in deciding],
         obstacle=obstacle or None,
-        through=None if tier is None or tier.middle is home else format_operation_id(tier.middle.id),
+        through=through,
         other_votes=[one.id for one in other_votes],
         binds=None if force is None else describe_answer_force(force, names.language),
         answer_time=None if window is None else window.time,
@@ -133,6 +136,14 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
         extension=describe_extension_above(service, home, parse_operation_id(answer.id)),
         passed=None,
     )
+
+
+def _build_route(service: CouncilSource, home: Council, id: bytes, through: str | None) -> AnswerRoute | None:
+    """Return `AskedItem.route`. It names the parent from which `find_own_seat_answer` leads to all the others."""
+    if (route := find_question_route(service, home, id)) is None:
+        return None
+    parent = through or format_operation_id(route.parents[-1].id)
+    return AnswerRoute(parent, format_operation_id(route.origin.id), route.is_tallied)
 
 
 def _add_discussion(service: CouncilSource, home: Council, answer: AskedItem) -> AskedItem:
@@ -292,6 +303,8 @@ def list_voted_rules(service: CouncilSource, council: Council, ballot: Ballot) -
 
 
 def _find_window(service: CouncilSource, home: Council, id: bytes) -> AnswerWindow | None:
+    if (route := find_question_route(service, home, id)) is not None:
+        return find_answer_window(service, home, route.ballot)
     for council, _ in list_tiers_above(service, home):
         if (ballot := council.box.running.get(id)) is not None:
             return find_answer_window(service, home, ballot)
@@ -339,7 +352,8 @@ async def _fetch_report(
 
 def _list_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
     found = dict[About, tuple[Council, bytes, bool]]()
-    questions = list(list_questions(service, home))
+    questions = [(one.origin, one.ballot) for one in list_running_routes(service, home) if not one.is_direct]
+    questions += list_questions(service, home)
     shared = [path[-1] for path in list_readable_paths(service, home) if shares_debate(path[-1])]
     for top in shared:
         unsettled = _list_open_proposals(service, top)
@@ -389,7 +403,8 @@ async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> Ask
     tiers = [SubjectReader(service, one, about) for one in (home, *path)]
     readers = list(dict.fromkeys([*(one.id for one in path), about.council]))
     question = None if ballot is None else build_shown_question(names, ballot)
-    instruction = own_instruction(home, council.id, item.id)
+    route = None if ballot is None else find_list_route(service, home, ballot)
+    instruction = own_instruction(home, council.id, item.id) if route is None else own_instruction(home, *route.key)
     aliases = {home.anchors.said[id].body.on for id in tiers[0].list_anchors()} - {about.on}
     return AskedItem(
         **{name: value for name, value in asdict(line).items() if name != "passed"},

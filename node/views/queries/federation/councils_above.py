@@ -8,6 +8,7 @@ from node.engine.councils.passed_questions import shares_debate
 from node.engine.councils.relayed_words import list_relayed_ballots
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.queries.ballots.ballot_states import takes_votes
+from node.views.queries.federation.list_routes import find_question_route
 from protocol.council.council import Council
 from protocol.council.operations.talks import About
 from protocol.council.voting.ballot import Ballot
@@ -117,6 +118,8 @@ def find_ballot_above(service: CouncilSource, home: Council, id: bytes) -> Ballo
     for parent in _list_parents(service, home):
         if id in parent.box.ballots and _has_vote(home, parent.box.ballots[id]):
             return parent.box.ballots[id]
+    if (route := find_question_route(service, home, id)) is not None:
+        return route.ballot
     readable = (path[-1] for path in list_paths(service, home) if is_debate_readable(path))
     return next((one.box.ballots[id] for one in readable if id in one.box.ballots), None)
 
@@ -137,6 +140,8 @@ def find_item_above(service: CouncilSource, home: Council, id: bytes) -> ItemAbo
     for parent in _list_parents(service, home):
         if id in parent.box.ballots and _has_vote(home, parent.box.ballots[id]):
             return build(parent, id, asks=True)
+    if (route := find_question_route(service, home, id)) is not None:
+        return build(route.origin, id, asks=False)
     item = None
     for *_, top in paths:
         if shares_debate(top) and (id in top.box.ballots or id in top.talk.proposal_of):

@@ -13,6 +13,8 @@ from node.views.messages.federation.waiting_effects import find_asked_effect
 from node.views.queries.ballots.ballot_states import takes_votes
 from node.views.queries.federation.answer_delivery import list_receiving_ballots
 from node.views.queries.federation.councils_above import find_direct_ballot
+from node.views.queries.federation.late_answers import find_closed_route
+from node.views.queries.federation.list_routes import find_question_route
 from node.views.schemas import AgreeingAnswer
 from protocol.codec import encode
 from protocol.council.council import Council
@@ -62,9 +64,16 @@ def find_answer_with(service: CouncilSource, signed: object) -> Instruct | None:
 
 
 def find_own_seat_answer(service: CouncilSource, home: Council, signed: object) -> Instruct | None:
-    """Return the same answer for the commune's own seat, if `signed` answers that vote through a middle tier."""
+    """Return the same answer for the commune's own seat, if `signed` answers that vote through a middle tier.
+
+    Where several parents take its lists, each answer leads to that for the one before, and so to all.
+    """
     if not isinstance(signed, Instruct):
         return None
+    route = find_question_route(service, home, signed.ballot)
+    parents = [] if route is None else [one.id for one in route.parents]
+    if signed.parent in parents[1:]:
+        return Instruct(parents[parents.index(signed.parent) - 1], signed.ballot, signed.split, signed.allowed)
     ballot = find_direct_ballot(service, home, signed.ballot)
     if ballot is None or ballot.council == signed.parent:
         return None
@@ -83,6 +92,8 @@ def find_answer_in_vote(service: CouncilSource, ballot: Ballot, choice: object) 
         return None
     if effect is None or not is_answer(home.head, effect) or (parent := service.councils.get(effect.parent)) is None:
         return None
+    if find_closed_route(service, home, effect) is not None:
+        return None  # The answer would be refused, and the vote with it.
     running = (one for one in list_receiving_ballots(parent, effect.ballot) if takes_votes(service, parent, one))
     return effect if any(does_lead_count(service, home, one) for one in running) else None
 

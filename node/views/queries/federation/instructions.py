@@ -150,5 +150,10 @@ def count_needed_answers(home: Council, parent: bytes, ballot: bytes) -> int:
     """Return how many members have to give the same answer to a ballot above, for it to become an instruction."""
     if proposed := list_proposed_instructions(home, ballot, parent):
         return proposed[0].needed
+    return count_needed_for_new(home, parent, ballot)
+
+
+def count_needed_for_new(home: Council, parent: bytes, ballot: bytes) -> int:
+    """Do as `count_needed_answers` for an answer that no one has given yet. This reads no motions."""
     motion = Motion(b"", home.head.number, Instruct(parent, ballot, [(1, 1, "yes")]), {})
     return add_door_to_count(home.head, motion, count_assents(home.head, motion)).needed

@@ -1,18 +1,57 @@
-"""Say whether a member's answer counts above through a lead, as long as her council has not decided it."""
+"""Say whether a member's answer counts above through a lead or a tally, as long as her council has not decided it."""
+
+from typing import Final
 
 from node.engine.councils.history_index import list_entries
 from node.engine.councils.visitor_view import CouncilSource
+from node.views.queries.ballots.ballot_states import takes_votes
 from node.views.queries.ballots.vote_progress import build_instruction_progress
 from node.views.queries.federation.answer_delivery import find_delivery
 from node.views.queries.federation.instructions import map_sent_leads
+from node.views.queries.federation.list_routes import ListRoute, find_answer_route
+from node.views.queries.federation.tally_standing import build_tally_standing, find_recorded_tally, find_tally_state
 from node.views.schemas.log import ProgressAnswer
 from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.epoch.leading_answers import is_answer
 from protocol.council.operations.seats import Instruct
 
+_ARRIVED: Final = ProgressAnswer.done("This answer has reached the federation.")
 
-def build_lead_progress(service: CouncilSource, council: Council, effect: object) -> ProgressAnswer | None:
+
+def build_answer_progress(service: CouncilSource, council: Council, effect: object) -> ProgressAnswer | None:
+    """Return whether the answer in a motion's `effect` has reached the parent, in a tally or as a lead. Else None."""
+    route = find_answer_route(service, council, effect)
+    state = find_tally_state(service, route) if route is not None and route.is_tallied else None
+    if route is None or state in (None, "decided", "none"):
+        return _build_lead_progress(service, council, effect)
+    assert isinstance(effect, Instruct)
+    if state == "recorded":
+        return _follow_tally(service, route, encode(effect.split[0][2]))
+    lead = _build_lead_progress(service, council, effect)
+    if lead is not None and lead.state == "done":
+        return _ARRIVED  # It counts even if no tally follows.
+    return ProgressAnswer.pending(f"This answer waits for the tally. {build_tally_standing(service, route).summary}")
+
+
+def _follow_tally(service: CouncilSource, route: ListRoute, choice: bytes) -> ProgressAnswer:
+    """Return the progress of an encoded answer once a tally is recorded. A middle tier counts until the vote ends."""
+    tally = find_recorded_tally(route)
+    assert tally is not None
+    is_running = takes_votes(service, route.origin, route.ballot)
+    if choice not in tally.parts and route.home.head.seats and is_running:
+        return ProgressAnswer.pending("This answer is not in the tally so far.")
+    if choice not in tally.parts:
+        return ProgressAnswer.failed("without-effect", "This answer is not in the tally.")
+    links = (link for link in route.parents[0].head.seats.values() if link.council == route.home.id)
+    if any(link.number >= tally.number for link in links):
+        return _ARRIVED
+    if is_running:
+        return ProgressAnswer.pending("This answer is in the tally, which is on its way to the federation.")
+    return ProgressAnswer.failed("late", "This answer is in the tally, which did not reach the federation in time.")
+
+
+def _build_lead_progress(service: CouncilSource, council: Council, effect: object) -> ProgressAnswer | None:
     """Return whether the answer in a motion's `effect` has reached the parent as a lead, and counts there.
 
     None if it is no answer, has never led, has lost its lead, or if leads do not count in that ballot.

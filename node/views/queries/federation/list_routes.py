@@ -10,6 +10,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.questions_above import list_receiving_parents, sends_tallies
 from node.views.queries.federation.instructions import own_instruction
 from protocol.council.council import Council
+from protocol.council.operations.seats import Instruct
 from protocol.council.teller_tasks.recounts import compute_closing_time
 from protocol.council.voting.ballot import Ballot
 
@@ -69,6 +70,15 @@ def find_question_route(service: CouncilSource, home: Council, question: bytes) 
     """Do as `find_list_route` for the id of a ballot."""
     ballots = (one.box.ballots.get(question) for one in list_councils_above(service, home))
     return next((find_list_route(service, home, one) for one in ballots if one is not None), None)
+
+
+def find_answer_route(service: CouncilSource, home: Council, effect: object) -> ListRoute | None:
+    """Return the route of the question that `effect` answers with one choice, through the parent that it names."""
+    if not isinstance(effect, Instruct) or [part == whole for part, whole, _ in effect.split] != [True]:
+        return None
+    route = find_question_route(service, home, effect.ballot)
+    named = () if route is None else tuple(one for one in route.parents if one.id == effect.parent)
+    return route._replace(parents=named) if route is not None and named else None
 
 
 def list_running_routes(service: CouncilSource, home: Council) -> list[ListRoute]:

@@ -20,6 +20,7 @@ from node.views.queries.ballots.ballot_states import takes_votes
 from node.views.queries.federation.answer_force import build_lead_force
 from node.views.queries.federation.councils_above import list_paths
 from node.views.queries.federation.instructions import count_needed_answers, list_proposed_instructions, own_instruction
+from node.views.queries.federation.older_list_rules import describe_advice_only
 from node.views.queries.federation.passed_questions import PassedQuestion, find_passed_question, tally_tier
 from node.views.schemas.asked import PassedVote, TierStanding
 from protocol.council.council import Council
@@ -155,7 +156,10 @@ def describe_weak_way(service: CouncilSource, home: Council, federation: Council
 
 
 def describe_lack_of_force(service: CouncilSource, home: Council, id: bytes) -> str | None:
-    """Say why the answers of `home` cannot bind in an open yes-or-no vote beyond its parent. None if they can."""
+    """Say why the answers of `home` cannot bind in an open yes-or-no vote beyond its parent. None if they can.
+
+    For a vote with options, say why they do not share its vote.
+    """
     question = find_passed_question(service, home, id)
     if question is not None:
         if question.stops_at is None or not question.is_running:
@@ -165,7 +169,7 @@ def describe_lack_of_force(service: CouncilSource, home: Council, id: bytes) -> 
         ballot = path[-1].box.running.get(id)
         if ballot is not None and list_whole_answers(ballot) and takes_votes(service, path[-1], ballot):
             return _describe_gap(service, home, path[0], ballot.body.deadline) if len(path) == 2 else None
-    return None
+    return describe_advice_only(service, home, id)
 
 
 def _describe_gap(service: CouncilSource, home: Council, tier: Council, deadline: int) -> str | None:

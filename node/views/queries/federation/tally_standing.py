@@ -2,6 +2,7 @@
 
 import sys
 from collections.abc import Mapping
+from typing import Any, Final
 
 from msgspec.structs import replace
 
@@ -14,14 +15,14 @@ from node.formats.parsing.opened_ballots import get_ballot_question
 from node.views.messages.federation.tally_terms import TallyTerms, describe_own_part, describe_tally, describe_terms
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
-from node.views.queries.federation.instructions import count_needed_answers, own_instruction
+from node.views.queries.federation.instructions import count_needed_for_new, own_instruction
 from node.views.queries.federation.list_routes import ListRoute, find_tally_route, list_councils_above
 from node.views.queries.federation.mandates import get_delegate_name
 from node.views.queries.federation.member_answers import map_answers_to
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.motions.assent_history import get_effect, group_instructions
 from node.views.schemas.leads import OwnPart, TallyStanding, TallyState
-from protocol.codec import decode
+from protocol.codec import decode, encode
 from protocol.council.council import Council
 from protocol.council.epoch.leading_answers import count_fewest_answers
 from protocol.council.epoch.tallies import GivenAnswer, Part, collect_parts
@@ -29,6 +30,9 @@ from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
 from protocol.light_client.tally import Tally, apply_tally
+
+_DELIVERY_PART: Final = 8
+"""Tallies are given one in so many parts of the time after the closing time to reach a middle tier."""
 
 
 def find_tally_standing(
@@ -91,6 +95,22 @@ def find_tally_state(service: CouncilSource, route: ListRoute) -> TallyState:
     return "due" if len(map_parts(route)) >= _count_fewest_parts(home) else "short"
 
 
+def is_tally_expected(service: CouncilSource, route: ListRoute) -> bool:
+    """Return whether the council has a tally, or can be expected to get one, so that its delegate need not answer."""
+    state = find_tally_state(service, route)
+    if state in ("due", "recorded"):
+        return True
+    if state in ("decided", "none") or _count_fewest_parts(route.home) > len(route.home.head.list_voters()):
+        return False
+    return service.clock() < compute_fallback_time(route)
+
+
+def compute_fallback_time(route: ListRoute) -> int:
+    """Return from when too few lists leave the vote to the delegate, ms. A middle tier first waits for those below."""
+    closing = route.closing
+    return closing + (route.ballot.body.deadline - closing) // _DELIVERY_PART if route.home.head.seats else closing
+
+
 def compute_tally_deadline(service: CouncilSource, route: ListRoute, state: TallyState) -> int | None:
     """Return `TallyStanding.deadline`."""
     standing = find_standing(service, route.origin, route.ballot)
@@ -145,15 +165,30 @@ def _count_recorded(tally: Tally) -> int:
     return len(tally.counted) or sum(tally.parts.values())
 
 
+def is_in_tally(service: CouncilSource, route: ListRoute, member: bytes) -> bool:
+    """Return whether a member's last answer is in the recorded tally. If that has lost its ids, her list has to be."""
+    tally = find_recorded_tally(route)
+    if tally is None:
+        return False
+    own = _find_own_part(service, route, tally, member)
+    return encode(_find_last_answer(service, route, member)) in tally.parts if own is None else own == "counted"
+
+
+def _find_last_answer(service: CouncilSource, route: ListRoute, member: bytes) -> Any:
+    return map_answers_to(service, route.home, route.ballot.id, sys.maxsize).get(member)  # Her clock may be ahead.
+
+
 def _find_own_part(service: CouncilSource, route: ListRoute, tally: Tally | None, member: bytes) -> OwnPart | None:
     home = route.home
+    if member in home.head.seats:
+        return "members" if member in collect_parts(home.coming(), route.key, {}) else None
     if home.head.seats:
         return None
     if tally is None:
         return "given" if member in map_parts(route) else "none"
     if not tally.counted:
         return None
-    latest = map_answers_to(service, home, route.ballot.id, sys.maxsize).get(member)  # Her clock may be ahead.
+    latest = _find_last_answer(service, route, member)
     counted = set(tally.counted)
     for motion in group_instructions(home).get(route.key, ()):
         if any(home.membership_of(id) == member for id in counted.intersection(home.fold.list_assents(motion))):
@@ -185,7 +220,7 @@ def _build_terms(service: CouncilSource, route: ListRoute) -> TallyTerms:
         origin=None if route.is_direct else names.council(route.origin.id),
         delegate=find_route_delegate(service, route),
         voters=len(home.coming().list_voters()),
-        whole=count_needed_answers(home, *route.key),
+        whole=count_needed_for_new(home, *route.key),
         others=[names.council(id) for id in sorted(readers - {parent.id, route.origin.id})],
         also=[names.council(one.id) for one in route.parents[1:]],
         public=next((names.council(one.id) for one in public), None),

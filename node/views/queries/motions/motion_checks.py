@@ -5,6 +5,7 @@ from msgspec.structs import replace
 from node.engine.context import Network
 from node.engine.councils.foreign_subjects import find_asking_council
 from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.questions_above import list_receiving_parents
 from node.errors import Refused
 from node.views.messages.failure_reasons import describe_failure
 from node.views.messages.federation.referrals import find_waiting
@@ -153,7 +154,8 @@ def _check_instruction(service: CouncilSource, council: Council, effect: Instruc
     if answer.drawn:
         raise Refused("choice", "No one has to answer in this vote. Lots are drawn at its deadline.")
     voter = council.id if parent.id == effect.parent else effect.parent
-    if not any(member.seat is not None and member.person == voter for member in ballot.roll.values()):
+    is_asked = any(member.seat is not None and member.person == voter for member in ballot.roll.values())
+    if not is_asked and effect.parent not in list_receiving_parents(service.councils, council, ballot):
         raise Refused("ballot-roll", f"{names.council(council.id)} cannot take part in that vote of {name}.")
     for choice in [*(choice for _, _, choice in effect.split), *effect.allowed]:
         if (fault := check_choice(ballot.body.question, choice)) is not None:

@@ -1,14 +1,25 @@
 """A member reads what her list will do, when it is due, and whether it is in the tally."""
 
 from contextlib import closing
+from fractions import Fraction
 
 import pytest
 
+from node.api.routes.signed_operations import check_signed
 from node.engine.councils.council_service import CouncilService
 from node.engine.storage.store import Store
+from node.views.pending.inbox import list_inbox_items
+from node.views.pending.list_questions import is_delegate_spared
+from node.views.pending.registry import list_answer_notes
 from node.views.queries.federation.answer_windows import find_answer_window
+from node.views.queries.federation.passed_progress import describe_lack_of_force
 from node.views.queries.federation.question_standing import find_question_standing
-from tests.support.federations.tallies import Tree, found_commune, found_federation
+from node.views.queries.motions.motion_drafts import separate_answer
+from node.views.queries.progress import build_progress
+from protocol.council.operations.seats import Instruct
+from protocol.ids import format_operation_id
+from tests.support.councils.real_charters import HOUR
+from tests.support.federations.tallies import DELEGATE, Tree, found_commune, found_federation
 
 ROOFERS = {"rule": "approval/1", "options": ["Adler", "Birk", "Cato", "Dorn"]}
 
@@ -16,10 +27,11 @@ ROOFERS = {"rule": "approval/1", "options": ["Adler", "Birk", "Cato", "Dorn"]}
 class Scene:
     """Mill in District in Region, which asks for a roofer, and a node that has all their logs."""
 
-    def __init__(self, store, *, region=None, district=None, **mill):
+    def __init__(self, store, *, region=None, district=None, others="", **mill):
         self.region = found_federation("Region", **(region or {}))
         self.district = found_federation("District", self.region, **(district or {}))
         self.mill = found_commune("Mill", self.district, 7, **mill)
+        self.others = [found_commune(name, self.district, 3) for name in others]
         self.barn = found_commune("Barn", self.region, 5)
         self.tree = Tree(self.region)
         self.ballot = self.tree.ask(ROOFERS)
@@ -41,6 +53,20 @@ class Scene:
 
     def find_window(self, tier):
         return find_answer_window(self.service, self.read(tier), self.read(self.region).box.ballots[self.ballot])
+
+    def list_asked(self, tier):
+        """List the places of the people, or in a federation of the seats, whose inbox has the question."""
+        home = self.read(tier)
+        members = [one.seat for one in tier.below] or [self.find_member(tier, at) for at in range(len(tier.people))]
+        inboxes = (list_inbox_items(self.service, home, member) for member in members)
+        id = format_operation_id(self.ballot)
+        return [place for place, items in enumerate(inboxes) if any(one.id == id for one in items)]
+
+    def check(self, tier, place, kind, body, needs=()):
+        """Return why the node refuses an operation that a member hands in, or None."""
+        self.read(tier)
+        rejected = check_signed(self.service, tier.world.draft(tier.people[place].device_seed(0), kind, body, needs))
+        return None if rejected is None else rejected.refusal
 
     def answer(self, tier, *places):
         for place in places:
@@ -96,3 +122,73 @@ def test_a_tally_from_before_the_closing_time_ends_no_answering(store):
     tally = scene.find_tally(scene.barn)
     assert tally.state == "open"
     assert "Anyone can read them, because Region is public." in tally.terms
+    assert scene.check(scene.barn, 4, "motion.move", {"effect": scene.barn.build_answer(scene.ballot, [0])}) is None
+
+
+def test_members_are_asked_once_and_delegates_only_where_too_few_have_answered(store):
+    scene = Scene(store, others="AB")
+    tree = scene.tree
+    scene.answer(scene.mill, 1, 2, 3)
+    assert scene.list_asked(scene.mill) == [0, 4, 5, 6]
+    assert scene.list_asked(scene.district) == scene.list_asked(scene.region) == []
+
+    tree.go_to(tree.closing)
+    assert scene.list_asked(scene.mill) == []
+    assert scene.list_asked(scene.barn) == [0, 1, 2, 3, 4]
+    assert scene.list_asked(scene.district) == [1, 2]
+    assert scene.list_asked(scene.region) == [1]
+    ballot = scene.read(scene.region).box.ballots[scene.ballot]
+    assert is_delegate_spared(scene.service, scene.district.id, ballot), "its communes' tallies are on their way"
+    tree.go_to(tree.closing + 4 * HOUR)
+    assert not is_delegate_spared(scene.service, scene.district.id, ballot)
+
+    district = scene.read(scene.district)
+    for commune in scene.others:
+        wanted = Instruct(scene.region.id, scene.ballot, [(1, 1, [3])])
+        effect = separate_answer(scene.service, district, wanted, commune.seat)
+        scene.district.world.move(commune.people[0], effect.data(), device=DELEGATE)
+    scene.district.world.epoch()
+    tree.work()
+    assert not scene.district.council.head.pending, "equal lists of most delegates must ask no one again"
+    assert scene.list_asked(scene.district) == []
+    assert scene.list_asked(scene.region) == [1]
+    tree.count()
+    assert tree.find_shares(scene.district) == [(Fraction(1, 9), [1]), (Fraction(1, 9), [2]), (Fraction(7, 9), [3])]
+
+
+def test_after_the_tally_no_answer_is_given_or_withdrawn_but_a_split_can_be_proposed(store):
+    scene = Scene(store)
+    mill = scene.mill
+    first = mill.answer(0, scene.ballot, [0])
+    scene.answer(mill, 1, 2, 3)
+    assert build_progress(scene.service, scene.read(mill), first).state == "pending"
+    scene.tree.close()
+    scene.read(scene.district)
+    assert build_progress(scene.service, scene.read(mill), first).state == "done"
+
+    answer = mill.build_answer(scene.ballot, [1])
+    refusals = [
+        scene.check(mill, 0, "motion.withdraw", {"assent": first}, (first,)),
+        scene.check(mill, 1, "motion.move", {"effect": answer}),
+        scene.check(mill, 5, "motion.assent", {"motion": first}, (first,)),
+    ]
+    assert {one.rule for one in refusals} == {"answer-closed"}
+    assert ["Yours is one of them." in one.message for one in refusals] == [True, True, False]
+    assert scene.check(mill, 1, "motion.move", {"effect": answer | {"split": [[1, 2, [0]], [1, 2, [1]]]}}) is None
+
+    late = mill.answer(5, scene.ballot, [1, 2])  # It was signed on another node.
+    home = scene.read(mill)
+    (note,) = list_answer_notes(scene.service, home, scene.find_member(mill, 5))
+    assert note.words.endswith("4 answers are recorded, and share our vote equally. Yours is not one of them.")
+    assert build_progress(scene.service, home, late).state == "failed"
+
+
+@pytest.mark.parametrize("old", ["Mill", "District", "Region"])
+def test_under_older_rules_members_read_that_lists_are_advice_and_who_has_to_move(store, old):
+    rules = {name: {"rules": "folkmoot/9"} if name == old else {} for name in ("Mill", "District", "Region")}
+    scene = Scene(store, region=rules["Region"], district=rules["District"], **rules["Mill"])
+    mill = scene.read(scene.mill)
+    words = describe_lack_of_force(scene.service, mill, scene.ballot)
+    assert words.startswith(f"Under the older rules of {old}, answers that differ are only advice for the delegate.")
+    assert find_question_standing(scene.service, mill, scene.ballot) is None
+    assert scene.list_asked(scene.district) == [0]

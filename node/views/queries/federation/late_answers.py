@@ -1,0 +1,68 @@
+"""Refuse an answer, or its withdrawal, once the commune's tally is recorded. It would be accepted, and not counted.
+
+Splitting the vote, leaving the delegate a choice, and a ballot of the commune remain possible. They take a decision,
+which replaces the tally.
+"""
+
+from msgspec.structs import replace
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.errors import Refused
+from node.views.queries.federation.list_routes import ListRoute, find_answer_route
+from node.views.queries.federation.tally_standing import build_tally_standing, find_tally_state
+from node.views.queries.motions.assent_history import get_effect, group_instructions
+from node.views.schemas import AgreeingAnswer
+from protocol.council.council import Council
+from protocol.council.operations.kinds import Assent, Move, Withdraw
+from protocol.council.operations.seats import Instruct
+from protocol.errors import Refusal
+from protocol.ids import parse_operation_id
+
+
+def find_closed_route(service: CouncilSource, council: Council, effect: object) -> ListRoute | None:
+    """Return the route of the question that `effect` answers, if the commune's tally on it is recorded."""
+    route = None if council.head.seats else find_answer_route(service, council, effect)
+    is_closed = route is not None and route.is_tallied and find_tally_state(service, route) == "recorded"
+    return route if is_closed else None
+
+
+def check_late_answer(service: CouncilSource, council: Council, effect: object, member: bytes) -> Refusal | None:
+    """Return why a member can neither give nor withdraw `effect` any more, and whether her list is in the tally."""
+    if (route := find_closed_route(service, council, effect)) is None:
+        return None
+    tally = build_tally_standing(service, route, member)
+    recorded = f"{tally.summary} {tally.own_words}".rstrip()
+    return Refusal("answer-closed", f"{recorded} No answer can be given, changed or withdrawn now.")
+
+
+def fit_plan_to_tally(
+    service: CouncilSource, council: Council, effect: object, member: bytes, plan: AgreeingAnswer
+) -> AgreeingAnswer:
+    """Return a plan for `effect` without the withdrawals that would be refused. Raise `Refused` for a late answer."""
+    if not isinstance(effect, Instruct):
+        return plan
+    if (plan.effect is not None or plan.assent) and (refusal := check_late_answer(service, council, effect, member)):
+        raise Refused(refusal.rule, refusal.message)
+    given = {id: _find_effect(council, Withdraw(parse_operation_id(id))) for id in plan.back}
+    return replace(plan, back=[id for id, one in given.items() if find_closed_route(service, council, one) is None])
+
+
+def check_late_operation(service: CouncilSource, council: Council, body: object, author: bytes) -> Refusal | None:
+    """Return the result of `check_late_answer` for an operation's body. author: the key that signed it."""
+    if not council.head.parents or not council.charter.behaviour.answers_tallied:
+        return None
+    effect = _find_effect(council, body)
+    standing = None if effect is None else council.standings.at(author, council.head.number)
+    return None if standing is None else check_late_answer(service, council, effect, standing.membership)
+
+
+def _find_effect(council: Council, body: object) -> object:
+    """Return the effect that an operation supports or gives up. None for other kinds, and for an unknown motion."""
+    if isinstance(body, Move):
+        return body.effect
+    if isinstance(body, Assent) and body.motion in council.motions:
+        return get_effect(council, body.motion)
+    if isinstance(body, Withdraw):
+        motions = (id for ids in group_instructions(council).values() for id in ids)
+        return next((get_effect(council, id) for id in motions if body.assent in council.fold.list_assents(id)), None)
+    return None
