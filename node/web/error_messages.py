@@ -246,6 +246,9 @@ REFUSAL_MESSAGES: Final = {
         "You cannot say yes: one of these computers reports another key than the proposed one."
     ),
     "text-in-vote": gettext_noop("We are voting on this text. Reload the page, and go to the vote."),
+    "answer-closed": gettext_noop(
+        "Our answers have been recorded, so this one came too late. Reload the page to see whether an earlier one of yours is among them."
+    ),
     "ballot-keys": gettext_noop("The counting computers have changed in the meantime. Reload the page, and ask again."),
     "ballot-secret": gettext_noop("This vote cannot be secret. Choose a vote that is not secret."),
     "people": gettext_noop(

@@ -14,6 +14,7 @@ from node.engine.federation.parent_councils import find_announcement
 from node.views.messages.federation.waiting_effects import find_asked_effect
 from node.views.queries.ballots.ballot_texts import list_ballot_versions
 from node.views.queries.federation.councils_above import list_questions, list_readable_paths
+from node.views.queries.federation.list_routes import find_question_route, list_running_routes
 from node.views.queries.federation.passed_questions import find_passed_question, find_question_behind
 from node.views.queries.federation.reviews import list_reviews
 from node.views.queries.federation.tier_ballots import list_tier_questions
@@ -79,6 +80,10 @@ def _list_readable(visit: Visit, id: bytes) -> Iterator[_Readable]:
         yield from ((passed.middle, one.ballot.id) for one in passed.ballots)
         if passed.way.origin is not None:
             yield passed.way.origin, passed.id
+    if (route := find_question_route(service, home, id)) is not None:
+        yield route.origin, id
+    for route in list_running_routes(service, home):
+        yield from _list_subjects(visit, route.origin, route.ballot)
     for tier in list_tier_questions(service, home, id):
         yield tier.origin, id
     for tier in list_tier_questions(service, home):

@@ -63,6 +63,7 @@ class ListView(NamedTuple):
     own: the reader's latest answer in words; None if she has given none.
     rows: each list that has a part or would get one, with its number of members. Empty in a middle tier.
     advice: the totals, if they are only advice.
+    commune, commune_advice: the name of the council that the reader represents, and its totals if they are advice.
     instruction: how to fill in the form of a ranked election.
     """
 
@@ -73,6 +74,8 @@ class ListView(NamedTuple):
     rows: list[tuple[str, int]]
     advice: TotalsView | None
     fallback: Fallback | None
+    commune: str
+    commune_advice: TotalsView | None
     instruction: str
 
 
@@ -111,6 +114,11 @@ def describe_list_answer(visit: Visit, route: ListRoute, texts: list[ChangeView]
         choice = None
     decision = own_instruction(home, *route.key) if tally is None or tally.state == "decided" else None
     ranking = build_ranking_help(names, ballot)
+    fallback = find_delegate_fallback(visit, ballot)
+    below = find_represented_council(visit)
+    commune_advice = None
+    if below is not None and (fallback is None or fallback.is_needed):
+        commune_advice = build_totals_view(visit, below.council, ballot)
     view = ListView(
         parents=[format_operation_id(one.id) for one in route.parents],
         tally=tally,
@@ -118,9 +126,13 @@ def describe_list_answer(visit: Visit, route: ListRoute, texts: list[ChangeView]
         own=None if choice is None else format_choice(question, choice, names.language),
         rows=[] if tally is None or tally.of_seats or decision else _list_rows(names, route, tally),
         advice=build_totals_view(visit, home, ballot) if tally is None else None,
-        fallback=find_delegate_fallback(visit, ballot),
+        fallback=fallback,
+        commune="" if below is None else visit.names.council(below.council.id),
+        commune_advice=commune_advice,
         instruction="" if ranking is None else ranking.instruction,
     )
+    if choice is None and commune_advice is not None:
+        choice = commune_advice.totals.choice
     form = build_ballot_form(question, visit.me, ballot.id, choice)
     can_agree = can_show_all(texts) and find_missing_part(service, route.origin, ballot.id) != "text"
     notes = [*answer.notes, *describe_counting_choices(names, ballot)]
