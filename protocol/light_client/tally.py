@@ -93,7 +93,10 @@ def apply_tally(
     is_decision = effect.get("kind") == "instruct" and effect.get("alone") is not True
     if not (is_tally or is_decision) or type(parent) is not bytes or type(ballot) is not bytes:
         return before
-    after = {key: tally for key, tally in before.items() if key != (parent, ballot)}
+    if is_decision and (parent, ballot) not in before:
+        return before  # The links of later epochs then share one table.
+    after = dict(before)
+    after.pop((parent, ballot), None)
     if is_tally and (tally := _read_tally(number, effect)) is not None:
         after[parent, ballot] = tally
     if len(after) > MAX_TALLIES:

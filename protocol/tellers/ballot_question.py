@@ -27,6 +27,7 @@ from ..counting.elections import (
     ScoreElection,
     Weight,
 )
+from ..counting.majority import tally_answers
 from ..counting.plain_data import PlainData, to_plain_data
 from ..counting.rules import CountingRule, count_election, find_rule
 from ..counting.sortition import Pool
@@ -275,12 +276,22 @@ def check_question(question: BallotQuestion, people: int) -> Refusal | None:
 
 
 def check_choice(question: BallotQuestion, choice: Any) -> Refusal | None:
-    """Return why the counting rule of a question does not accept this choice, or None if it does."""
+    """Return why the counting rule of a question does not accept this choice, or None if it does.
+
+    This only checks the form, and counts nothing. It is for `check_question` to find the faults of the question.
+    """
     rule = find_rule(question.rule)
-    if isinstance(rule, CountingRule) and isinstance(choice, str) and choice in rule.answers:
+    if isinstance(rule, Refusal):
+        return rule
+    if isinstance(choice, str) and choice in rule.answers:
         return None
-    result = _count_votes(question, ((1, choice),), Fraction(1), 1, b"")
-    return result if isinstance(result, Refusal) else None
+    try:
+        election = _build_election(question, rule, ((1, choice),), 1, 1)
+        if isinstance(election, QuestionElection):
+            tally_answers(election, rule.answers)
+    except Malformed as fault:
+        return Refusal(fault.rule, fault.message)
+    return None
 
 
 def is_result_adopted(result: dict[str, PlainData]) -> bool:

@@ -32,7 +32,7 @@ from ..operations.kinds import (
     Withdraw,
     WithdrawProposal,
 )
-from ..operations.seats import Instruct, Recount
+from ..operations.seats import Recount
 from .agenda_effects import apply_notice
 from .agenda_state import AgendaNotice
 from .certificates import apply_certificate
@@ -59,7 +59,7 @@ from .record import (
     Motion,
     absorb_operations,
 )
-from .tallies import is_recorded
+from .tallies import Part
 
 __all__ = ["MAX_ACTS_EACH", "MAX_EFFECTS", "DecisionSequence", "is_retraction"]
 
@@ -182,20 +182,23 @@ class DecisionSequence:
 
     def count_answers(self, parent: bytes, ballot: bytes) -> AnswerCount:
         """Count the members' answers to a parent's ballot, including those that no epoch has absorbed."""
-        return self._motions.answers.count(Instruct(parent, ballot, []))
+        return self._motions.leads.count((parent, ballot))
+
+    def map_parts(self, parent: bytes, ballot: bytes) -> dict[Membership, Part]:
+        """Map the members who would have a part in a question's tally now to that part, even if they are too few."""
+        return self._motions.recounts.map_parts((parent, ballot))
 
     def needs_recount(self, parent: bytes, ballot: bytes) -> bool:
         """Return whether a question's recorded lead is out of date, or its answers are half as old as they may get."""
-        return self._motions.answers.needs_recount(Instruct(parent, ballot, []))
+        return self._motions.recounts.is_needed((parent, ballot))
 
     def has_new_tally(self, parent: bytes, ballot: bytes) -> bool:
         """Return whether counting a question's tally now would add an entry."""
-        tally = self._motions.answers.count_tally(Instruct(parent, ballot, []))
-        return not is_recorded(self._draft.state, (parent, ballot), tally)
+        return self._motions.recounts.has_new_tally((parent, ballot))
 
     def is_request_waiting(self, parent: bytes, ballot: bytes, teller: bytes) -> bool:
         """Return whether a teller has asked for a question's tally, and only further tellers can have it counted."""
-        return self._motions.answers.is_request_waiting((parent, ballot), teller)
+        return self._motions.recounts.is_request_waiting((parent, ballot), teller)
 
     def ended(self, motion: Motion, assent: bytes) -> tuple[Literal["decided", "voted"], bytes] | None:
         """Return why an assent no longer counts although it was not withdrawn, as `OpenMotions.ended` does."""
@@ -225,7 +228,7 @@ class DecisionSequence:
             tuple(self._waiting),
             dict(self._draft.late),
             dict(self.decided_twins),
-            dict(self._motions.answers.askers),
+            dict(self._motions.recounts.askers),
         )
         return replace(self.state(), motions=self._motions.open, history=history)
 
@@ -284,7 +287,7 @@ class DecisionSequence:
             if effect is not None:
                 self._draft.record_decision(effect, fact.id)
         elif isinstance(body, Recount):
-            self._motions.answers.apply_recount(fact, body)
+            self._motions.recounts.apply(fact, body)
         elif isinstance(body, OWN_ACT_BODIES):
             self._add_own_act(fact)
         elif isinstance(body, Move):

@@ -18,12 +18,10 @@ from ...light_client.instruction import compute_standpoint_id
 from ...light_client.tally import MAX_TALLY_SIZE, SEAT_UNITS, Tally, apply_tally, is_list
 from ..epoch_entry import TallyEntry
 from .draft import EpochDraft
+from .standing_answers import Question
 from .state import EpochState
 
 __all__ = ["GivenAnswer", "Part", "add_up_parts", "collect_parts", "is_recorded", "record_tally"]
-
-_Question = tuple[bytes, bytes]
-"""The ids of a parent and of a ballot there or further up."""
 
 
 class GivenAnswer(NamedTuple):
@@ -41,7 +39,7 @@ class Part(NamedTuple):
 
 
 def collect_parts(
-    state: EpochState, question: _Question, answers: Mapping[Membership, GivenAnswer]
+    state: EpochState, question: Question, answers: Mapping[Membership, GivenAnswer]
 ) -> dict[Membership, Part]:
     """Map those of today's members who have a part to that part."""
     parts: dict[Membership, Part] = {}
@@ -58,7 +56,7 @@ def _build_own_part(answer: GivenAnswer | None) -> Part | None:
     return None if answer is None else _build_part(answer.id, [(Fraction(1), answer.choice)])
 
 
-def _read_seat_part(link: EpochLink, question: _Question, answer: GivenAnswer | None) -> Part | None:
+def _read_seat_part(link: EpochLink, question: Question, answer: GivenAnswer | None) -> Part | None:
     """Return a seat's part: its council's tally, instruction or lead, or else `answer`, which is its delegate's."""
     if (tally := link.tallies.get(question)) is not None:
         return Part(compute_standpoint_id(link.council, link.digest, is_tally=True), tally.map_shares())
@@ -131,7 +129,7 @@ def _measure_row(choice: bytes, units: int) -> int:
     return 1 + len(encode(units)) + len(choice) if units else 0
 
 
-def is_recorded(state: EpochState, question: _Question, tally: Tally | None) -> bool:
+def is_recorded(state: EpochState, question: Question, tally: Tally | None) -> bool:
     """Return whether the council's table has this result of a count already."""
     recorded = state.tallies.get(question)
     if tally is None or recorded is None:
@@ -139,7 +137,7 @@ def is_recorded(state: EpochState, question: _Question, tally: Tally | None) -> 
     return (tally.parts, tally.of) == (recorded.parts, recorded.of)
 
 
-def record_tally(draft: EpochDraft, question: _Question, tally: Tally | None, cause: bytes) -> None:
+def record_tally(draft: EpochDraft, question: Question, tally: Tally | None, cause: bytes) -> None:
     """Add the entry for the result of a count, unless nothing has changed."""
     if is_recorded(draft.state, question, tally):
         return

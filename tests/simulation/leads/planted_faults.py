@@ -8,6 +8,7 @@ from protocol.council.epoch.draft import EpochDraft
 from protocol.council.epoch.leading_answers import LeadingAnswers, can_have_leads
 from protocol.council.epoch.open_motions import OpenMotions
 from protocol.council.epoch.signer_tally import SignerTally
+from protocol.council.epoch.standing_answers import StandingAnswers
 from protocol.council.federation import entry_into_force
 from protocol.council.federation.seat_votes import Standpoints
 from protocol.council.rules import Rules
@@ -20,8 +21,10 @@ FAULTS = {
     "abstentions take a side": plant(LeadingAnswers.count, " if choice != _ABSTENTION", ""),
     "classes are ignored": plant(can_have_leads, " and state.charter.ballots.classes is None", ""),
     "seats are ignored": plant(can_have_leads, "not state.seats and ", ""),
-    "a lead freezes": plant(LeadingAnswers.recount, "effect):", "effect) or not self._can_lead(effect):"),
-    "no count after a vote": plant(OpenMotions.apply_effect_vote, "self.answers.recount(body.effect, vote)", ""),
+    "a lead freezes": plant(
+        LeadingAnswers.recount, "effect):", "effect) or not self._can_lead((effect.parent, effect.ballot)):"
+    ),
+    "no count after a vote": plant(OpenMotions.apply_effect_vote, "self.leads.recount(body.effect, vote)", ""),
     "a vote makes no epoch": plant(SignerTally.add, "causes_count(self._head, body.effect)", "False"),
     "no count after a secret ballot": plant(certificates.apply_certificate, 'entry["kind"] == "decision"', "False"),
     "a full epoch goes on": plant(EpochDraft.is_finished, ">= MAX_EPOCH_DECISIONS", "== MAX_EPOCH_DECISIONS"),
@@ -36,7 +39,7 @@ FAULTS = {
     "a delegate asks first": partial(patch.object, accepting_endorsements, "_displaces_leads", return_value=False),
     "leads change the charter": plant(door.needs_decisions, "changes_who_decides(effect) or ", ""),
     "both devices count": plant(
-        LeadingAnswers._group_answers,
+        StandingAnswers.group,
         "in given.items():",
         "in ((who, dict([one])) for who in given for one in given[who].items()):",
     ),

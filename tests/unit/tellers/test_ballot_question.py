@@ -134,3 +134,9 @@ def test_a_result_is_only_shortened_beyond_its_limit(monkeypatch: pytest.MonkeyP
     assert without_rounds["rounds"] != whole["rounds"]
     assert without_rounds["ties"] == whole["ties"]
     assert tally(len(encode(without_rounds))) == without_rounds
+
+
+def test_checking_a_choice_counts_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delattr(question_module, "count_election")
+    assert check_choice(BUDGET, [[0, 1]]) is None
+    assert check_choice(BallotQuestion("majority-loudest/1"), "yes").rule == "counting.rule"

@@ -18,7 +18,7 @@ from node.views.queries.federation.list_routes import find_question_route
 from node.views.schemas import AgreeingAnswer
 from protocol.codec import encode
 from protocol.council.council import Council
-from protocol.council.epoch.leading_answers import is_answer
+from protocol.council.epoch.standing_answers import is_answer
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 

@@ -13,7 +13,7 @@ from node.views.queries.federation.tally_standing import build_tally_standing, f
 from node.views.schemas.log import ProgressAnswer
 from protocol.codec import encode
 from protocol.council.council import Council
-from protocol.council.epoch.leading_answers import is_answer
+from protocol.council.epoch.standing_answers import is_answer
 from protocol.council.operations.seats import Instruct
 
 _ARRIVED: Final = ProgressAnswer.done("This answer has reached the federation.")

@@ -7,7 +7,7 @@ from node.views.queries.federation.leads import build_answer_standing
 from node.views.queries.federation.list_routes import find_question_route
 from node.views.schemas.leads import AnswerStanding
 from protocol.council.council import Council
-from protocol.council.epoch.leading_answers import is_answer
+from protocol.council.epoch.standing_answers import is_answer
 from protocol.council.operations.seats import Instruct
 
 

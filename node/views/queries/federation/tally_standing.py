@@ -22,10 +22,10 @@ from node.views.queries.federation.member_answers import map_answers_to
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.motions.assent_history import get_effect, group_instructions
 from node.views.schemas.leads import OwnPart, TallyStanding, TallyState
-from protocol.codec import decode, encode
+from protocol.codec import encode
 from protocol.council.council import Council
-from protocol.council.epoch.leading_answers import count_fewest_answers
-from protocol.council.epoch.tallies import GivenAnswer, Part, collect_parts
+from protocol.council.epoch.recounts import count_fewest_parts
+from protocol.council.epoch.tallies import Part
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
@@ -57,7 +57,7 @@ def build_tally_standing(service: CouncilSource, route: ListRoute, member: bytes
         parents=[format_operation_id(one.id) for one in route.parents],
         closing=route.closing,
         deadline=compute_tally_deadline(service, route, state),
-        minimum=_count_fewest_parts(home),
+        minimum=count_fewest_parts(home.coming()),
         lists=len(map_parts(route)) if tally is None else _count_recorded(tally),
         is_over=not find_standing(service, route.origin, route.ballot).takes_votes,
         of_seats=bool(home.head.seats),
@@ -92,7 +92,7 @@ def find_tally_state(service: CouncilSource, route: ListRoute) -> TallyState:
         return "recorded"
     if not is_running:
         return "none"
-    return "due" if len(map_parts(route)) >= _count_fewest_parts(home) else "short"
+    return "due" if len(map_parts(route)) >= count_fewest_parts(home.coming()) else "short"
 
 
 def is_tally_expected(service: CouncilSource, route: ListRoute) -> bool:
@@ -100,7 +100,7 @@ def is_tally_expected(service: CouncilSource, route: ListRoute) -> bool:
     state = find_tally_state(service, route)
     if state in ("due", "recorded"):
         return True
-    if state in ("decided", "none") or _count_fewest_parts(route.home) > len(route.home.head.list_voters()):
+    if state in ("decided", "none") or count_fewest_parts(route.home.coming()) > len(route.home.head.list_voters()):
         return False
     return service.clock() < compute_fallback_time(route)
 
@@ -146,18 +146,7 @@ def find_recorded_tally(route: ListRoute) -> Tally | None:
 
 def map_parts(route: ListRoute) -> dict[Membership, Part]:
     """Map the members who would have a part in a tally now to that part, even if they are too few."""
-    home = route.home
-    answers = {
-        member: GivenAnswer(assent, decode(choice, len(choice)))
-        for choice, supporters in home.count_answers(*route.key).groups.items()
-        for member, (assent, _) in supporters.items()
-    }
-    return collect_parts(home.coming(), route.key, answers)
-
-
-def _count_fewest_parts(home: Council) -> int:
-    state = home.coming()
-    return len(state.list_voters()) // 2 + 1 if state.seats else count_fewest_answers(state)
+    return route.home.fold.unabsorbed.preview().map_parts(*route.key)
 
 
 def _count_recorded(tally: Tally) -> int:

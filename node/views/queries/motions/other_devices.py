@@ -5,7 +5,7 @@ from msgspec.structs import replace
 from node.views.queries.motions.assent_history import get_effect, group_instructions, list_answers, select_standing
 from node.views.schemas import AgreeingAnswer
 from protocol.council.council import Council
-from protocol.council.epoch.leading_answers import is_answer
+from protocol.council.epoch.standing_answers import is_answer
 from protocol.council.operations.seats import Instruct
 from protocol.ids import Membership, format_operation_id, parse_operation_id
 
