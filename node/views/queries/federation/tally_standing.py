@@ -25,7 +25,7 @@ from node.views.schemas.leads import OwnPart, TallyStanding, TallyState
 from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.epoch.recounts import count_fewest_parts
-from protocol.council.epoch.tallies import Part
+from protocol.council.epoch.tallies import Part, collect_parts
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
