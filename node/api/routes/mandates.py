@@ -11,7 +11,7 @@ from node.views.queries.federation.answer_totals import get_answer_totals
 from node.views.queries.federation.delegate_assents import list_delegate_assents
 from node.views.queries.federation.question_standing import find_question_standing
 from node.views.queries.federation.requested_instructions import list_requested_instructions
-from node.views.queries.federation.seat_status import list_seat_standings
+from node.views.queries.federation.seat_status import list_part_standings, list_seat_standings
 from node.views.queries.federation.tier_drafts import plan_tier_votes
 from node.views.schemas.answer_totals import AnswerTotals
 from node.views.schemas.ballot_drafts import TierAnswerAsked, TierVotes
@@ -55,14 +55,19 @@ def get_mandate_end(
 
 
 @get(f"{_BASE}/stands", sync_to_thread=False)
-def list_stands(local: NodeDependency, council: FromPath[str], since: FromQuery[int] = 0) -> list[StandAnswer]:
+def list_stands(
+    local: NodeDependency, council: FromPath[str], since: FromQuery[int] = 0, parts: FromQuery[bool] = False
+) -> list[StandAnswer]:
     """List how the council votes in the ballots of its parent councils, and whether its delegate votes as it decided.
 
     This includes the ballots of councils further up, if this node has their logs.
 
     since: leave out the counted ballots whose deadline was before this time.
+    parts: whether to begin with the votes further up for which a parent adds up its members' lists, without a ballot.
     """
-    return list_seat_standings(local.service, local.get_council(council), since=since)
+    home = local.get_council(council)
+    added = list_part_standings(local.service, home, since=since) if parts else []
+    return [*added, *list_seat_standings(local.service, home, since=since)]
 
 
 @get(f"{_BASE}/delegate-assents", sync_to_thread=False)

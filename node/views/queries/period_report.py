@@ -92,6 +92,9 @@ class _EntryBuilder:
         if row.is_from_above and row.sort == "ballot":
             earlier = question.vote if question is not None and question.vote is not ballot else None
             entry = replace(entry, ours=[build_own_part(service, home, parse_operation_id(row.id), ballot, row.time)])
+            if row.our_share is not None and row.our_share.of_councils:
+                # Its delegates' own answers only stood in for communes that sent none.
+                entry = replace(entry, ours=[replace(entry.ours[0], answers=[], measure=None, options=[])])
             if earlier is not None:
                 part = build_own_part(service, home, earlier.id, earlier, row.time)
                 entry = replace(entry, ours=[replace(part, is_earlier=True), *entry.ours])

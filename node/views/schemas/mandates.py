@@ -117,7 +117,7 @@ class StandAnswer(Answer, frozen=True):
     parent_name: str
     """The name of the parent council."""
     ballot: BallotLine
-    """The ballot of the parent council."""
+    """The ballot of the parent council, or one further up for which the parent adds up its members' lists."""
     seat: SeatVote
     """The council's instruction, its delegate's vote, and which of them counts."""
     title: str | None = None

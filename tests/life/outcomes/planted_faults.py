@@ -2,10 +2,12 @@
 
 from unittest.mock import patch
 
-from node.views.queries.federation import head_counts, own_part
+from node.formats.documents.instruction_text import describe_instruction
+from node.views.queries.ballots import ballot_results
+from node.views.queries.federation import head_counts, own_part, shared_votes
 from node.views.queries.federation.federation_questions import drop_amended
 from node.views.queries.outcomes.question_outcomes import QuestionOutcomes
-from node.web.components.federation import search_rows_above
+from node.web.components.federation import commune_questions, search_rows_above
 from tests.support.harness.planted_code import plant
 
 
@@ -27,3 +29,19 @@ def forget_what_replaced_a_wording():
 
 def list_every_wording():
     return plant(drop_amended, "one.is_amended", "False")()
+
+
+def show_the_lists_above():
+    return plant(describe_instruction, "if instruction.is_tally:", "if False:")()
+
+
+def call_a_tally_a_lead():
+    return patch.object(commune_questions, "build_shared_vote", lambda *_: None)
+
+
+def leave_the_figures_multiplied():
+    return patch.object(ballot_results, "divide_stages", lambda result, _: result)
+
+
+def show_totals_in_an_election():
+    return patch.object(shared_votes, "NONE_OF_THEM", "")

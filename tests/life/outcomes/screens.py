@@ -40,6 +40,25 @@ async def read_screens(story: Story) -> list[Passage]:
     return passages + await _read_commands(story, node)
 
 
+async def read_screens_above(story: Story) -> list[Passage]:
+    """Read what the question's own council and Mill's district show, beyond the pages in `read_screens`."""
+    hall = story.region.hall
+    id = format_operation_id(story.vote)
+    passages = list[Passage]()
+    if story.district is not story.origin and (delegates := story.district.list_acting()):
+        passages += await _read_pages(story, "district", hall, delegates[-1], story.district, [f"/question/{id}"])
+    there = ("-c", story.origin.name)
+    commands = [
+        ("ballot", "show", id, *there),
+        ("ballot", "show", id, "--json", *there),
+        ("minutes", id, *there),
+        ("minutes", "--since", _FIRST_DAY, *there),
+        ("minutes", "--since", _FIRST_DAY, "--json", *there),
+    ]
+    claims = await read_commands(hall, story.reader, TITLE, commands, id=id)
+    return passages + [Passage(f"above {one.page.replace(id, 'ID')}", one.words) for one in claims]
+
+
 async def _read_pages(
     story: Story, role: str, node: PageClient, who: Person, tier: Tier, left_open: list[str]
 ) -> list[Passage]:

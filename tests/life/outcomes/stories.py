@@ -9,7 +9,9 @@ from typing import Final, NamedTuple
 
 from tests.life.outcomes.facts import find_facts
 from tests.life.outcomes.law import Fault, find_faults
-from tests.life.outcomes.screens import read_screens
+from tests.life.outcomes.list_law import count_sharers, find_list_faults
+from tests.life.outcomes.list_story import LISTS, QUESTIONS, ListStory
+from tests.life.outcomes.screens import read_screens, read_screens_above
 from tests.life.outcomes.story import KINDS, Story
 from tests.life.tiers.region import open_region
 
@@ -22,6 +24,8 @@ _CLIMATES: Final = (
     ("-", "-", "y--", "n--"),
 )
 """A round draws one of these, each commune a mood from that, and each member a letter of her commune's mood."""
+FIRST_LIST_SEED: Final = 1_000_000
+"""Seeds from here on draw votes among options."""
 
 
 class Plot(NamedTuple):
@@ -52,6 +56,19 @@ def draw_plot(seed: int) -> Plot:
     return Plot(origin, kind, "; ".join([*steps, "finish, rest"]), chance.random() < 0.3)
 
 
+def draw_list_plot(seed: int) -> Plot:
+    """Draw a vote among options. Some communes have too few answers, and in some, many give the same list."""
+    chance = Random(seed)
+    acts = ["begin"]
+    for name, size in _SIZES.items():
+        offered = chance.sample(LISTS, chance.choice((2, 8, 20, 20)))
+        number = chance.choice((size, size, size - 1, 3, 1))
+        acts.append(f"answer {name} {' '.join(chance.choices(offered, k=number))}")
+    acts += [f"cast {name} {chance.choice(LISTS)}" for name in chance.sample([*_SIZES, "North"], chance.randrange(4))]
+    steps = f"{', '.join(acts)}; close; finish"
+    return Plot(chance.choice(("Riverland", "North")), chance.choice(list(QUESTIONS)), steps, chance.random() < 0.3)
+
+
 def _draw_round(chance: Random, *, is_vote: bool) -> Iterator[str]:
     """Yield the steps in which people answer, and the ballots of the districts and of the region end."""
     usual = chance.choice(_CLIMATES)
@@ -76,7 +93,7 @@ def _draw_mishaps(chance: Random, likelihood: float) -> Iterator[str]:
 @asynccontextmanager
 async def open_story(folder: Path, plot: Plot) -> AsyncIterator[Story]:
     async with open_region(folder, list(_SIZES.values())) as region:
-        yield Story(region, plot.origin, plot.kind, on_laptop=plot.on_laptop)
+        yield (ListStory if plot.kind in QUESTIONS else Story)(region, plot.origin, plot.kind, on_laptop=plot.on_laptop)
 
 
 async def play_step(story: Story, step: str) -> None:
@@ -87,12 +104,14 @@ async def play_step(story: Story, step: str) -> None:
 
 
 async def check_law(story: Story) -> list[Fault]:
+    if isinstance(story, ListStory):
+        return find_list_faults(story, [*await read_screens(story), *await read_screens_above(story)])
     return find_faults(find_facts(story), await read_screens(story))
 
 
 async def play_story(seed: int, folder: Path) -> Counter[str]:
     """Return what happened in a seed's story. If it breaks the law, raise an `AssertionError` with its faults."""
-    plot = draw_plot(seed)
+    plot = draw_list_plot(seed) if seed >= FIRST_LIST_SEED else draw_plot(seed)
     events = Counter[str]()
     found = dict[tuple[str, str], str]()
     async with open_story(folder, plot) as story:
@@ -106,6 +125,10 @@ async def play_story(seed: int, folder: Path) -> Counter[str]:
 
 
 def _list_events(story: Story) -> Iterator[str]:
+    if isinstance(story, ListStory):
+        yield f"{story.kind} in {story.origin.name}"
+        yield from ("shared vote" for one in story.origin.walk() if one.above and count_sharers(story, one))
+        return
     facts = find_facts(story)
     yield f"{story.kind}: {facts.stage}"
     ballots = [one for tier in story.region.tiers for one in story.list_ballots(tier)]

@@ -4,7 +4,8 @@ import pytest
 
 from tests.life.outcomes import planted_faults
 from tests.life.outcomes.facts import find_facts
-from tests.life.outcomes.stories import Plot, check_law, open_story, play_step, play_story
+from tests.life.outcomes.list_law import count_sharers
+from tests.life.outcomes.stories import FIRST_LIST_SEED, Plot, check_law, open_story, play_step, play_story
 from tests.support.harness.repetitions import repetitions
 
 pytestmark = [pytest.mark.trio, pytest.mark.long]
@@ -75,6 +76,42 @@ async def test_the_law_holds_and_finds_planted_faults(tmp_path, plot, stages, pl
                     assert {one.clause for one in await check_law(story)} >= planted[number, fault], fault.__name__
 
 
-@pytest.mark.parametrize("seed", repetitions(range(6, 26), quick=0, long=1))
+ANSWERS = "begin, answer Mill AB AC BE CA FA, answer Barn BC BA EF, answer Hill AB CE FB, cast Mill FC"
+LIST_STORIES = {
+    "seats through three tiers": (
+        Plot("Riverland", "seats", f"{ANSWERS}, answer Dock CE, cast Dock FE, cast North EC, close, finish"),
+        {planted_faults.leave_the_figures_multiplied: {"figures"}},
+    ),
+    "an election": (
+        Plot("North", "election", f"{ANSWERS}, answer Dock CE EA AF, close; finish"),
+        {planted_faults.call_a_tally_a_lead: {"no decision", "lists"}},
+    ),
+    "an election that has ended": (
+        Plot("North", "election", f"{ANSWERS}, answer Dock CE EA AF, close, finish"),
+        {planted_faults.show_totals_in_an_election: {"lists"}},
+    ),
+    "ticks": (Plot("North", "ticks", f"{ANSWERS}, close, finish"), {planted_faults.show_the_lists_above: {"lists"}}),
+    "a budget without the region's log": (Plot("Riverland", "budget", f"{ANSWERS}, close, finish", on_laptop=True), {}),
+}
+"""A story, and the clauses that have to find each fault that is planted at its end."""
+
+
+@pytest.mark.parametrize("name", repetitions(LIST_STORIES, quick=0, long=2))
+async def test_the_law_holds_for_shared_votes(tmp_path, name):
+    plot, planted = LIST_STORIES[name]
+    async with open_story(tmp_path, plot) as story:
+        for step in plot.steps.split("; "):
+            await play_step(story, step)
+            assert count_sharers(story, story.home) == 5
+            assert await check_law(story) == []
+        for fault, clauses in planted.items():
+            with fault():
+                assert {one.clause for one in await check_law(story)} >= clauses, fault.__name__
+
+
+SEEDS = [*range(6, 26), *range(FIRST_LIST_SEED, FIRST_LIST_SEED + 10)]
+
+
+@pytest.mark.parametrize("seed", repetitions(SEEDS, quick=0, long=1))
 async def test_the_law_holds_in_a_random_story(tmp_path, seed):
     assert await play_story(seed, tmp_path)

@@ -22,6 +22,7 @@ from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.views.messages.ballots.ballot_outcomes import describe_result
 from node.views.messages.ballots.strongly_affected import describe_affected_votes
 from node.views.messages.federation.delegate_wording import adapt_language
+from node.views.messages.federation.shared_votes import PARTS_NOTE
 from node.views.messages.motions.effect_lines import format_row
 from node.views.messages.reader_context import Reader, capitalize
 from node.views.schemas import CouncilAnswer, EpochAnswer
@@ -118,6 +119,8 @@ def _build_minutes(
     bars = [] if result.result is None else list_bars(question, result.result)
     signed = dict(certificate.signatures)
     notes = [*answer.notes, describe_affected_votes(answer, Reader(now_ms())), format_assignment(answer.deed)]
+    if result.heads and result.heads.total.shared and bars:  # Without bars, the rounds say this.
+        notes.append(PARTS_NOTE)
     if certificate.assembly is not None:
         notes.append("This was one vote at a general assembly. The minutes of that assembly have all of its votes.")
     return Minutes(

@@ -154,6 +154,18 @@ def describe_row(row: HeadRow, language: Language) -> str:
     return " ".join([answer, figure, *unknown])
 
 
+def list_figure_notes(rows: Sequence[HeadRow], language: Language) -> list[str]:
+    """Return the note on the councils' figures, unless only shared votes have any. Those are no minimums."""
+    sources = set(_list_sources(rows))
+    return [] if "shared" in sources and sources.isdisjoint(("decision", "lead")) else [language.gettext(OWN_FIGURES)]
+
+
+def _list_sources(rows: Sequence[HeadRow]) -> Iterator[str]:
+    for row in rows:
+        yield row.source
+        yield from _list_sources(row.councils)
+
+
 def list_row_lines(rows: Sequence[HeadRow], language: Language, depth: int = 0) -> Iterator[tuple[int, str, str]]:
     """Yield `(how many tiers down, name, describe_row)` for each council, followed by its own councils."""
     for row in rows:

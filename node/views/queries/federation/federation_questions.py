@@ -9,6 +9,7 @@ from operator import itemgetter
 from typing import NamedTuple
 
 from node.engine.councils.passed_questions import shares_debate
+from node.engine.councils.relayed_words import find_instructed_ballot
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.discussion.attachments import format_version_title
 from node.views.messages.federation.referrals import ballot_needs_endorsement, find_referral, needs_endorsement
@@ -36,6 +37,7 @@ from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.kinds import Adopt, Effect, Move
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
+from protocol.light_client.tally import is_list
 
 
 @dataclass(kw_only=True)
@@ -239,7 +241,19 @@ class _Histories:
             or (one.needs_communes and one.is_open)
             or seats & one.assents.keys()
             or any(map(asks_member_councils, one.ballots))
+            if not self._is_part_of_tally(one)
         ]
+
+    def _is_part_of_tally(self, question: FederationQuestion) -> bool:
+        """Return whether a motion is only a delegate's list for a vote above, which counts without being decided."""
+        effect = question.effect
+        if not isinstance(effect, Instruct) or question.entry is not None or question.ballots:
+            return False
+        if not self._council.charter.behaviour.answers_tallied:
+            return False
+        above = find_instructed_ballot(self._service.councils, effect)
+        is_whole_list = [part == whole and is_list(choice) for part, whole, choice in effect.split] == [True]
+        return is_whole_list and (above is None or above.standpoints.counts_tallies)
 
     def _note(self, id: bytes, event: bytes) -> FederationQuestion:
         """Return the question `id`, which is added if it is new, with the time of the operation `event`."""

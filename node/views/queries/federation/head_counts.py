@@ -2,12 +2,11 @@
 
 import dataclasses
 from collections.abc import Sequence
-from fractions import Fraction
 from typing import Any, Final, Literal
 
 from msgspec.structs import replace
 
-from node.engine.councils.history_index import get_epoch_time, list_instructing_ballots
+from node.engine.councils.history_index import list_instructing_ballots
 from node.engine.councils.passed_questions import read_instruction, shares_debate
 from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.engine.federation.head_counts import (
@@ -29,17 +28,15 @@ from node.views.messages.ballots.vote_counts import format_choice
 from node.views.messages.federation.shared_votes import describe_sharing
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.helper_ballots import describe_vote_above, format_helper_choice
-from node.views.queries.federation.member_answers import map_answers_to
 from node.views.queries.federation.shared_votes import build_shared_vote
+from node.views.queries.federation.tier_parts import TierPart, list_tier_parts
 from node.views.schemas.head_counts import HeadCounts, HeadLine, HeadRow
 from protocol.council.council import Council
 from protocol.council.federation.seat_votes import SplitChoice, Standpoint
 from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.decision_record import is_decision_adopted, read_decision
 from protocol.ids import Membership, format_operation_id
-from protocol.light_client.epoch_link import EpochLink
 from protocol.light_client.instruction import Instruction
-from protocol.light_client.tally import is_list
 from protocol.tellers.ballot_close import CastVote
 from protocol.tellers.ballot_question import BallotQuestion, check_choice
 
@@ -78,6 +75,13 @@ def build_tier_counts(service: CouncilSource, middle: Council, above: bytes, *, 
     # A no to the offer of one answer is not the opposite answer, which has its own ballot.
     total = replace(total, opposed=max((one.councils for one, _ in totals if one.answer != total.answer), default=0))
     return HeadCounts(total, builder.list_rows(best, offers))
+
+
+def list_running_parts(service: CouncilSource, middle: Council, ballot: Ballot) -> list[HeadRow]:
+    """List the member councils that have given a middle tier their part of its vote in a ballot above."""
+    question = build_shown_question(PeopleNames(service, service.councils[ballot.council]), ballot)
+    rows = _RowBuilder(service, middle, ballot.id, question).list_parts(middle, None, ballot)
+    return [row for row in rows if row.source != "none"]
 
 
 def build_head_line(service: CouncilSource, council: Council, ballot: Ballot) -> HeadLine | None:
@@ -266,50 +270,33 @@ class _RowBuilder:
             return row
         return replace(row, councils=self.list_parts(middle, tally.number, ballot))
 
-    def list_parts(self, middle: Council, number: int, ballot: Ballot) -> list[HeadRow]:
-        """List by name what each member council gave to the tally in a middle tier's epoch `number`."""
+    def list_parts(self, middle: Council, number: int | None, ballot: Ballot) -> list[HeadRow]:
+        """List by name what each member council gives to a middle tier's tally. number: as for `list_tier_parts`."""
         names = PeopleNames(self._service, middle)
-        epoch = middle.branch.links[number]
-        answers = map_answers_to(self._service, middle, ballot.id, get_epoch_time(middle, number))
-        rows = []
-        for seat, link in epoch.seats.items():
-            member = epoch.members[Membership(seat)]
-            if member.seat is None or member.seat.suspended:
-                continue
-            row = HeadRow(
-                council=format_operation_id(link.council),
-                name=names.council(link.council),
-                answer=None,
-                source="none",
-                behind=None,
-                people=member.seat.people or 1,
-                is_federation=has_seats(self._service, middle, Membership(seat)),
-            )
-            rows.append(self._add_part(row, link, (middle.id, ballot.id), ballot, answers.get(seat)))
+        parts = list_tier_parts(self._service, middle, ballot, number)
+        rows = [self._build_part_row(names, middle, ballot, part) for part in parts]
         return sorted(rows, key=lambda row: (row.name.casefold(), row.council))
 
-    def _add_part(self, row: HeadRow, link: EpochLink, key: tuple[bytes, bytes], ballot: Ballot, own: Any) -> HeadRow:
-        """Return a row with a seat's part in a middle tier's tally. own: its delegate's answer, or None."""
-        if key in link.tallies:
-            tally = ballot.standpoints.read_tally(link.tallies[key])
-            return row if tally is None else self._add_tally(row, link.council, ballot, tally)
-        decision = link.instructions.get(key)
-        lead = link.leads.get(key)
+    def _build_part_row(self, names: PeopleNames, middle: Council, ballot: Ballot, part: TierPart) -> HeadRow:
+        assert part.member.seat is not None
+        row = HeadRow(
+            council=format_operation_id(part.link.council),
+            name=names.council(part.link.council),
+            answer=None,
+            source="none",
+            behind=None,
+            people=part.member.seat.people or 1,
+            is_federation=has_seats(self._service, middle, part.member.membership),
+        )
+        if not (shares := part.list_shares(ballot)):
+            return row
         source: AnswerSource = "delegate"
-        split = ((Fraction(1), own),)
-        if decision is not None and decision.split:
-            source = "decision"
-            split = decision.split
-        elif decision is not None and own not in decision.allowed:
-            return row
-        elif decision is None and lead is not None and is_list(lead.choices[0]):
-            source = "lead"
-            split = lead.split
-        valid = [part for part in split if is_list(part[1]) and check_choice(self._question, part[1]) is None]
-        if not valid:
-            return row
-        choice = valid[0][1] if valid[0][0] == 1 else SplitChoice(tuple(valid))
-        return replace(row, answer=_format_vote(self._question, choice, self._language), source=source)
+        if part.given is not None and part.given.is_tally:
+            return self._add_tally(row, part.link.council, ballot, part.given)
+        if part.given is not None and not part.is_delegates:
+            source = "lead" if part.given.is_lead else "decision"
+        vote = shares[0][1] if shares[0][0] == 1 else SplitChoice(tuple(shares))
+        return replace(row, answer=_format_vote(self._question, vote, self._language), source=source)
 
     def _find_readable_middle(self, id: bytes) -> Council | None:
         """Return a middle tier whose rows the reader may see, but only once."""

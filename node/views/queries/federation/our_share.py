@@ -40,7 +40,7 @@ def find_our_share(service: CouncilSource, home: Council, id: bytes, ballot: Bal
     recorded = _index_tallies(home).get(id)
     if ballot is not None and ballot.final is None:
         ballot = None  # The result is from a report.
-    counted, is_known = (None, False) if ballot is None else _find_counted_tally(service, home, ballot)
+    counted, is_known = (None, False) if ballot is None else find_counted_tally(service, home, ballot)
     if counted is not None:
         return OurShare(*measure_tally(counted), is_counted=True)
     if not recorded:
@@ -50,7 +50,7 @@ def find_our_share(service: CouncilSource, home: Council, id: bytes, ballot: Bal
     return OurShare(*measure_tally(fitting or tally.build_instruction()), is_counted=False if is_known else None)
 
 
-def _find_counted_tally(service: CouncilSource, home: Council, ballot: Ballot) -> tuple[Instruction | None, bool]:
+def find_counted_tally(service: CouncilSource, home: Council, ballot: Ballot) -> tuple[Instruction | None, bool]:
     """Return the tally of `home` that is in a result, if any, and whether the logs here would show one."""
     pending = []
     for cast in list_counted_casts(ballot):

@@ -7,6 +7,7 @@ from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballots import build_ballot_line, find_ballot_title
 from node.views.queries.federation.binding_decisions import get_endorsement_title
+from node.views.queries.federation.part_votes import build_part_vote, list_votes_through
 from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.schemas.mandates import StandAnswer
 from protocol.council.council import Council
@@ -24,6 +25,31 @@ def list_seat_standings(
     since: leave out those with a result whose deadline was before this time (ms).
     """
     return list(_iterate_standings(service, council, {council.id}, running, since))
+
+
+def list_part_standings(service: CouncilSource, council: Council, *, since: int = 0) -> list[StandAnswer]:
+    """List how this council answers the votes further up for which a parent adds up its members' lists.
+
+    since: as for `list_seat_standings`.
+    """
+    stands = []
+    names = PeopleNames(service, council)
+    for middle in (service.councils[id] for id in sorted(council.head.parents & service.councils.keys())):
+        for ballot in list_votes_through(service, council, middle, since):
+            if (vote := build_part_vote(service, council, middle, ballot)) is None:
+                continue
+            origin = service.councils[ballot.council]
+            stand = StandAnswer(
+                council=format_operation_id(council.id),
+                council_name=names.council(council.id),
+                parent=format_operation_id(middle.id),
+                parent_name=names.council(middle.id),
+                ballot=build_ballot_line(service, origin, PeopleNames(service, origin), ballot),
+                seat=vote,
+                title=find_ballot_title(service, origin, ballot),
+            )
+            stands.append(stand)
+    return sorted(stands, key=lambda row: (row.parent, -row.ballot.deadline, row.ballot.ballot))
 
 
 def _iterate_standings(

@@ -244,7 +244,7 @@ class SeatVotes:
             answer = msgspec.structs.replace(
                 answer, decided_later=self._was_decided_later(child, own_votes[0], received)
             )
-        words = _describe_vote(
+        words = describe_vote(
             answer, over=self._is_certified, endorsing=ballot.endorsing, missed=is_missed, hidden=ballot.body.hidden
         )
         return msgspec.structs.replace(answer, words=words)
@@ -475,7 +475,7 @@ def find_delegate_key(parent: Council, ballot: Ballot, seat: Membership) -> byte
     return None if member is None else next(iter(member.devices), None)
 
 
-def _describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool, hidden: bool) -> list[str]:
+def describe_vote(vote: SeatVote, *, over: bool, endorsing: bool, missed: bool, hidden: bool) -> list[str]:
     """Describe in clauses how a member council voted: what it decided, and what its delegate did.
 
     over: whether voting has ended.

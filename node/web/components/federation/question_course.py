@@ -24,10 +24,12 @@ from node.views.queries.federation.federation_questions import (
     find_version_above,
     get_lasting_id,
 )
-from node.views.queries.federation.head_counts import build_head_counts
+from node.views.queries.federation.head_counts import build_head_counts, list_running_parts
+from node.views.queries.federation.list_routes import find_tally_route
 from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.queries.federation.tally_standing import find_tally_standing
 from node.views.schemas.endorsements import EndorsementAnswer
+from node.views.schemas.head_counts import HeadRow
 from node.web.components.ballots.voted_texts import make_foreign
 from node.web.components.discussion.change import ChangeView, build_change
 from node.web.components.federation.commune_questions import describe_question
@@ -65,6 +67,7 @@ def describe_course(visit: Visit, parent: Council, question: FederationQuestion)
     heads = build_head_counts(service, parent, vote) if vote and is_readable and not question.asking else None
     return {
         "counts": [] if heads is None else [(PeopleNames(service, parent).council(parent.id), heads)],
+        "tier_parts": _list_tier_parts(visit, question),
         "question": question,
         "title": find_question_title(service, parent, question),
         "stage": describe_stage(visit, parent, question),
@@ -85,6 +88,15 @@ def describe_course(visit: Visit, parent: Council, question: FederationQuestion)
             if one and asks_member_councils(one)
         ],
     }
+
+
+def _list_tier_parts(visit: Visit, question: FederationQuestion) -> list[HeadRow]:
+    """List what the communes of the reader's middle tier have answered to a vote above that has no result yet."""
+    vote = question.vote
+    if vote is None or vote.final is not None or not visit.council.head.seats:
+        return []
+    is_tallied = find_tally_route(visit.service, visit.council, vote) is not None
+    return list_running_parts(visit.service, visit.council, vote) if is_tallied else []
 
 
 def _find_successor(visit: Visit, parent: Council, question: FederationQuestion) -> str | None:
