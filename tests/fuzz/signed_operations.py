@@ -20,6 +20,7 @@ from protocol.light_client.epoch_link import EpochLink, follow_epoch
 from protocol.log.operation import Envelope, decode_envelope
 from tests.attacks.councils import copy_council, forge_epoch
 from tests.support.councils.small_councils import Person, Teller, World, seed
+from tests.support.federations.endorsing_federations import TieredWorld
 from tests.support.federations.federations import VALLEY, build_mandate, epochs_of, pack_seals
 from tests.support.federations.reviewed_federations import ReviewedFederation
 
@@ -138,7 +139,7 @@ class _Valley:
     """A federation that uses every feature of federations, as a source of sample operations for the fuzzer.
 
     It consists of two communes and a coalition that reviews its texts. It has a text to endorse, a ballot, delegates,
-    decisions of communes on how they vote, a subject handed up to it, and a question that it has answered.
+    decisions of communes on how they vote, a tally, a subject handed up to it, and a question that it has answered.
     """
 
     def __init__(self) -> None:
@@ -159,9 +160,20 @@ class _Valley:
         instruction = {"kind": "instruct", "parent": self.top.id, "ballot": ballot}
         mill.decide({**instruction, "split": [[1, 3, "yes"], [2, 3, "no"]], "why": "We are of two minds."})
         mill.decide({**instruction, "allowed": ["yes", "no"]})
+        self._tally(mill)
         mill.decide({"kind": "recall", "parent": self.top.id, "person": ben.key})
         barn.decide({"kind": "part", "parent": self.top.id})
         self.delegate: Person = cyd
+
+    def _tally(self, commune: TieredWorld) -> None:
+        """Let a commune record a tally on a question further up."""
+        world = commune.world
+        question = {"parent": self.top.id, "ballot": seed("further up")}
+        for option, person in enumerate(commune.people):
+            world.move(person, {"kind": "instruct", **question, "split": [[1, 1, [option]]]})
+        world.insert(world.draft(world.teller.seed, "teller.recount", question | {"tally": True}))
+        world.epoch()
+        assert world.council.head.tallies
 
     def begun(self) -> tuple[World, Authors]:
         nodes = [seed("node", child.world.teller.name) for child in self.top.below]
@@ -238,7 +250,7 @@ class _EpochFuzzer:
         return " ".join(changed) or "nothing new"
 
 
-_REPORTED_FIELDS: Final = ("parents", "mandates", "instructions", "matters", "scrutiny")
+_REPORTED_FIELDS: Final = ("parents", "mandates", "instructions", "leads", "tallies", "matters", "scrutiny")
 
 
 def _target(

@@ -76,7 +76,7 @@ KINDS: Final = [
     or issubclass(OPERATION_KINDS[kind], PostingBody)
 ]
 """The kinds of operation that contain no signature other than that of the operation itself."""
-BETWEEN_COUNCILS: Final = {"seat.apply", "seat.carry", "seat.tell", "trace.bring"}
+BETWEEN_COUNCILS: Final = {"seat.apply", "seat.carry", "seat.tell", "teller.recount", "trace.bring"}
 IN_GROUPS: Final = {"council.choose", "council.accept"}
 
 
@@ -230,6 +230,7 @@ async def test_pages_open_whatever_councils_send_each_other(seed: int, tmp_path:
     other.epoch()
     founding, epochs = build_application(other)["contents"]
     valley_author.sign(valley.founder.device_seed(), "seat.apply", founding=founding, epochs=epochs)
+    commune_author.sign(world.teller.seed, "teller.recount", ballot=ballot, tally=True, **parent)
     commune_author.sign(world.teller.seed, "trace.bring", ballot=ballot, trace=Content(b"", b"no trace"))
     async with serve_pages(tmp_path, c) as pages:
         assert not await find_broken_pages(pages, c, "Cyd", "en", 100)
