@@ -3,7 +3,9 @@
 from functools import partial
 from unittest.mock import patch
 
-from protocol.council.epoch import certificates, door
+from node.engine.federation.recounts import list_due_recounts
+from node.engine.tellers.tally_wait import TallyWait
+from protocol.council.epoch import certificates, door, tallies
 from protocol.council.epoch.draft import EpochDraft
 from protocol.council.epoch.leading_answers import LeadingAnswers, can_have_leads
 from protocol.council.epoch.open_motions import OpenMotions
@@ -13,6 +15,7 @@ from protocol.council.federation import entry_into_force
 from protocol.council.federation.seat_votes import Standpoints
 from protocol.council.rules import Rules
 from protocol.council.teller_tasks import accepting_endorsements
+from protocol.council.teller_tasks.recounts import can_still_count, is_tally_due
 from protocol.council.voting import all_ballots
 from tests.support.harness.planted_code import plant
 
@@ -45,4 +48,19 @@ FAULTS = {
     ),
     "any choice fits": plant(Standpoints.read_lead, "check_choice(self._lead_question, lead.choices[0])", "None"),
     "older parents count": partial(patch.object, Rules, "leads_count", property(lambda rules: True)),
+}
+
+TALLY_FAULTS = {
+    "a waking teller does not listen": plant(TallyWait._has_passed, "min(period, longest)", "0"),
+    "tellers count again": plant(is_tally_due, "is_final or ", ""),
+    "lost lists leave the divisor": plant(
+        tallies.add_up_parts, "unit * len(parts.keys() | refusing)", "sum(total.values())"
+    ),
+    "one teller's request is enough": plant(LeadingAnswers._includes_honest, "TELLER_PROFILES[state.profile].f", "0"),
+    "no time for the last answers": plant(
+        list_due_recounts, "compute_recount_delay(ballot.body.deadline, closing)", "0"
+    ),
+    "a broken gate is awaited for ever": plant(TallyWait.choose_ways, "if gives_up and", "if False and"),
+    "no tally in overtime": plant(can_still_count, "get_latest_end(ballot)", "0"),
+    "a middle tier counts once": plant(is_tally_due, "not council.head.seats and ", ""),
 }

@@ -2,12 +2,12 @@
 
 from fractions import Fraction
 
-from node.engine.federation.questions_above import list_questions_above
+from node.engine.federation.recounts import list_due_recounts
 from protocol.council.charter import create_charter
 from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
 from protocol.council.operation_outcomes import InsertedOperation
 from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.teller_tasks.recounts import compute_closing_time, is_recount_due, is_tally_due
+from protocol.council.teller_tasks.recounts import compute_closing_time
 from protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import QuorumWorld, leave
 from tests.support.councils.real_charters import DAY, HOUR, EarlyWitness
@@ -38,6 +38,8 @@ class Tier:
         self.below = []
         self.seat = None
         self.is_off = False
+        self.is_ready = lambda due: True
+        """Returns whether its tellers have listened for long enough to ask for a tally."""
         if parent is not None:
             parent.below.append(self)
             decide(self.world, self.people, {"kind": "join", "parent": parent.id})
@@ -144,22 +146,24 @@ class Tree:
         self.go_to(self.now)
         for tier in self.tiers[:-1]:
             if not tier.is_off:
-                self._do_duty(tier)
+                self.do_duty(tier)
                 carry_all(tier.parent.world, tier.world, tier.seat)
                 tier.parent.world.epoch()
         for ballot, seat in list(list_unreported_standpoints(self.top.council, self.now)):
             self.top.sign(0, "seat.tell", {"ballot": ballot, "seat": seat}, (ballot,))
 
-    def _do_duty(self, tier):
-        councils = {one.id: one.council for one in self.tiers}
-        for parent, question, closing, ballot in list(list_questions_above(councils, tier.council)):
-            is_closed = closing is not None and closing <= self.now < ballot.current.deadline
-            for number, teller in enumerate(tier.world.tellers[:2]):
-                if is_closed and is_tally_due(tier.council, parent, question, teller.key):
-                    tier.recount(question, teller=number)
-            if is_recount_due(tier.council, parent, question):
-                tier.recount(question, tally=False)
+    def do_duty(self, tier):
+        """Let a council's first two tellers sign what is due, unless they are off."""
+        if not tier.is_off:
+            for number in range(min(2, len(tier.world.tellers))):
+                self.ask_for_recounts(tier, number)
             tier.world.epoch()
+
+    def ask_for_recounts(self, tier, teller):
+        councils = {one.id: one.council for one in self.tiers}
+        for due in list(list_due_recounts(councils, tier.council, tier.world.tellers[teller].key, self.now)):
+            if not due.body.tally or (due.above.closing <= self.now and tier.is_ready(due)):
+                tier.recount(due.body.ballot, tally=due.body.tally, teller=teller)
 
     def close(self):
         self.go_to(max(self.now, self.closing))
@@ -168,7 +172,12 @@ class Tree:
     def count(self):
         """Let the vote end, and return its record."""
         self.close()
-        run_tellers(self.top.world, self.tasks, (self.ballot.body.deadline + HOUR - self.top.world.clock) // 1000)
+        left = max(0, self.ballot.body.deadline - self.top.world.clock)
+        run_tellers(self.top.world, self.tasks, (left + HOUR) // 1000)
+        if self.ballot.final is None:  # A teller that has missed the deadline extends the vote.
+            run_tellers(
+                self.top.world, self.tasks, (self.ballot.current.deadline + HOUR - self.top.world.clock) // 1000
+            )
         self.go_to(self.top.world.clock)
         return read_decision(self.ballot.final.record)
 
