@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from node.engine.councils.history_index import get_epoch_time, list_entries
+from node.engine.federation.questions_above import sends_tallies
 from node.formats.i18n.languages import gettext_noop
 from node.views.messages.ballots.ballot_ends import describe_deadline
 from node.views.pending.feature import AnswerNote, CouncilSnapshot, Feature
@@ -14,7 +15,9 @@ from node.views.queries.federation.answer_delivery import Delivery, find_deliver
 from node.views.queries.federation.binding_decisions import get_endorsement_title
 from node.views.queries.federation.councils_above import has_current_log
 from node.views.queries.federation.helper_ballots import describe_vote_above
-from node.views.queries.motions.assent_history import LONGEST_NOTICE_MS
+from node.views.queries.federation.list_routes import find_tally_route, list_councils_above
+from node.views.queries.federation.tally_delivery import find_holdup
+from node.views.queries.motions.assent_history import LONGEST_NOTICE_MS, group_instructions
 from node.views.queries.news_times import get_arrival
 from protocol.council.council import Council
 from protocol.council.epoch_entry import InstructEntry, LeadEntry
@@ -31,6 +34,9 @@ _LEAD_WAITING: Final = gettext_noop(
 )
 _OVERDUE: Final = gettext_noop(
     "The time is up, and we have no confirmation that our answer has reached %(council)s, so it may not count. Check that our counting computer and theirs are on and online."
+)
+_TALLY_LOST: Final = gettext_noop(
+    "Enough of us answered, but our answers were not counted: they did not reach %(council)s before voting ended."
 )
 _LOSSES: Final = {
     "late": gettext_noop("Our last answer was not counted: %(council)s did not confirm it before voting ended."),
@@ -60,6 +66,22 @@ def list_delivery_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
             note = _build_note(snapshot, parent, delivery.ballot, words)
             notes.setdefault(note.id, note)
     yield from notes.values()
+    yield from _list_lost_tallies(snapshot, expiry)
+
+
+def _list_lost_tallies(snapshot: CouncilSnapshot, expiry: NoticeExpiry) -> Iterator[AnswerNote]:
+    """Yield a note for each counted ballot that enough lists did not reach. `waiting_tallies.py` has the open ones."""
+    service = snapshot.service
+    home = snapshot.council
+    questions = {question for _, question in group_instructions(home)} if sends_tallies(home) else set()
+    for origin in list_councils_above(service, home) if questions else ():
+        for ballot in (origin.box.ballots[id] for id in sorted(questions & origin.box.ballots.keys())):
+            if ballot.final is None or expiry.has_expired(get_arrival(service, origin, ballot.final.operation)):
+                continue
+            route = find_tally_route(service, home, ballot)
+            if route is not None and (holdup := find_holdup(service, route)) is not None:
+                words = snapshot.names.language.gettext(_TALLY_LOST, council=snapshot.names.council(holdup.receiver.id))
+                yield _build_note(snapshot, origin, ballot, words)
 
 
 def _list_recent_answers(snapshot: CouncilSnapshot) -> Iterator[tuple[int, InstructEntry | LeadEntry]]:
