@@ -9,6 +9,7 @@ from protocol.council.epoch import certificates, door, tallies
 from protocol.council.epoch.draft import EpochDraft
 from protocol.council.epoch.leading_answers import LeadingAnswers, can_have_leads
 from protocol.council.epoch.open_motions import OpenMotions
+from protocol.council.epoch.recounts import Recounts
 from protocol.council.epoch.signer_tally import SignerTally
 from protocol.council.epoch.standing_answers import StandingAnswers
 from protocol.council.federation import entry_into_force
@@ -56,7 +57,7 @@ TALLY_FAULTS = {
     "lost lists leave the divisor": plant(
         tallies.add_up_parts, "unit * len(parts.keys() | refusing)", "sum(total.values())"
     ),
-    "one teller's request is enough": plant(LeadingAnswers._includes_honest, "TELLER_PROFILES[state.profile].f", "0"),
+    "one teller's request is enough": plant(Recounts._includes_honest, "TELLER_PROFILES[state.profile].f", "0"),
     "no time for the last answers": plant(
         list_due_recounts, "compute_recount_delay(ballot.body.deadline, closing)", "0"
     ),
