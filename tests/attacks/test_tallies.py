@@ -6,10 +6,12 @@ import msgspec
 import pytest
 
 from node.formats.parsing.pledges import build_pledge_question
+from protocol.codec import encode
 from protocol.council.teller_tasks.ballot_queues import MAX_MEMBER_BALLOTS
+from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.teller_tasks.recounts import is_tally_due
 from tests.attacks.councils import copy_council, leave, new_tellers
-from tests.support.councils.real_charters import DAY, HOUR, PLAIN
+from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness
 from tests.support.councils.small_councils import Teller
 from tests.support.federations.federations import decide
 from tests.support.federations.tallies import DELEGATE, TALLY_RULES, Tree, found_commune, found_federation
@@ -137,3 +139,30 @@ def test_voting_against_an_abstention_does_not_make_the_commune_abstain(choice):
         cast_in_ballot(world, home, person, "no")
     answer_all(mill, ballot, HONEST, 1)
     assert count(tree, mill) == [(Fraction(1, 3), one) for one in HONEST]
+
+
+@pytest.mark.parametrize("by_ballot", [False, True])
+def test_a_majority_of_a_middle_tiers_delegates_ends_no_ones_part(by_ballot):
+    top = found_federation("Top")
+    found_commune("Mill", top, 1)
+    north = found_federation("North", top)
+    barn, *silent = [found_commune(f"Barn {number}", north, 7 if number == 0 else 1) for number in range(4)]
+    tree = Tree(top)
+    ballot = tree.ask(ROOFERS)
+    answer_all(barn, ballot, HONEST, 1)
+    for commune, choice in zip(silent, ([2], [3], [3]), strict=True):
+        commune.answer_above(ballot, choice)
+    if by_ballot:
+        world = north.world
+        body = {"title": 0, "epoch": north.council.head.digest, "question": PLAIN, "deadline": world.clock + 4 * DAY}
+        body["effect"] = north.build_answer(ballot, [3])
+        home = world.say(barn.people[0], "ballot.open", body, texts=("?",), device=DELEGATE)
+        for commune in (barn, *silent[1:]):
+            vote = {"ballot": home, "revision": 0, "choice": "yes"}
+            world.say(commune.people[0], "ballot.cast", vote, (home,), device=DELEGATE)
+        run_tellers(world, [TellerTasks(north.council, world.teller.seed, EarlyWitness())], 5 * 86_400)
+        assert north.list_entries("instruct")
+    else:
+        barn.answer_above(ballot, [3])
+    shares = {encode(choice): 12 * share for share, choice in count(tree, north)}
+    assert shares == {encode([0]): 1, encode([1]): 1, encode([0, 1]): 1, encode([2]): 3, encode([3]): 6}

@@ -232,8 +232,12 @@ def tallies_middle_vector() -> dict[str, Any]:
     ballot = cases.ask(build_answer("ferry", [3]))
     cases.count(ballot, [cases.cast(who, ballot, "yes") for who in (ADA, Person("mill"), Person("barn"))])
     cases.recount("ferry")
-    shows = "7.14, seats: an instruction that is `alone` ends answers, but not the tally"
-    cases.expect_tally(shows, parts[:3], 3 * _UNITS, ["instruct"])
+    cases.expect("7.14, seats: an instruction that is `alone` ends neither lists nor the tally", "instruct")
+
+    for name in _COMMUNES:
+        cases.move(Person(name), build_answer("well", [1]))
+    cases.recount("well")
+    cases.expect_tally("7.14, seats: equal lists of most delegates decide nothing", _measure((3, 1, [1])), 3 * _UNITS)
 
     relay = cases.relay("ferry")
     cases.lead("yes", relay)

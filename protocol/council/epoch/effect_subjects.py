@@ -8,6 +8,7 @@ from typing import Any, Final
 import msgspec
 
 from ...codec import encode
+from ...light_client.tally import is_list
 from ..operations.committees import Dissolve, Form, Reform
 from ..operations.kinds import Adopt, CharterChange, Elect, Erase, Office, SetShares, TellersChange
 from ..operations.seats import Believe, ElectDelegates, HandUp, Instruct, Join, Mandated, Part, Recall, Suspend
@@ -18,6 +19,7 @@ __all__ = [
     "EffectSubject",
     "encode_normalized_effect",
     "is_already_in_force",
+    "is_only_part",
     "is_spent",
     "list_settled_subjects",
     "list_subjects",
@@ -73,6 +75,17 @@ def list_settled_subjects(effect: ProposedEffect | DecidedEffect) -> frozenset[E
     if isinstance(effect, Erase):
         return frozenset()
     return frozenset({("words", effect.version)}) if isinstance(effect, Adopt) else list_subjects(effect)
+
+
+def is_only_part(state: EpochState, effect: object) -> bool:
+    """Return whether assents to an effect are only parts of a tally: they decide nothing, and no decision ends them.
+
+    That holds for a whole list where member councils have the last word. Delegates who agree would otherwise take
+    their own parts and those of the others out of the tally, which could leave too few for one (7.14).
+    """
+    if not isinstance(effect, Instruct) or not state.charter.behaviour.answers_tallied or not state.refers:
+        return False
+    return [a == b and is_list(choice) for a, b, choice in effect.split] == [True]
 
 
 def is_already_in_force(state: EpochState, effect: ProposedEffect | DecidedEffect | None) -> bool:

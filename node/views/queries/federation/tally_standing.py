@@ -74,10 +74,7 @@ def build_tally_standing(service: CouncilSource, route: ListRoute, member: bytes
 
 
 def find_tally_state(service: CouncilSource, route: ListRoute) -> TallyState:
-    """Return `TallyStanding.state`.
-
-    A tally from before the closing time is not the last: honest tellers count again, so members can still answer.
-    """
+    """Return `TallyStanding.state`. A commune's first tally is its last, even if this node's clock is behind."""
     home = route.home
     is_running = find_standing(service, route.origin, route.ballot).takes_votes
     is_early = is_running and service.clock() < route.closing
@@ -86,10 +83,10 @@ def find_tally_state(service: CouncilSource, route: ListRoute) -> TallyState:
     # Where councils have the last word, their tally takes the place of what their delegates have decided.
     if decision is not None and not has_tally and not (home.head.refers and is_running):
         return "decided"
-    if is_early:
-        return "open"
     if has_tally:
         return "recorded"
+    if is_early:
+        return "open"
     if not is_running:
         return "none"
     return "due" if len(map_parts(route)) >= count_fewest_parts(home.coming()) else "short"

@@ -114,15 +114,14 @@ def test_a_tally_is_told_truly_from_the_question_to_its_record(store):
     assert scene.find_tally(scene.barn).state == "none"
 
 
-def test_a_tally_from_before_the_closing_time_ends_no_answering(store):
+def test_a_tally_ends_answering_even_before_the_closing_time_by_this_clock(store):
     scene = Scene(store, region={"visibility": "public"})
     scene.answer(scene.barn, 1, 2, 3)
+    assert "Anyone can read them, because Region is public." in scene.find_tally(scene.barn).terms
     scene.barn.recount(scene.ballot)
     scene.barn.world.epoch()
-    tally = scene.find_tally(scene.barn)
-    assert tally.state == "open"
-    assert "Anyone can read them, because Region is public." in tally.terms
-    assert scene.check(scene.barn, 4, "motion.move", {"effect": scene.barn.build_answer(scene.ballot, [0])}) is None
+    assert scene.find_tally(scene.barn).state == "recorded"
+    assert scene.check(scene.barn, 4, "motion.move", {"effect": scene.barn.build_answer(scene.ballot, [0])}) is not None
 
 
 def test_members_are_asked_once_and_delegates_only_where_too_few_have_answered(store):
