@@ -34,7 +34,7 @@ class AnswerTotals(Answer, frozen=True):
     of_delegates: bool = False
     """True if the council has member councils, whose delegates gave these answers."""
     bound: bool = False
-    """True if an instruction or a lead is the council's vote, so that neither this advice nor the delegate decides."""
+    """True if an instruction, a lead or enough lists are the council's vote, and not this advice or the delegate."""
     delegate: str | None = None
     """The name of the delegate, if they have voted."""
     voted: Any = None
@@ -54,7 +54,7 @@ class AnswerTotals(Answer, frozen=True):
     unchanged: bool = False
     """True if the delegate voted first, and that vote counts although it is not `choice`."""
     can_lead: bool = False
-    """True if a leading answer counts in this vote. The delegate is then not judged by these totals."""
+    """True if a leading answer or a tally counts in this vote. The delegate is then not judged by these totals."""
     can_bind: bool = False
     """True while a middle tier votes on its answer, so that enough equal answers take the place of its delegate's."""
     has_options: bool = False

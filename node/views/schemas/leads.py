@@ -52,7 +52,7 @@ class TallyStanding(Answer, frozen=True):
     own: OwnPart | None
     """The list of the member who was asked about: `given` or `none`, and once recorded `counted`, `left out`, `none`,
     or `earlier` if she has changed it since. In a middle tier, `members` if the council that she represents has
-    answered, and else null. Null also without a member, or if unknown."""
+    answered, and else null. Null also without a member."""
     terms: str = ""
     """What an answer does, and who reads it, in sentences. Empty once no answer is taken, or after a decision."""
     summary: str = ""

@@ -142,30 +142,30 @@ def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(
 
 def test_a_delegate_recalled_during_a_ballot_is_replaced_by_the_alternate(valley: TwoComputers) -> None:
     valley.mandate("ben", "cleo")
-    valley.asks("Which colour?", "--option", "Red", "--option", "Green", "--rule", "approval")
-    valley.sign("ben", "ballot", "cast", "Which colour?", "Red", "-c", "The valley")
+    valley.asks("Paint it?")
+    valley.sign("ben", "ballot", "cast", "Paint it?", "no", "-c", "The valley")
     valley.decide("mandate", "recall", "ben", "--reason", "He did not do as he was told.")
     valley.heard()
     assert "ben no longer represents Mill in The valley" in valley.no(
-        "ben", "ballot", "cast", "Which colour?", "Red", "-c", "The valley"
+        "ben", "ballot", "cast", "Paint it?", "no", "-c", "The valley"
     )
     wait_until(
         valley.mill,
-        lambda: valley.stands("Which colour?") == ["cleo has not voted", "ben voted Red, which no longer counts"],
+        lambda: valley.stands("Paint it?") == ["cleo has not voted", "ben voted no, which no longer counts"],
     )
     told = valley.mill.moot().out
     assert (
-        "The valley. “Which colour?”: You have taken over from ben, so their vote no longer counts. You can vote until "
+        "The valley. “Paint it?”: You have taken over from ben, so their vote no longer counts. You can vote until "
         in told
     )
     rows = valley.look("ballot", "list", "-c", "mill").splitlines()
     assert all(row.startswith("bafyrei") for row in rows)
-    assert any("Which colour?" in row and row.endswith("  in the common council The valley") for row in rows)
-    valley.sign("cleo", "ballot", "cast", "Which colour?", "Green", "-c", "The valley")
+    assert any("Paint it?" in row and row.endswith("  in the common council The valley") for row in rows)
+    valley.sign("cleo", "ballot", "cast", "Paint it?", "yes", "-c", "The valley")
     assert "You have taken over" not in valley.mill.moot().out
-    answer = valley.final("Which")
-    assert answer["result"]["elected"] == ["Green"]
-    assert valley.stands("Which colour?")[0] == "cleo was free to choose, and voted Green"
+    answer = valley.final("Paint")
+    assert answer["result"]["figures"] == "2-0"
+    assert valley.stands("Paint it?")[0] == "cleo was free to choose, and voted yes"
 
 
 @pytest.mark.long

@@ -3,6 +3,7 @@
 from node.cli.actions.answer_hints import is_answer_offered, suggest_command, suggest_vote
 from node.cli.actions.ballots.ballot_output import BallotHints, fetch_ballot_changes, show_ballot, show_ballot_comments
 from node.cli.actions.ballots.proxy_reminders import remind_proxy
+from node.cli.actions.federation.answer_standing import fetch_standing
 from node.cli.actions.federation.asked import find_asked
 from node.cli.actions.federation.endorsement_output import describe_answer_command
 from node.cli.actions.output import get_voter_reader, list_own_voters
@@ -64,6 +65,9 @@ def describe_answer_at_home(caller: CommandContext, client: Client, query: str) 
         hint = f"To see it as a member of {one_line(line.name)}: moot show {short_id(item.id)}{option}"
         if not item.open:
             return f"It is not open for answers. {hint}"
+        standing = fetch_standing(client, line.council, item.id, min(members)) if item.route else None
+        if item.binds is None and standing is not None:
+            return f"{one_line(standing.summary, 600)} {hint}"
         if item.binds is None and item.reported_by is None:
             return f"Your time to answer is over, or your commune has not been asked. {hint}"
         return hint

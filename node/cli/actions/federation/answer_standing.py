@@ -3,7 +3,9 @@
 from node.cli.terminal.formatting import one_line
 from node.client import Client
 from node.errors import Refused
+from node.views.schemas.asked import AskedItem
 from node.views.schemas.leads import AnswerStanding
+from protocol.council.rules import NEWEST_RULES
 
 
 def fetch_standing(client: Client, council: str, ballot: str, me: str | None = None) -> AnswerStanding | None:
@@ -35,3 +37,11 @@ def format_standing(standing: AnswerStanding | None, indent: str = "") -> list[s
         figures = "; ".join(f"{one_line(one.words, 200)}: {one.count}" for one in standing.answers)
         lines.append(f"{indent}Our answers: {figures}")
     return lines
+
+
+def format_advice_only(item: AskedItem) -> list[str]:
+    """Return the lines on why answers cannot bind, with the command for newer rules if they name those."""
+    if not item.advice_only:
+        return []
+    upgrade = f"Or she types: moot motion charter --rules {NEWEST_RULES} -c COUNCIL"
+    return [one_line(item.advice_only, 600), *([upgrade] if NEWEST_RULES in item.advice_only else [])]

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from node.cli.actions.answer_hints import is_action_offered, is_answer_offered, suggest_answer
 from node.cli.actions.discussion.comment_output import show_comment
-from node.cli.actions.federation.answer_standing import fetch_standing, format_standing
+from node.cli.actions.federation.answer_standing import fetch_standing, format_advice_only, format_standing
 from node.cli.actions.federation.answer_totals import fetch_totals, format_option_totals, format_totals
 from node.cli.actions.federation.answer_warnings import describe_deciding_votes
 from node.cli.actions.federation.delegate_output import show_instruction_reason
@@ -124,7 +124,7 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
     is_by_vote = answer.passed is not None and answer.passed.by_vote
     print_lines([HEAD_NOTICE] if answer.binds and not (is_shared or is_by_vote) else [])
     if answer.advice_only and is_read_at_terminal():
-        print_lines(["", one_line(answer.advice_only, 600)])
+        print_lines(["", *format_advice_only(answer)])
     if client and not endorsement and answer.passed is None:
         totals = fetch_totals(client, council, answer.id)
         print_lines(format_totals(totals) if standing is None else format_option_totals(totals))

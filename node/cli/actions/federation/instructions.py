@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from node.cli.actions.ballots.ballot_output import show_ballot_texts
 from node.cli.actions.ballots.ballot_phrases import format_options
-from node.cli.actions.federation.answer_standing import fetch_standing
+from node.cli.actions.federation.answer_standing import fetch_standing, format_advice_only
 from node.cli.actions.federation.answer_warnings import describe_deciding_votes
 from node.cli.actions.federation.endorsement_output import format_answer_time
 from node.cli.actions.motions.motions import confirm_and_sign, fetch_motion_status, show_motion_status
@@ -244,5 +244,5 @@ def show_parent_question(signer: Signer, mandate: MandateAnswer, ballot: BallotA
     for number, option in enumerate(format_options(ballot), 1):
         print_lines(f"  {number:>3}. {option}")
     if item is not None and item.advice_only and is_at_terminal(signer.caller):
-        print_notes([one_line(item.advice_only, 600)])
+        print_notes(format_advice_only(item))
     print_notes(describe_deciding_votes(item, signer.council.council))

@@ -118,7 +118,7 @@ def _describe_whole(terms: TallyTerms, language: Language) -> str:
     )
 
 
-def describe_tally(standing: TallyStanding, terms: TallyTerms, language: Language) -> str:
+def describe_tally(standing: TallyStanding, language: Language) -> str:
     """Return `TallyStanding.summary`."""
     values = {"number": language.number(standing.lists), "needed": language.number(standing.minimum)}
     if standing.state == "decided":
@@ -130,6 +130,8 @@ def describe_tally(standing: TallyStanding, terms: TallyTerms, language: Languag
     if standing.state == "recorded":
         return _describe_recorded(standing, language)
     counted = language.gettext("Answers so far: %(number)s. At least %(needed)s are needed.", **values)
+    if standing.state == "open" and standing.lists >= standing.minimum:
+        return language.gettext("Answers so far: %(number)s. That is enough to share our vote.", **values)
     if standing.state == "open":
         return counted
     if standing.state == "due":
@@ -138,7 +140,7 @@ def describe_tally(standing: TallyStanding, terms: TallyTerms, language: Languag
             **values,
         )
     late = language.gettext("Too few of us answered in time, but later answers can still make up the number.")
-    return " ".join([late, counted, _describe_fallback(terms, language)])
+    return f"{late} {counted}"
 
 
 def _describe_recorded(standing: TallyStanding, language: Language) -> str:

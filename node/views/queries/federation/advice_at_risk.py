@@ -10,7 +10,9 @@ from node.views.queries.federation.advised_choice import normalize_choice
 from node.views.queries.federation.answer_totals import build_answer_totals
 from node.views.queries.federation.answer_windows import find_voting_seat
 from node.views.queries.federation.helper_ballots import is_helper_ballot
+from node.views.queries.federation.list_routes import find_tally_route
 from node.views.queries.federation.seat_votes import SeatVotes
+from node.views.queries.federation.tally_standing import is_tally_expected
 from node.views.schemas.answer_totals import AnswerTotals
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
@@ -54,12 +56,14 @@ def find_advice_risk(service: CouncilSource, home: Council, ballot: Ballot) -> A
     seat = find_voting_seat(home, ballot)
     if seat is None or seat not in top.head.members or is_helper_ballot(service, top, ballot):
         return None
+    if (route := find_tally_route(service, home, ballot)) is not None and is_tally_expected(service, route):
+        return None
     names = PeopleNames(service, top)
     seats = SeatVotes(service, top, ballot, names)
     if seats.find_instructions(seat).binding is not None:
         return None
     totals = build_answer_totals(service, home, ballot)
-    if totals is None or totals.choice is None or totals.bound:
+    if totals is None or totals.choice is None:
         return None
     delegate = seats.build(seat, ballot.own(seat)).delegate
     state: RiskState

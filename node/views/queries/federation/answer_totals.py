@@ -73,9 +73,10 @@ def _add_lead(totals: AnswerTotals, standing: AnswerStanding | None) -> AnswerTo
     """Return the totals as they are shown where a lead or a tally counts, which is where there is a `standing`."""
     if standing is None:
         return totals
-    if standing.tally is not None and standing.lead is None:
-        # Too few lists are advice for the delegate, as under older rules.
-        return totals if standing.tally.state in ("short", "none") else _allow_lead(replace(totals, bound=True))
+    if (tally := standing.tally) is not None and standing.lead is None:
+        if tally.state in ("short", "none"):
+            return totals  # Too few lists are advice for the delegate, as under older rules.
+        return _allow_lead(replace(totals, bound=tally.state == "recorded" or tally.lists >= tally.minimum))
     is_bound = standing.lead is not None and standing.lead.choice is not None
     return _allow_lead(replace(totals, bound=is_bound))
 

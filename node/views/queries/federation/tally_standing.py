@@ -1,8 +1,7 @@
 """The query for where a council's tally stands, and what a member is told about it. `leads.py` passes it on."""
 
 import sys
-from collections.abc import Mapping
-from typing import Any, Final
+from typing import Final
 
 from msgspec.structs import replace
 
@@ -10,8 +9,7 @@ from node.engine.councils.history_index import list_entries
 from node.engine.councils.passed_questions import REPORT_MARGIN_MS
 from node.engine.councils.representation import find_acting_person
 from node.engine.councils.visitor_view import CouncilSource
-from node.formats.parsing.elections import is_election
-from node.formats.parsing.opened_ballots import get_ballot_question
+from node.formats.parsing.opened_ballots import list_candidates
 from node.views.messages.federation.tally_terms import TallyTerms, describe_own_part, describe_tally, describe_terms
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
@@ -22,14 +20,13 @@ from node.views.queries.federation.member_answers import map_answers_to
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.motions.assent_history import get_effect, group_instructions
 from node.views.schemas.leads import OwnPart, TallyStanding, TallyState
-from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.epoch.recounts import count_fewest_parts
 from protocol.council.epoch.tallies import Part, collect_parts
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id
-from protocol.light_client.tally import Tally, apply_tally
+from protocol.light_client.tally import Tally
 
 _DELIVERY_PART: Final = 8
 """Tallies are given one in so many parts of the time after the closing time to reach a middle tier."""
@@ -58,7 +55,7 @@ def build_tally_standing(service: CouncilSource, route: ListRoute, member: bytes
         closing=route.closing,
         deadline=compute_tally_deadline(service, route, state),
         minimum=count_fewest_parts(home.coming()),
-        lists=len(map_parts(route)) if tally is None else _count_recorded(tally),
+        lists=len(map_parts(route)) if tally is None else len(tally.counted),
         is_over=not find_standing(service, route.origin, route.ballot).takes_votes,
         of_seats=bool(home.head.seats),
         own=None if member is None else _find_own_part(service, route, tally, member),
@@ -68,7 +65,7 @@ def build_tally_standing(service: CouncilSource, route: ListRoute, member: bytes
     return replace(
         standing,
         terms=describe_terms(standing, terms, language, now),
-        summary=describe_tally(standing, terms, language),
+        summary=describe_tally(standing, language),
         own_words=describe_own_part(standing, language),
     )
 
@@ -132,36 +129,15 @@ def find_recorded_tally(route: ListRoute) -> Tally | None:
         return tally
     if route.ballot.final is None:
         return None
-    # The council's table only keeps the latest questions.
-    entries = [one for kind in ("tally", "instruct") for one in list_entries(home, kind)]
-    table: Mapping[tuple[bytes, bytes], Tally] = {}
-    for number, entry in sorted(entries, key=lambda one: one[0]):
-        if (fields := dict(entry))["ballot"] == route.ballot.id:
-            table = apply_tally(table, number, fields)
-    return table.get(route.key)
+    # The council's table only keeps the latest questions, but each epoch has its own.
+    entries = (one for kind in ("tally", "instruct") for one in list_entries(home, kind))
+    last = max((number for number, entry in entries if dict(entry)["ballot"] == route.ballot.id), default=None)
+    return None if last is None else home.branch.links[last].tallies.get(route.key)
 
 
 def map_parts(route: ListRoute) -> dict[Membership, Part]:
     """Map the members who would have a part in a tally now to that part, even if they are too few."""
     return route.home.fold.unabsorbed.preview().map_parts(*route.key)
-
-
-def _count_recorded(tally: Tally) -> int:
-    """Return how many members have a part. A tally that was read from the log has lost its ids."""
-    return len(tally.counted) or sum(tally.parts.values())
-
-
-def is_in_tally(service: CouncilSource, route: ListRoute, member: bytes) -> bool:
-    """Return whether a member's last answer is in the recorded tally. If that has lost its ids, her list has to be."""
-    tally = find_recorded_tally(route)
-    if tally is None:
-        return False
-    own = _find_own_part(service, route, tally, member)
-    return encode(_find_last_answer(service, route, member)) in tally.parts if own is None else own == "counted"
-
-
-def _find_last_answer(service: CouncilSource, route: ListRoute, member: bytes) -> Any:
-    return map_answers_to(service, route.home, route.ballot.id, sys.maxsize).get(member)  # Her clock may be ahead.
 
 
 def _find_own_part(service: CouncilSource, route: ListRoute, tally: Tally | None, member: bytes) -> OwnPart | None:
@@ -172,9 +148,7 @@ def _find_own_part(service: CouncilSource, route: ListRoute, tally: Tally | None
         return None
     if tally is None:
         return "given" if member in map_parts(route) else "none"
-    if not tally.counted:
-        return None
-    latest = _find_last_answer(service, route, member)
+    latest = map_answers_to(service, home, route.ballot.id, sys.maxsize).get(member)  # Her clock may be ahead.
     counted = set(tally.counted)
     for motion in group_instructions(home).get(route.key, ()):
         if any(home.membership_of(id) == member for id in counted.intersection(home.fold.list_assents(motion))):
@@ -211,5 +185,5 @@ def _build_terms(service: CouncilSource, route: ListRoute) -> TallyTerms:
         also=[names.council(one.id) for one in route.parents[1:]],
         public=next((names.council(one.id) for one in public), None),
         is_home_public=home.charter.visibility == "public",
-        is_election=is_election(get_ballot_question(route.ballot.body, route.ballot.charter)),
+        is_election=bool(list_candidates(route.ballot.body)),
     )

@@ -14,7 +14,7 @@ from node.views.queries.discussion.proposal_status import get_adoption, group_ad
 from node.views.queries.federation.late_answers import find_closed_route
 from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.federation.question_standing import find_motion_standing
-from node.views.queries.federation.tally_standing import is_in_tally
+from node.views.queries.federation.tally_standing import build_tally_standing
 from node.views.queries.last_answers import is_clearly_later
 from node.views.queries.motions.assent_history import (
     SignedAnswer,
@@ -110,7 +110,7 @@ def find_assent_fate(service: CouncilSource, council: Council, motion: bytes, me
     last = _select_meant(service, council, answers, Membership(member))
     found = AssentFate("confirmed", last, standing if is_open else [], decided, used, is_open)
     if (route := find_closed_route(service, council, get_effect(council, last[0].motion))) is not None:
-        fate: Fate = "counted" if is_in_tally(service, route, member) else "void"
+        fate: Fate = "counted" if build_tally_standing(service, route, member).own == "counted" else "void"
         return found._replace(fate=fate, standing=[], is_open=False)
     if decided is not None:
         return _judge_decided(service, council, found, decided)

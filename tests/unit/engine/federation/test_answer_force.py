@@ -13,6 +13,7 @@ from tests.life.tiers.district_answers import open_vote
 from tests.life.tiers.region import build_instruction, open_region
 from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.federations.delegate_federations import DelegateFederation
+from tests.support.federations.leads import LEAD_RULES
 from tests.support.pages.page_client import open_pages
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
@@ -38,7 +39,7 @@ async def read_promise(region, commune, ballot):
 
 
 async def test_as_many_equal_answers_as_promised_bind_and_one_fewer_does_not(tmp_path):
-    async with open_region(tmp_path, sizes=(3, 5, 5, 3)) as region:
+    async with open_region(tmp_path, sizes=(3, 5, 5, 3), rules=LEAD_RULES) as region:
         north, (_, barn, dock, _) = region.top.below[0], region.communes
         votes = {open_vote(north, 7, question): answers for question, *answers in QUESTIONS}
         text = sign(north, barn.people[0], "proposal.open", {"title": 0, "text": 1}, texts=("A tariff", "12 cents."))

@@ -25,7 +25,7 @@ from protocol.tellers.ballot_question import BallotQuestion, check_choice, tally
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, AssemblyCouncil
 from tests.support.councils.small_councils import World, default_rules, wire
 from tests.support.federations.federations import decide
-from tests.support.federations.leads import WITHOUT_LEADS
+from tests.support.federations.leads import LEAD_RULES, WITHOUT_LEADS
 from tests.support.federations.towers import DAY, build_tower, set_clocks
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.rescues import enrol_device
@@ -270,7 +270,7 @@ async def test_totals_fill_the_ballot_and_stay_in_the_record_after_the_motions_e
 
 @pytest.mark.trio
 async def test_each_member_counts_once_with_her_latest_valid_answer(tmp_path):
-    vote = Vote(APPROVAL)
+    vote = Vote(APPROVAL, rules=LEAD_RULES)
     first, _, _ = (vote.answer(1, [one]) for one in (1, 2, 0))
     vote.withdraw(1, first)
     vote.withdraw(2, vote.answer(2, [1]))
@@ -370,7 +370,7 @@ async def test_a_vote_above_the_third_tier_says_that_it_stays_with_the_delegates
 @pytest.mark.slow
 @pytest.mark.trio
 async def test_advice_rises_through_a_middle_tier_and_each_record_shows_its_own_step(tmp_path):
-    vote = Vote(APPROVAL, 3)
+    vote = Vote(APPROVAL, 3, rules=LEAD_RULES)
     _, district, region = vote.tiers
     vote.answer(1, [0])
     vote.answer(2, [0, 2])

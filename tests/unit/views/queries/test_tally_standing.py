@@ -8,18 +8,19 @@ import pytest
 from node.api.routes.signed_operations import check_signed
 from node.engine.councils.council_service import CouncilService
 from node.engine.storage.store import Store
+from node.views.messages.people import PeopleNames
 from node.views.pending.inbox import list_inbox_items
 from node.views.pending.list_questions import is_delegate_spared
 from node.views.pending.registry import list_answer_notes
 from node.views.queries.federation.answer_windows import find_answer_window
 from node.views.queries.federation.passed_progress import describe_lack_of_force
 from node.views.queries.federation.question_standing import find_question_standing
-from node.views.queries.motions.motion_drafts import separate_answer
+from node.views.queries.motions.assent_history import group_instructions
+from node.views.queries.motions.motions import build_motion_answer
 from node.views.queries.progress import build_progress
-from protocol.council.operations.seats import Instruct
 from protocol.ids import format_operation_id
 from tests.support.councils.real_charters import HOUR
-from tests.support.federations.tallies import DELEGATE, Tree, found_commune, found_federation
+from tests.support.federations.tallies import Tree, found_commune, found_federation
 
 ROOFERS = {"rule": "approval/1", "options": ["Adler", "Birk", "Cato", "Dorn"]}
 
@@ -141,14 +142,15 @@ def test_members_are_asked_once_and_delegates_only_where_too_few_have_answered(s
     tree.go_to(tree.closing + 4 * HOUR)
     assert not is_delegate_spared(scene.service, scene.district.id, ballot)
 
-    district = scene.read(scene.district)
     for commune in scene.others:
-        wanted = Instruct(scene.region.id, scene.ballot, [(1, 1, [3])])
-        effect = separate_answer(scene.service, district, wanted, commune.seat)
-        scene.district.world.move(commune.people[0], effect.data(), device=DELEGATE)
-    scene.district.world.epoch()
+        commune.answer_above(scene.ballot, [3])
     tree.work()
-    assert not scene.district.council.head.pending, "equal lists of most delegates must ask no one again"
+    district = scene.read(scene.district)
+    assert not district.head.pending, "equal lists of most delegates must ask no one again"
+    (motion, _) = group_instructions(district)[scene.region.id, scene.ballot]
+    assert not build_motion_answer(
+        scene.service, district, PeopleNames(scene.service, district), district.motions[motion]
+    ).met
     assert scene.list_asked(scene.district) == []
     assert scene.list_asked(scene.region) == [1]
     tree.count()
