@@ -217,7 +217,7 @@ def test_a_member_proves_that_her_list_is_in_the_tally(tmp_path: Path) -> None:
     ]
     assert (fields["choice"], fields["mine"]) == ("Adler, Birk", True)
     assert "someone could work out who gave which" in twin
-    assert "Yours is not one of them." in late
+    assert late.splitlines()[3] == "      Yours is not one of them."
     # Her assent names her neighbour's motion, which the file does not have.
     handed_on = Home(tmp_path / "stranger").moot("verify", str(file), "--details").out
     assert "The answer of the owner of this trace is one of them.\n" in handed_on

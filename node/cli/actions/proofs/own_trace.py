@@ -64,6 +64,8 @@ def describe_for_reader(
     sentences = describe_trace(summary, is_mine, names)
     if summary.choice is None and (by_proxy := _describe_proxy_vote(ballot, person)):
         sentences[-1] = by_proxy
+    elif summary.choice is None and summary.steps[-1].is_tally and notes:
+        sentences.pop()  # The copy knows what the trace leaves open.
     return ["  " * min(depth, len(summary.steps)) + line for depth, line in enumerate([*sentences, *notes])]
 
 

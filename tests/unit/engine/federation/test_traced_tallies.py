@@ -1,6 +1,8 @@
 """A member proves that her list is in a tally, and no one else gets the ids of her neighbours' answers."""
 
 from contextlib import closing
+from functools import partial
+from types import SimpleNamespace
 
 import pytest
 import trio
@@ -143,3 +145,12 @@ def test_the_ids_of_a_communes_answers_only_leave_it_with_a_members_own(vote, tm
     files += [one.encode() for one in [*brought, *vote.valley.world.said, *vote.tree.top.world.said]]
     assert brought
     assert not [id for id in vote.answers.values() if any(id in file for file in files)]
+
+
+def test_a_node_that_lacks_the_counted_epoch_leaves_the_trace_as_it_is(vote, tmp_path):
+    trace = vote.trace(vote.fort)
+    trace = replace(trace, legs=[trace.legs[0], replace(trace.legs[1], counted=None)])
+    behind = SimpleNamespace(world=SimpleNamespace(said=vote.fort.world.said[:1], clock=vote.tree.now))
+    for start in (trace, replace(trace, legs=trace.legs[:1])):
+        extend = partial(tracing.extend_trace, trace=start, person=vote.fort.people[0].key)
+        assert ask_node(tmp_path / str(len(start.legs)), [behind], extend) == start
