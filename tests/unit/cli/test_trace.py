@@ -200,7 +200,9 @@ def test_a_member_proves_that_her_list_is_in_the_tally(tmp_path: Path) -> None:
     file = tmp_path / "roof.trace"
     with run_in_thread(tmp_path / "member") as node:
         home = node.home
-        submit_logs(home, vote.tree.top, vote.valley, vote.mill)
+        submit_logs(
+            home, vote.mill, vote.valley, vote.tree.top
+        )  # A node that knew the vote would refuse a late answer.
         for name, place in (("twin", traced_tallies.TWIN), ("late", traced_tallies.LATE)):
             store_key(home, name, vote.mill.people[place])
         twin = home.moot("trace", ballot, "--as", "twin", "--file", str(file)).out
