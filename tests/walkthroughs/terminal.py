@@ -26,7 +26,7 @@ from tests.warm_moot import Command, PreloadedMoot
 __all__ = ["Step", "Terminal", "parse_steps"]
 
 _COPIED = re.compile(
-    r"(?<![\w/])(?:(moot[2-9]pass|moot(?:delegate|device|have|pass|teller|way)?1|bafyrei)(?:[0-9A-Za-z]{40,}|[0-9a-z]{8}\b)|(/ip4/)\S+/p2p/\w+)"
+    r"(?<![\w/])(?:(moot[2-9](?:v[0-9]+)?pass|moot(?:delegate|device|have|pass|teller|way)?1|bafyrei)(?:[0-9A-Za-z]{40,}|[0-9a-z]{8}\b)|(/ip4/)\S+/p2p/\w+)"
 )
 _SECRET_PROMPT = re.compile(rb"[Pp]assphrase[^\n]*(?<!\[Y/n\]): $|^Again: $|^Your 24 recovery words: $", re.MULTILINE)
 _UNLOCK_HINT = re.compile(r"(?m)^To be asked less often: moot key unlock.*\n")

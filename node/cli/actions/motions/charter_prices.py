@@ -94,7 +94,22 @@ def fetch_effect_warnings(signer: "MemberSigner", effect: Mapping[str, Any]) -> 
     if effect.get("kind") != "charter":
         return []
     answer = signer.client.get(f"{signer.path}/charter", CharterAnswer)
-    return _list_warnings(answer.coming or answer.charter, effect.get("charter", {}), signer.council.members)
+    before = answer.coming or answer.charter
+    after = effect.get("charter", {})
+    return [*_list_warnings(before, after, signer.council.members), *_fetch_upgrade_costs(signer, before, after)]
+
+
+def _fetch_upgrade_costs(signer: "MemberSigner", before: Mapping[str, Any], after: Mapping[str, Any]) -> list[str]:
+    from node.formats.i18n.english import TERMINAL_LANGUAGE
+    from node.views.messages.motions.rule_upgrade import list_upgrade_costs
+    from node.views.schemas.seats import SeatsAnswer
+    from protocol.council.rules import get_rules
+
+    names = after.get("rules")
+    if not isinstance(names, list) or names == before["rules"]:
+        return []
+    has_seats = bool(signer.client.get(f"{signer.path}/seats", SeatsAnswer).seats)
+    return list_upgrade_costs(get_rules(before["rules"]), get_rules(names), TERMINAL_LANGUAGE, has_seats=has_seats)
 
 
 def _list_warnings(before: Mapping[str, Any], after: Mapping[str, Any], members: int) -> list[str]:

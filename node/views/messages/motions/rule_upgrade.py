@@ -26,10 +26,10 @@ _COST_FEDERATION: Final = gettext_noop(
     "In a commune that has these rules too, a sixth of the members, and at least three, can bind it to an answer if they are more than half of those who take a side."
 )
 _PRIVACY_COUNCIL: Final = gettext_noop(
-    "In choices, budgets and elections, a federation with these rules gets all our answers together, without names. Whoever can read the records of any of our federations can see them, for ever. If all of us leave out someone, they can tell."
+    "In its choices, budgets and elections, a federation with these rules gets all our answers together, without names. Whoever can read the records of any of our federations can see them, for ever. If all of us leave out someone, they can tell."
 )
 _PRIVACY_FEDERATION: Final = gettext_noop(
-    "In choices, budgets and elections, each commune with these rules sends the federation all its members’ answers together, without names. Whoever can read the federation’s records can see them, for ever. If all who answer in a commune leave out someone, readers can tell."
+    "In the federation’s choices, budgets and elections, each commune with these rules sends all its members’ answers together, without names. Whoever can read the records there, or further up, can see them for ever. If all who answer in a commune leave out someone, readers can tell."
 )
 
 

@@ -27,7 +27,7 @@ COMMUNES_COST = "a sixth of the members, and at least three, can bind it to an a
 SHARED = "is shared among our answers, even if they differ. These answers are due up to a day earlier"
 COMMUNES_SHARED = "is shared among its members’ answers"
 PRIVACY = "gets all our answers together, without names"
-COMMUNES_PRIVACY = "sends the federation all its members’ answers together, without names"
+COMMUNES_PRIVACY = "sends all its members’ answers together, without names"
 
 
 def read_proposed_rules(page: str) -> list[str]:
