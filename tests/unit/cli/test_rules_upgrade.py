@@ -48,8 +48,10 @@ def test_the_offer_comes_once_and_its_cost_before_each_signature(tmp_path, real_
 @pytest.mark.long
 def test_a_commune_reads_what_it_will_send_before_it_approves_its_federations_move(tmp_path) -> None:
     with start_two_computers(tmp_path, "--endorsement", "more_than:1/2", "--rules", "folkmoot/9") as valley:
-        valley.sign("vera", "motion", "charter", "--rules", "folkmoot/10", "-c", "The valley", *WAIT)
+        valley.mandate("ben")
+        for delegate in ("vera", "ben"):
+            valley.sign(delegate, "motion", "charter", "--rules", "folkmoot/10", "-c", "The valley")
         wait_until(valley.mill, lambda: bool(valley.mill.moot("endorse", "--json").json["asked"]))
         (asked,) = valley.mill.moot("endorse", "--json").json["asked"]
         answered = valley.sign("ana", "endorse", asked["endorsement"]["ballot"], "yes")
-        assert "sends all its members’ answers together, without names" in " ".join(answered.err.split())
+        assert "sends all its members' answers together, without names" in " ".join(answered.err.split())
