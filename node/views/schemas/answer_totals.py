@@ -24,7 +24,7 @@ class AnswerTotals(Answer, frozen=True):
     measure: Measure
     """What the totals are: how many chose an option, how many ranked it first, its points, or its median grade."""
     options: list[OptionTotal]
-    """The highest total comes first."""
+    """The highest total comes first. Empty in a middle tier that adds up its communes' shared votes instead."""
     choice: Any
     """The vote that these answers advise, as it is signed. Null without answers, or if yes and no are tied."""
     words: str | None

@@ -27,7 +27,7 @@ def translate_choice(choice: str, language: Language) -> str:
 def describe_shared_seat(council: str, shared: SharedVote, language: Language) -> str:
     """Tell a delegate that the vote of the council with this name is shared among its members' answers."""
     return language.gettext(
-        "The vote of %(council)s: %(shared)s. Your own vote is not needed.",
+        "The vote of %(council)s: %(shared)s. That takes the place of your own vote.",
         council=council,
         shared=describe_sharing(shared, language),
     )

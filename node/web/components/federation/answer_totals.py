@@ -50,7 +50,7 @@ def view_totals(visit: Visit, totals: AnswerTotals, origin: str, *, is_voted_on:
 def describe_own_totals(visit: Visit, ballot: Ballot) -> str:
     """Return the sentence with each option's total in the visited council's answers. Empty without any."""
     totals = build_answer_totals(visit.service, visit.council, ballot) if ballot.body.question.options else None
-    if totals is None or not totals.answered:
+    if totals is None or not (totals.answered and totals.options):
         return ""
     return f"{describe_option_totals(totals.measure, totals.options, visit.names.language)}."
 
