@@ -76,13 +76,14 @@ def test_an_answer_takes_the_lead_and_can_be_changed(browser, tmp_path, real_tim
         phone.goto(f"{address}/question/{vote}")
         expect(standing).to_contain_text(YES_LEADS)
 
+        equal_lists = phone.locator("#lists .duel span")  # The forms write a list as the other two have.
         phone.goto(f"{address}/question/{rating}")
         phone.locator("fieldset.mark", has_text="Oak").locator("label", has_text="5").click()
         press_button(phone, "Send")
-        expect(standing).to_contain_text("with 3 of the 3 who take a side")
+        expect(equal_lists).to_have_text(["3"])
 
         phone.goto(f"{address}/question/{ranking}")
         for tree in TREES[:2]:
             phone.locator(".rest > li", has_text=tree).locator("button").click()
         press_button(phone, "Send")
-        expect(standing).to_contain_text("with 3 of the 3 who take a side")
+        expect(equal_lists).to_have_text(["3"])

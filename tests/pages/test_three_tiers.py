@@ -80,12 +80,12 @@ def send_answer(phone: Page) -> None:
     "tests/unit/web/pages/test_growing_federation.py::test_the_card_about_joining_has_the_reason_and_the_code",
     "tests/pages/test_new_federation.py::test_three_communes_start_in_one_step",
     "tests/pages/test_middle_tier.py::test_questions_and_ideas_pass_through_a_district",
+    "tests/pages/test_list_answers.py::test_a_ranking_from_two_tiers_up_is_signed_whole_for_the_own_federation",
+    "tests/unit/web/pages/test_list_answers.py::test_delegates_only_fill_in_for_their_members_and_see_no_lists_above",
     "tests/pages/test_reading_pass.py::test_delegate_allows_her_hall_votes_and_withdraws",
     "tests/pages/test_federation_picture.py::test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall",
     "tests/unit/web/pages/test_higher_delegates.py::test_only_the_delegate_acts_above_until_she_is_recalled_at_home",
     "tests/unit/web/pages/test_federation.py::test_delegate_steps_down_only_while_she_agrees_to_her_own_motion",
-    "tests/unit/engine/federation/test_answer_totals.py::test_advice_rises_through_a_middle_tier_and_each_record_shows_its_own_step",
-    "tests/unit/engine/federation/test_answer_totals.py::test_totals_fill_the_ballot_and_stay_in_the_record_after_the_motions_expire",
 )
 def test_delegate_founds_a_region_and_votes_there(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     with (
@@ -116,20 +116,28 @@ def test_delegate_founds_a_region_and_votes_there(browser: Browser, tmp_path: Pa
         nia.get_by_role("checkbox", name="Battery").check()
         send_answer(nia)
         put_phone_away(nia)
-        open_pending_item(dock.open(OTTO), "For Dock, in Valley.")
-        expect(otto.get_by_role("checkbox", name="Battery")).to_be_checked()
+        question = "/question/" + nia.url.rpartition("/")[2]
+        dock.open(OTTO, question, "Valley")
+        otto.get_by_text("What do you say as a delegate?").click()
+        otto.get_by_role("checkbox", name="Battery").check()
         send_answer(otto)
 
-        otto = dock.open(OTTO)
-        open_pending_item(otto, "For Valley, in Region.")
-        expect(otto.get_by_role("checkbox", name="Battery")).to_be_checked()
-        otto.get_by_role("checkbox", name="Battery").uncheck()
+        dock.open(OTTO, question.replace("/question/", "/b/"), "Region")
+        expect(otto.get_by_text("only counts if the answers in Valley do not")).to_be_visible()
+        expect(otto.get_by_role("checkbox", name="Battery")).not_to_be_checked()
         otto.get_by_role("checkbox", name="Van").check()
         press_button(otto, "Vote")
         expect_sent(otto)
-        follow_links(dock.open(NIA, "/us"), "Valley", "The delegate of Valley is from Dock")
-        expect(nia.locator("#record")).to_contain_text(re.compile(r"Their advice: Battery\. Otto voted for Van\."))
-        assert find_barriers(nia) == []
+
+        lea = hill.open(LEA, question)  # Hill has a seat in both, and answers once.
+        lea.get_by_role("checkbox", name="Battery").check()
+        send_answer(lea)
+        motions = hill.hall.ask("GET", f"/v1/councils/{hill.find_council()}/motions")
+        assert (
+            len({one["effect"]["parent"] for one in motions if one["kind"] == "instruct" and one["state"] == "open"})
+            == 2
+        )
+        put_phone_away(lea)
 
         follow_links(otto, "Go to Valley", "Go to Dock", "Us", "Valley")
         otto.locator("a[href$='/delegate']").first.click()

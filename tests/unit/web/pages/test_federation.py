@@ -218,7 +218,7 @@ async def test_communes_instruct_in_a_vote_that_fills_a_role_or_committee(tmp_pa
             assert 'data-name="Dock"' in await hall.page(delegate, valley.path(form))
         page = await hall.page(member, f"/question/{format_operation_id(ballot)}")
         assert re.search("(If this vote passes|Elect 1 person as).*Dock", read_part(page))
-        assert "Commune by commune" in page
+        assert ("it gets our whole vote" if kind == "elect" else "Commune by commune") in page
         assert "whoever is elected" not in read_part(page)
         assert "In force" not in page, "the result needs no endorsement"
         for place in range(3):

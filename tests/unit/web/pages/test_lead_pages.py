@@ -129,7 +129,7 @@ async def test_a_typed_list_leads_together_with_the_same_list_from_a_form(tmp_pa
     async with open_cedar(tmp_path, cedar) as pages:
         page = await pages.read(0)
     assert f"is leading, with {len(others) + 1} of the {len(others) + 1}" in page
-    assert "advice" not in page
+    assert "advice" not in page.replace("answers that differ are only advice", "")
     assert cedar.count(read_choice(asked, others[0])) == signed
     assert cedar.ballot.obedience()[cedar.valley.seats[0]].verdict == "as told"
 

@@ -93,7 +93,7 @@ async def test_invitation_quotes_the_texts_in_force_and_counts_those_that_it_lac
             await hall.page(roofs.people[0], f"/together?{urlencode({'text': one})}")
             for one in (letter, address.text())
         ]
-    assert parse_page(page).select(".said")[0].read()[-5:] == [
+    assert parse_page(page).select(".said")[0].read()[-6:-1] == [
         "“Detour”",
         "“Statute”",
         "“Fees”",
