@@ -8,7 +8,6 @@ from protocol.council.operations.kinds import enrolment_message
 from protocol.council.operations.members import revocation_message
 from tests.life.busy.phones import open_planned_ballot, sign, sign_motion, vote
 from tests.life.tiers.councils import Tier
-from tests.life.tiers.district_answers import answer_as_delegate
 from tests.life.tiers.region import Idea, Question, Region, build_instruction
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, build_adoption
 from tests.support.councils.small_councils import Person, seed
@@ -93,7 +92,8 @@ async def answer_in_the_district(region: Region, chance: Random) -> None:
         if not question.words and question.origin is region.top and question.until > region.now + 9 * DAY:
             for commune in region.top.below[0].below:
                 if (who := commune.find_delegate()) and commune.term.until > question.until and chance.random() < 0.7:
-                    await answer_as_delegate(region, who, question.id, [[chance.randrange(2), 1]])
+                    effect = build_instruction(region.top, question.id, [[chance.randrange(2), 1]])
+                    sign_motion(commune.above, [who], effect)
                     region.note("a district's delegate answers", who.name, question.title)
 
 

@@ -98,8 +98,9 @@ async def check_totals(region: Region, chance: Random) -> None:
         if reader.name not in question.answers:  # The region's page shows its totals only to those who have answered.
             reader = next((who for who in commune.people if who.name in question.answers), reader)
         page = await region.read(reader, f"/question/{format_operation_id(question.id)}")
-        rows = [_read(row).split() for chart in page.select(".totals")[:1] for row in chart.select(".duel")]
-        shown = Counter({name: int(total) for name, total in rows})
+        rows = [_read(row) for chart in page.select(".totals")[:1] for row in chart.select(".duel")]
+        # A row has one project or, while the vote can be shared, one list of them.
+        shown = Counter(name for row in rows for name in PROJECTS if name in row for _ in range(int(row.split()[-1])))
         assert shown == ticks, f"totals: {commune.name} reads {shown} for {ticks} in {question.title}"
         region.counts[f"law: totals for {question.origin.name} are read"] += bool(ticks)
 

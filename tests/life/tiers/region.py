@@ -34,6 +34,8 @@ from tests.support.pages.page_client import PageClient, open_pages
 
 DELEGATES_PASS_ON: Final = "folkmoot/7"
 """The last rules under which a district's delegates open its ballots on a vote above. Later, its teller does."""
+LISTS_ARE_ADVICE: Final = "folkmoot/9"
+"""The last rules under which a district votes on its answer to a vote among options. Later, it adds up lists."""
 _SIZES: Final = (3, 3, 3, 3)
 _DAYS: Final = (90, 90, 90, 90)
 _saved_regions: dict[tuple[tuple[int, ...], str, str], bytes] = {}

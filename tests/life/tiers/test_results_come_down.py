@@ -20,7 +20,7 @@ from tests.life.busy.phones import open_planned_ballot, sign, sign_motion
 from tests.life.predictions.terminal import build_listing, read_commands
 from tests.life.tiers import councils
 from tests.life.tiers.district_answers import answer_as_delegate, answer_as_member, open_vote
-from tests.life.tiers.region import build_instruction, found_region, open_region
+from tests.life.tiers.region import LISTS_ARE_ADVICE, build_instruction, found_region, open_region
 from tests.network.councils import all_envelopes, connect_pairs, run_node_of, submit
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, build_adoption
 from tests.support.councils.small_councils import Person
@@ -86,7 +86,7 @@ async def read(region, node, path, part=None):
 
 
 async def test_a_question_of_the_region_has_one_row_and_its_page_has_the_result_first(tmp_path):
-    async with open_region(tmp_path) as region:
+    async with open_region(tmp_path, rules=LISTS_ARE_ADVICE) as region:
         vote = await choose_van(region)
         for node in (region.hall, region.laptop):
             now = await read(region, node, "")

@@ -9,7 +9,7 @@ from protocol.ids import format_operation_id, parse_operation_id
 from tests.life.busy.phones import sign, sign_motion
 from tests.life.tiers.district_answers import open_vote
 from tests.life.tiers.passed_votes import open_answer_ballots
-from tests.life.tiers.region import build_instruction, open_region
+from tests.life.tiers.region import LISTS_ARE_ADVICE, build_instruction, open_region
 from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.federations.federations import build_application
 
@@ -54,7 +54,7 @@ async def seat_in_region(region, barn):
 
 
 async def test_one_answer_instructs_both_seats_and_a_late_one_the_communes_own(tmp_path):
-    async with open_region(tmp_path) as region:
+    async with open_region(tmp_path, rules=LISTS_ARE_ADVICE) as region:
         top, north, barn = region.top, region.top.below[0], region.communes[1]
         seat = await seat_in_region(region, barn)
         plain = open_vote(top, 14)
