@@ -5,7 +5,7 @@ import { decode, encode } from "./cbor.mjs";
 import { Agreement, firstOf } from "./agreement.mjs";
 import { isAnswer, voteOf } from "./answers.mjs";
 import { limitsOf } from "./assemblies.mjs";
-import { charterDigest, hasDoor, isEighth, isInTurn, isLasting, isNinth, isPrompt, profileNamed } from "./charter.mjs";
+import { charterDigest, hasDoor, isEighth, isInTurn, isLasting, isNinth, isPrompt, isTenth, profileNamed } from "./charter.mjs";
 import { divide, weightsOf } from "./classes.mjs";
 import { matterOf, minAssents, removes } from "./compose.mjs";
 import { isElection, isFor } from "./consent.mjs";
@@ -13,7 +13,7 @@ import { isTicked, roundOf } from "./convened.mjs";
 import { answerOf } from "./endorsing.mjs";
 import { fraction, sum, times, written } from "./fraction.mjs";
 import { protects, sharesOf, votersOf } from "./holdings.mjs";
-import { instructionOf } from "./instructions.mjs";
+import { instructionOf, sharesOfTally } from "./instructions.mjs";
 import { DOMAINS, verify } from "./keys.mjs";
 import { Electorate } from "./persons.mjs";
 import { isChoice, isDrawn, isQuestion, tally } from "./questions.mjs";
@@ -24,6 +24,7 @@ import { rollDigest } from "./state.mjs";
 import { meets } from "./threshold.mjs";
 
 const MAX_LIST_BYTES = 120 * 1024;
+const STV_SCALE = 1000;
 const THRESHOLD_MATTERS = ["charter", "rekey", "removal", "tellers"];
 
 export const isAgainst = (choice) => ["no", "disagree", "block"].includes(choice);
@@ -164,8 +165,10 @@ export class Ballot {
   }
 
   /** Return the instruction that a member council has for this ballot, if any, and what its source adds to the standpoint's id. */
-  findInstruction({ instructions, leads }) {
+  findInstruction({ instructions, leads, tallies }) {
     const { effect, question } = this.body;
+    const shared = this.findShares(tallies);
+    if (shared.length > 0) return { instruction: { split: shared }, source: [Buffer.alloc(0), "tally"] };
     const readsAnswers = isEighth(this.charter) && !this.endorses && effect?.kind === "instruct";
     const asked = `${this.council} ${readsAnswers ? hex(effect.ballot) : this.id}`;
     const answer = instructions.get(asked)?.effect;
@@ -177,6 +180,13 @@ export class Ballot {
     if (readsAnswers && !(isAnswer(lead) && effect.split?.some(([, , choice]) => typeof choice === "string"))) return own;
     const instruction = readsAnswers ? voteOf(lead, effect) : lead;
     return isChoice(question, choiceOf(instruction)) ? { instruction, source: [readsAnswers ? effect.ballot : Buffer.alloc(0), "lead"] } : own;
+  }
+
+  /** Return the shares of a member council's tally that count in this ballot, as a `split`. */
+  findShares(tallies) {
+    const recorded = tallies.get(`${this.council} ${this.id}`)?.effect;
+    if (recorded === undefined || !this.takesLeads || !isTenth(this.charter)) return [];
+    return sharesOfTally(recorded).filter(([, , list]) => isChoice(this.body.question, list));
   }
 
   // --- casts ----------------------------------------------------------------------------------------
@@ -397,8 +407,10 @@ export class Ballot {
     }
     const { closes, values } = this.instances[number];
     const seed = lotSeed(unhex(this.id), number, values.get(value).map((id) => closes.get(id).nonce));
+    const isScaled = isTenth(this.charter) && question.rule === "stv-scottish/1" && [...this.whole.values()].some(({ seat }) => seat !== undefined);
+    const scale = fraction(isScaled ? STV_SCALE : 1);
     // Each part of a seat's split vote counts with that fraction of the seat's weight.
-    const votesOf = (weigh) => casts.flatMap((cast) => (cast.parts ?? [[fraction(1), cast.choice]]).map(([share, choice]) => [times(share, weigh(cast.voter)), choice]));
+    const votesOf = (weigh) => casts.flatMap((cast) => (cast.parts ?? [[fraction(1), cast.choice]]).map(([share, choice]) => [times(times(share, scale), weigh(cast.voter)), choice]));
     const count = (votes, roll) => (isQuestion(question.rule) ? tally(question, votes, roll) : choose(question, votes, seed));
     const equal = count(votesOf(() => fraction(1)), fraction(asked.size));
     if (this.each) return { result: equal, classes: [...division].map((entry) => this.inClass(entry, casts)) };

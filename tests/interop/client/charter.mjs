@@ -45,7 +45,7 @@ const checkThreshold = (value) => {
 };
 const isAttainable = ([comparison, a, b]) => (comparison === "at_least" ? a <= b : a < b);
 
-const VERSIONS = ["folkmoot/1", "folkmoot/2", "folkmoot/3", "folkmoot/4", "folkmoot/5", "folkmoot/6", "folkmoot/7", "folkmoot/8", "folkmoot/9"];
+const VERSIONS = ["folkmoot/1", "folkmoot/2", "folkmoot/3", "folkmoot/4", "folkmoot/5", "folkmoot/6", "folkmoot/7", "folkmoot/8", "folkmoot/9", "folkmoot/10"];
 export const SECRET = "folkmoot/secret/1";
 /** The rules under which members can choose people whose keys they know (chapter 7.9). */
 export const GROUP = "folkmoot/group/1";
@@ -64,7 +64,9 @@ export const hasDoor = (charter) => charter.rules.includes("folkmoot/7") || isEi
 /** Whether an answer counts in every ballot on its question, and a ballot can accept a rescue (appendix A.7). */
 export const isEighth = (charter) => charter.rules.includes("folkmoot/8") || isNinth(charter);
 /** Whether leads count, a sole teller's vote can lapse, terms are continued, and entries have twins (appendix A.8). */
-export const isNinth = ({ rules }) => rules.includes("folkmoot/9");
+export const isNinth = (charter) => charter.rules.includes("folkmoot/9") || isTenth(charter);
+/** Whether a council's vote is shared among its members' lists (appendix A.9). */
+export const isTenth = ({ rules }) => rules.includes("folkmoot/10");
 export const RULES = new Set([...VERSIONS, SECRET, ASSEMBLY, SHARES, GROUP]);
 const FIELDS = ["version", "template", "name", "purpose", "visibility", "size", "thresholds", "tellers", "ballots", "durations", "limits", "rules"];
 const YEAR_SECONDS = 31_536_000;

@@ -8,6 +8,7 @@ import { matterOf, minAssents } from "./compose.mjs";
 import { isInForce } from "./endorsing.mjs";
 import { compare, fraction, times } from "./fraction.mjs";
 import { protects, sharesOf, votersOf } from "./holdings.mjs";
+import { isOnlyPart } from "./tallies.mjs";
 import { isMajority, needed } from "./threshold.mjs";
 
 export const TOO_FEW_ASKED = "too few of the present members were asked";
@@ -92,6 +93,7 @@ const hasClasses = ({ charter }, today, { kind }, { signers }) => {
 
 /** Whether the door lets a motion through. */
 export const passesMotion = (state, effect, consent) => {
+  if (isOnlyPart(state, effect)) return false;
   const today = todayOf(state);
   return endsFirstDay(state, effect) || (hasSignatures(state, today, effect, consent) && hasClasses(state, today, effect, consent));
 };

@@ -14,7 +14,7 @@ import { Meetings } from "./meetings.mjs";
 import { Orders } from "./orders.mjs";
 import { Quick } from "./quick.mjs";
 import { Rota } from "./rota.mjs";
-import { GROUP, hasDoor } from "./charter.mjs";
+import { GROUP, hasDoor, isTenth } from "./charter.mjs";
 import { canBe } from "./committees.mjs";
 import { judgeUpwards } from "./parents.mjs";
 import { judgeProgram } from "./programs.mjs";
@@ -82,6 +82,7 @@ export class Judge {
     }
     if (kind === "merge" || kind === "trace.bring") return null;
     if (kind === "council.found") return "founding";
+    if (kind === "teller.recount") return this.judgeRecount(fact);
     if (Signups.judges(kind)) return this.signups.take(fact, deps);
     if (kind === "motion.move" && body.effect.kind === "resume" && !hasDoor(this.council.epoch(fact.epoch).state.charter)) return "body";
     if (who === null && kind !== "teller.entries") return "voice";
@@ -102,6 +103,11 @@ export class Judge {
     if (Rota.judges(kind)) return this.rota.take(fact, deps);
     if (Book.judges(kind)) return this.book.take(fact, deps);
     return Beside.judges(kind) ? this.beside.take(fact, deps) : this.judgeTalk(fact, deps);
+  }
+
+  judgeRecount({ who, epoch }) {
+    if (!isTenth(this.council.epoch(epoch).state.charter)) return "recount-rules";
+    return who === null ? null : "teller-only";
   }
 
   /** Check an argument that a member passes on, or that the node of a seat's teller repeats (chapter 15.10). */

@@ -5,7 +5,7 @@ import { encode } from "./cbor.mjs";
 import { charterDigest, isNinth } from "./charter.mjs";
 import { matterOf } from "./compose.mjs";
 import { todayOf } from "./door.mjs";
-import { instructionOf, readLead } from "./instructions.mjs";
+import { instructionOf, readLead, readTally } from "./instructions.mjs";
 import { questionOf } from "./parents.mjs";
 import { isForming } from "./state.mjs";
 import { nameOf, thingsOf } from "./things.mjs";
@@ -22,10 +22,12 @@ export const isSameChoice = (one, other) => same(encode(one), encode(other));
 
 // --- the recorded leads ---------------------------------------------------------------------------
 
-/** Read one of the council's own entries into its recorded leads. A relay's lead, which has a `record`, sets none. */
-export const recordLead = (state, effect) => {
+/** Read one of the council's own entries into its recorded leads and tallies. A relay's lead, which has a `record`, sets none. */
+export const recordEntry = (state, effect) => {
   const isRelayed = effect.kind === "lead" && effect.record !== undefined;
-  readLead(state.leads, isRelayed ? { ...effect, kind: "instruct" } : effect, state.number + 1);
+  const entry = isRelayed ? { ...effect, kind: "instruct" } : effect;
+  readLead(state.leads, entry, state.number + 1);
+  readTally(state.tallies, entry, state.number + 1);
 };
 
 // --- the count ------------------------------------------------------------------------------------
@@ -33,11 +35,22 @@ export const recordLead = (state, effect) => {
 /** Return the assents to these motions that have not ended, ascending by id. */
 export const answersTo = (motions) =>
   motions
-    .flatMap((motion) => [...motion.assents].filter(([id]) => !motion.withdrawn.has(id)).map(([id, author]) => ({ ...author, id, motion: motion.id, choice: choiceOf(motion.effect) })))
+    .flatMap((motion) => [...motion.assents].filter(([id]) => !motion.withdrawn.has(id)).map(([id, author]) => ({ ...author, id, motion: motion.id, time: motion.time, choice: choiceOf(motion.effect) })))
     .sort((one, other) => (one.id < other.id ? -1 : 1));
 
-const canLead = (state, question) =>
-  !isForming(state) && state.parents.has(hex(question.parent)) && state.seats.size === 0 && !state.charter.ballots.classes && !thingsOf(question).some((thing) => state.last.has(thing));
+/** Whether the council meets the conditions that a lead and a tally have in common. */
+export const mayAnswer = (state, { parent }) => !isForming(state) && state.parents.has(hex(parent)) && !state.charter.ballots.classes;
+
+export const isDecided = (state, question) => thingsOf(question).some((thing) => state.last.has(thing));
+
+/** Return a member's lowest answer if she gives a choice, or undefined. */
+export const findGiven = ({ membership, devices }, answers) => {
+  const own = answers.filter(({ who, device }) => who === membership && devices.has(device));
+  return own.every(({ choice }) => isSameChoice(choice, own[0].choice)) ? own[0] : undefined;
+};
+
+/** Return how many of today's members a lead needs as supporters. */
+export const countMinimum = (today) => Math.max(MIN_SUPPORTERS, Math.ceil(today.filter(({ absent }) => !absent).length / 6));
 
 /**
  * Return the choice that leads, with the lowest answer of each supporter, or null.
@@ -45,13 +58,10 @@ const canLead = (state, question) =>
  * answers: those to the question, ascending by id.
  */
 export const countLead = (state, question, answers) => {
-  if (!canLead(state, question)) return null;
+  if (!mayAnswer(state, question) || state.seats.size > 0 || isDecided(state, question)) return null;
   const today = todayOf(state);
-  const given = today.flatMap(({ membership, devices }) => {
-    const own = answers.filter(({ who, device }) => who === membership && devices.has(device));
-    return own.length > 0 && own.every(({ choice }) => choice !== "abstain" && isSameChoice(choice, own[0].choice)) ? [own[0]] : [];
-  });
-  const minimum = Math.max(MIN_SUPPORTERS, Math.ceil(today.filter(({ absent }) => !absent).length / 6));
+  const given = today.flatMap((member) => findGiven(member, answers) ?? []).filter(({ choice }) => choice !== "abstain");
+  const minimum = countMinimum(today);
   for (const { choice } of given) {
     const supporters = given.filter((answer) => isSameChoice(answer.choice, choice));
     const name = nameOf(instructionOf({ ...question, choice }));
@@ -70,11 +80,14 @@ export const leadEntry = (state, question, lead) => {
   return { ...entry, choice: lead.choice, assents: lead.supporters.map(({ id }) => id).sort().map(unhex) };
 };
 
-/** Whether a lead has at least as many members against a ballot's instruction as voted for it. */
-export const outweighsBallot = (lead, effect, { signers, dissenters }) => {
-  if (lead === null || (isWhole(effect) && isSameChoice(choiceOf(effect), lead.choice))) return false;
-  const signed = lead.supporters.filter(({ who }) => signers.has(who)).length;
-  const opponents = lead.supporters.length - signed + Math.min(signed, dissenters);
+/** Return the supporters of a lead whom a ballot's instruction would overrule. */
+export const listOverruledSupporters = (lead, effect) =>
+  lead === null || (isWhole(effect) && isSameChoice(choiceOf(effect), lead.choice)) ? [] : lead.supporters.map(({ who }) => who);
+
+/** Whether at least as many of these members are against a ballot's instruction as voted for it. */
+export const outweighsBallot = (overruled, { signers, dissenters }) => {
+  const signed = [...overruled].filter((who) => signers.has(who)).length;
+  const opponents = overruled.size - signed + Math.min(signed, dissenters);
   return opponents > 0 && signers.size - dissenters <= opponents;
 };
 

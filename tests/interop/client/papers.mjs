@@ -22,6 +22,7 @@ const PROVEN = {
   moot7pass: () => true,
   moot8pass: () => true,
   moot9pass: () => true,
+  moot9v10pass: () => true,
   mootway1: () => true,
   moothave1: () => true,
 };

@@ -3,9 +3,9 @@
 
 import { decode } from "./cbor.mjs";
 import { hex, isBytes, require, same, unhex } from "./bytes.mjs";
-import { hasDoor, isNinth } from "./charter.mjs";
+import { hasDoor, isNinth, isTenth } from "./charter.mjs";
 import { isChecker, scrutiny } from "./endorsing.mjs";
-import { describeTable, readInstruction, readLead } from "./instructions.mjs";
+import { describeTable, readInstruction, readLead, readTally } from "./instructions.mjs";
 import { unless } from "./lapse.mjs";
 import { readEnvelope } from "./operation.mjs";
 import { readSignatures } from "./record.mjs";
@@ -20,17 +20,19 @@ const readEpochs = (part) => {
   return list.map(([record, signatures, roll]) => ({ record: readRecord(record), seals: readSignatures(signatures), roll: roll === null ? null : readRoll(roll) }));
 };
 
-/** Update a link with the effects that a light client tracks: parents, mandates, instructions, leads, matters and reviews. */
+/** Update a link with the effects that a light client tracks: parents, mandates, instructions, leads, tallies, matters and reviews. */
 const applyEffects = (link, effects) => {
   const parents = new Set(link.parents);
   const mandates = new Map(link.mandates);
   const instructions = new Map(link.instructions);
   const leads = new Map(link.leads);
+  const tallies = new Map(link.tallies);
   const matters = new Map([...link.matters].map(([parent, names]) => [parent, new Set(names)]));
   const said = new Map([...link.said].map(([parent, reviews]) => [parent, new Map(reviews)]));
   for (const effect of effects) {
     readInstruction(instructions, effect, link.number);
     readLead(leads, effect, link.number);
+    readTally(tallies, effect, link.number);
     if (effect.kind === "join" && isBytes(effect.parent) && parents.size < 64) parents.add(hex(effect.parent));
     if (effect.kind === "part" && isBytes(effect.parent)) {
       parents.delete(hex(effect.parent));
@@ -58,14 +60,14 @@ const applyEffects = (link, effects) => {
       else mandates.delete(hex(effect.parent));
     }
   }
-  return { ...link, parents, mandates, instructions, leads, matters, said };
+  return { ...link, parents, mandates, instructions, leads, tallies, matters, said };
 };
 
 /** The digests of the lost epochs that a record resumes. */
 const resumedBy = ({ effects }) => (effects.some(({ kind }) => kind === "tellers") ? [] : effects.filter(({ kind, after }) => kind === "resume" && isBytes(after) && after.length === 32).map(({ after }) => hex(after)));
 
 const nextLink = (link, { record, seals, roll }) => ({ ...applyEffects(follow(link, record, seals, roll), record.effects), previous: record.previous });
-const firstLink = (founding) => applyEffects({ ...foundingLink(founding), parents: [], mandates: [], instructions: [], leads: [], matters: [], said: [], resumes: [] }, []);
+const firstLink = (founding) => applyEffects({ ...foundingLink(founding), parents: [], mandates: [], instructions: [], leads: [], tallies: [], matters: [], said: [], resumes: [] }, []);
 
 /** Judges the operations about seats, and records the epochs that they carry. */
 export class Seats {
@@ -195,7 +197,7 @@ export const leaveSeat = (state, seat) => {
   state.carried.delete(seat);
 };
 
-const reachOf = (state, link) => JSON.stringify([link.profile, link.tellers, link.nodes, [...link.mandates], describeTable(link.instructions), (isNinth(state.charter) || state.wasNinth) && describeTable(link.leads), [...link.matters].map(([parent, names]) => [parent, ...[...names].sort()]), scrutiny(state, link)].map((field) => field ?? null), (_, value) => (typeof value === "bigint" ? String(value) : value));
+const reachOf = (state, link) => JSON.stringify([link.profile, link.tellers, link.nodes, [...link.mandates], describeTable(link.instructions), (isNinth(state.charter) || state.wasNinth) && describeTable(link.leads), isTenth(state.charter) && describeTable(link.tallies), [...link.matters].map(([parent, names]) => [parent, ...[...names].sort()]), scrutiny(state, link)].map((field) => field ?? null), (_, value) => (typeof value === "bigint" ? String(value) : value));
 
 /**
  * Take in the carried epochs of the seated councils. Return their effects, and whether any of them justifies an epoch

@@ -5,7 +5,7 @@ import { isAccepted, isInTerm, startOf } from "./acceptances.mjs";
 import { isCouncilsAnswer } from "./answers.mjs";
 import { hex, unhex } from "./bytes.mjs";
 import { encode } from "./cbor.mjs";
-import { ASSEMBLY, hasDoor, isEighth, isInTurn, isLasting, isNinth, isPrompt, isSixth, lowersMinimum } from "./charter.mjs";
+import { ASSEMBLY, hasDoor, isEighth, isInTurn, isLasting, isNinth, isPrompt, isSixth, isTenth, lowersMinimum, profileNamed } from "./charter.mjs";
 import { committeesOf, resolve } from "./committees.mjs";
 import { FORMING, MOST, act, matterOf, standing } from "./compose.mjs";
 import { consentOfMotion } from "./consent.mjs";
@@ -13,12 +13,14 @@ import { addResult, isOnAgenda, takeNotice, whyNoResult, withReplaced, withWinne
 import { dropWinners, passesMotion, whyRefused } from "./door.mjs";
 import { apply, isSpent, stands } from "./effects.mjs";
 import { endorse } from "./endorsing.mjs";
+import { instructionOf } from "./instructions.mjs";
 import { lapsing } from "./lapse.mjs";
-import { answersTo, choiceOf, countLead, isSameChoice, isWhole, leadEntry, outweighsBallot, recordLead } from "./leads.mjs";
+import { answersTo, choiceOf, countLead, isSameChoice, isWhole, leadEntry, listOverruledSupporters, outweighsBallot, recordEntry } from "./leads.mjs";
 import { inOrder } from "./order.mjs";
 import { endMandates, questionOf } from "./parents.mjs";
 import { takeSeats } from "./seating.mjs";
 import { copyOf, isAct, isForming, isTurning, officesOf, seal, takeIn } from "./state.mjs";
+import { countTally, isOnlyPart, isWholeList, listOverruledParts, tallyEntry } from "./tallies.mjs";
 import { decidedBy, nameOf, thingsOf, twinName } from "./things.mjs";
 import { applyOrRefer, mustWait, needsLeads, releaseAfterJoin, returnUnasked, takeAnswer, whyNotEndorsed } from "./waiting.mjs";
 
@@ -32,12 +34,12 @@ const RETRACTION_FIELDS = { "council.uninvite": "invitation", "proposal.withdraw
 
 class Sequence {
   constructor(previous, dag) {
-    Object.assign(this, { previous, dag, state: copyOf(previous), number: previous.number + 1, effects: [], bytes: 0, decisions: 0, acts: new Map(), later: new Set(), forming: isForming(previous), passed: new Map(), fresh: new Set(), hasDoor: hasDoor(previous.charter), hasLeads: isNinth(previous.charter) });
+    Object.assign(this, { previous, dag, state: copyOf(previous), number: previous.number + 1, effects: [], bytes: 0, decisions: 0, acts: new Map(), later: new Set(), forming: isForming(previous), passed: new Map(), fresh: new Set(), hasDoor: hasDoor(previous.charter), hasLeads: isNinth(previous.charter), hasTallies: isTenth(previous.charter) });
   }
 
   hasRoom() {
     const [now, before] = [this.state.charter, this.previous.charter];
-    return this.decisions < LIMITS.decisions && this.bytes < LIMITS.bytes && [isInTurn, isPrompt, isLasting, isSixth, hasDoor, isEighth, isNinth].every((has) => has(now) === has(before));
+    return this.decisions < LIMITS.decisions && this.bytes < LIMITS.bytes && [isInTurn, isPrompt, isLasting, isSixth, hasDoor, isEighth, isNinth, isTenth].every((has) => has(now) === has(before));
   }
 
   /** Add an effect to the record. ages: whether it makes motions older. */
@@ -45,7 +47,7 @@ class Sequence {
     const { state } = this;
     this.effects.push(effect);
     this.bytes += encode(effect).length;
-    recordLead(state, effect);
+    recordEntry(state, effect);
     state.wasNinth ||= this.hasLeads;
     // Members who joined or returned in this same epoch are counted in it only if they assent.
     if (ARRIVALS.includes(effect.kind) && isPrompt(this.previous.charter) && !isForming(this.previous)) this.fresh.add(hex(effect.membership ?? effect.seat));
@@ -107,6 +109,7 @@ class Sequence {
     else if (kind === "ballot.cast") this.vote(fact);
     else if (kind === "teller.certify") this.certify(fact);
     else if (kind === "teller.noticed") this.notice(fact);
+    else if (kind === "teller.recount") this.recount(fact);
     else if (kind === "motion.move") this.move(fact);
     else if (kind === "motion.assent") this.agree(fact, hex(body.motion));
     else if (kind === "motion.withdraw") this.withdraw(fact, hex(body.assent));
@@ -330,6 +333,7 @@ class Sequence {
     const things = effect.kind === "lapse" || moved === null || isQuiet ? [] : decidedBy(moved);
     for (const thing of things) state.last.set(thing, { ...last, name: this.name(moved) });
     for (const motion of state.motions.values()) {
+      if (isOnlyPart(state, motion.effect)) continue;
       if (thingsOf(motion.effect).some((thing) => things.includes(thing))) this.end(motion, [...motion.assents.keys()].filter((id) => this.knows(last.by, id)));
     }
     this.add(effect, !isQuiet && !isAnswer && isTurning(effect) && !(this.hasDoor && effect.kind === "returned"));
@@ -347,8 +351,12 @@ class Sequence {
     const { motions } = this.state;
     const others = answersTo(this.motionsOn(effect)).filter((answer) => answer.who === who && !isSameChoice(answer.choice, choiceOf(effect)));
     for (const other of others) if (other.device === author || this.knows(id, other.id)) this.end(motions.get(other.motion), [other.id]);
+    this.renew(effect);
+  }
+
+  renew(question) {
     const renewed = { moved: this.previous.number, before: this.countDecisions() };
-    for (const motion of this.motionsOn(effect)) if (motion.assents.size > 0) motions.set(motion.id, { ...motion, renewed });
+    for (const motion of this.motionsOn(question)) if (motion.assents.size > 0) this.state.motions.set(motion.id, { ...motion, renewed });
   }
 
   findLead(question) {
@@ -357,17 +365,48 @@ class Sequence {
 
   /** If an effect is whole, count its question, and record a result that is new. */
   count(effect) {
-    const entry = isWhole(effect) ? leadEntry(this.state, effect, this.hasLeads ? this.findLead(effect) : null) : null;
+    if (isWhole(effect)) this.addCount(leadEntry(this.state, effect, this.hasLeads ? this.findLead(effect) : null));
+  }
+
+  addCount(entry) {
     if (entry === null) return;
     this.decisions += 1;
     this.add({ ...entry, reason: unhex(this.current) });
+  }
+
+  // --- recounts and tallies -------------------------------------------------------------------------
+
+  findTally(question) {
+    return countTally(this.state, question, answersTo(this.motionsOn(question)));
+  }
+
+  recount({ author, body: { parent, ballot, tally = false } }) {
+    const { state } = this;
+    const tellers = state.tellers.map(({ key }) => key);
+    if (!this.hasTallies || !tellers.includes(author)) return;
+    const question = { kind: "instruct", parent, ballot };
+    if (state.seats.size === 0) this.renew(question);
+    this.addCount(leadEntry(state, question, this.findLead(question)));
+    if (!tally) return;
+    const askers = new Set(state.askers.get(questionOf(question))).add(author);
+    state.askers.set(questionOf(question), askers);
+    if (tellers.filter((key) => askers.has(key)).length <= profileNamed(state.profile).f) return;
+    state.askers.delete(questionOf(question));
+    this.addCount(tallyEntry(state, question, this.findTally(question)));
+  }
+
+  /** Whether the members behind a lead or a tally make a ballot's instruction lapse. */
+  isOutweighed(effect, consent) {
+    if (!this.hasLeads || effect.kind !== "instruct") return false;
+    const tally = this.hasTallies && this.state.seats.size === 0 ? this.findTally(effect) : null;
+    return outweighsBallot(new Set([...listOverruledSupporters(this.findLead(effect), effect), ...listOverruledParts(tally, effect)]), consent);
   }
 
   // --- ballots --------------------------------------------------------------------------------------
 
   vote({ id, who, vote }) {
     if (vote === undefined) return;
-    if (vote.against) this.oppose(id, who, this.name(vote.effect));
+    if (vote.against) this.oppose(id, who, vote.effect);
     else this.state.against.delete(`${who} ${this.name(vote.effect)}`);
     this.count(vote.effect);
   }
@@ -375,9 +414,11 @@ class Sequence {
   /** Record a vote against an effect. The voter's assents to that effect now count only if they have this vote in their past. */
   oppose(id, who, effect) {
     const { state } = this;
-    state.against.set(`${who} ${effect}`, id);
+    const name = this.name(effect);
+    state.against.set(`${who} ${name}`, id);
+    if (isWholeList(effect)) state.opposedLists.set(nameOf(instructionOf({ ...effect, choice: choiceOf(effect) })), questionOf(effect));
     for (const motion of state.motions.values()) {
-      if (this.name(motion.effect) === effect) this.end(motion, [...motion.assents].filter(([assent, entry]) => entry.who === who && !this.knows(assent, id)).map(([assent]) => assent));
+      if (this.name(motion.effect) === name) this.end(motion, [...motion.assents].filter(([assent, entry]) => entry.who === who && !this.knows(assent, id)).map(([assent]) => assent));
     }
   }
 
@@ -446,11 +487,10 @@ class Sequence {
     if (committee !== null) return lapsing(() => ({ kind: "decision", ...resolve(state, { ballot, committee, opened, asked }) }));
     if (decision.isUnbacked) return { kind: "lapse", why: "too few votes were for any of the winners" };
     if (effect === null) {
-      for (const who of against) this.oppose(id, who, this.name(wanted));
+      for (const who of against) this.oppose(id, who, wanted);
       return { kind: "decision" };
     }
-    const isOutweighed = this.hasLeads && effect.kind === "instruct" && outweighsBallot(this.findLead(effect), effect, decision.consent);
-    if (isOutweighed || (!this.isAnswer(decision) && this.isLate(decision, effect))) return { kind: "lapse", why: "it was decided otherwise meanwhile" };
+    if (this.isOutweighed(effect, decision.consent) || (!this.isAnswer(decision) && this.isLate(decision, effect))) return { kind: "lapse", why: "it was decided otherwise meanwhile" };
     return this.apply(decision.item || decision.round ? "assembly" : "ballot", effect, this.seen(decision.announced ?? ballot, days > QUARTER_MS), opened, decision.charter);
   }
 }

@@ -57,6 +57,9 @@ export const foundingState = (operation, charter) => {
     begun: new Map(), pending: new Map(), relayed: new Map(),
     // For `folkmoot/9`: the recorded leads, by question, and whether an earlier epoch had these rules.
     leads: new Map(), wasNinth: false,
+    // For `folkmoot/10`: the recorded tallies and the askers, by question. `opposedLists` maps the name of each whole
+    // effect with a list that anyone has voted against to its question.
+    tallies: new Map(), askers: new Map(), opposedLists: new Map(),
   };
 };
 
@@ -158,7 +161,7 @@ export const officesOf = (after) => {
 };
 
 /** Effects that do not age motions, because a single member can cause any number of them. */
-const QUIET = ["revoke-device", "enrol-device", "enrol-program", "revoke-node", "enrol-node", "absent", "return", "carried", "agenda", "decision", "lead", "lapse"];
+const QUIET = ["revoke-device", "enrol-device", "enrol-program", "revoke-node", "enrol-node", "absent", "return", "carried", "agenda", "decision", "lead", "tally", "lapse"];
 
 export const isTurning = ({ kind }) => !QUIET.includes(kind);
 

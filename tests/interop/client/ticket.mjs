@@ -35,7 +35,7 @@ export const parseTicket = (text) => {
 
 export const readTicket = (data) => {
   const fields = decode(data);
-  require(Array.isArray(fields) && fields.length === 8 && [1, 2, 3, 4, 5, 6, 7, 8, 9].includes(fields[0]), "ticket");
+  require(Array.isArray(fields) && fields.length === 8 && [1, 2, 3, 4, 5, 6, 7, 8, 9, 10].includes(fields[0]), "ticket");
   const [version, council, name, invitation, seed, depth, epoch, nodes] = fields;
   require([council, invitation, seed].every((id) => isBytes(id) && id.length === 32), "ticket");
   require(typeof name === "string" && Number.isInteger(depth) && Number.isInteger(epoch) && Array.isArray(nodes), "ticket");

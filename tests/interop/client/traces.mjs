@@ -8,15 +8,19 @@ import { Refused, hash, hex, isBytes, require, same, unhex } from "./bytes.mjs";
 import { decode, encode, isMap } from "./cbor.mjs";
 import { profileNamed } from "./charter.mjs";
 import { fraction, written } from "./fraction.mjs";
-import { instructionOf, readInstruction, readLead } from "./instructions.mjs";
+import { instructionOf, readInstruction, readLead, readTally, sharesOfTally } from "./instructions.mjs";
 import { DOMAINS, verify } from "./keys.mjs";
+import { choiceOf, isSameChoice, isWhole } from "./leads.mjs";
 import { readEnvelope, signed } from "./operation.mjs";
+import { questionOf } from "./parents.mjs";
 import { enrolled } from "./proofs.mjs";
 import { readSignatures } from "./record.mjs";
 import { follow, foundingLink, readRecord, readRoll } from "./seats.mjs";
-import { isBallotEffect } from "./shapes.mjs";
+import { isBallotEffect, isEffect } from "./shapes.mjs";
+import { partId } from "./tallies.mjs";
 
 const MAX_BYTES = 1 << 20;
+const MAX_COUNTED = 500;
 const VOTE_KINDS = ["ballot.cast", "motion.assent", "motion.move"];
 
 /** Step 1, keys: verify the epochs in one leg of a trace, and return their links. A leg may skip epochs. */
@@ -71,24 +75,53 @@ const ballotOf = (ballot, links) => {
   return { id: opened.id, proposed: opened.body.effect, epoch: record.epoch, record: hash(data), rows: counted, voices: counted.map(([cast]) => hex(cast)) };
 };
 
-/** Return whether an operation counted in a step, and was cast in its ballot if it has one. */
-const isCounted = ({ id, body }, step) => step.voices.includes(id) && (body.ballot && hex(body.ballot)) === step.id;
+/** Whether an operation can be an answer with one of a tally's lists. An assent does not show its list. */
+const fitsTally = ({ kind, body: { effect } }, tally) => {
+  if (kind !== "motion.move") return kind === "motion.assent";
+  return isEffect(effect) && isWhole(effect) && questionOf(effect) === questionOf(tally) && tally.parts.some(([, list]) => isSameChoice(list, choiceOf(effect)));
+};
 
-/** Like `wordOf`, for a seat whose standpoint counted. */
-const standpointOf = (links, { council, id, proposed, rows = [] }) => {
-  const last = links.at(-1);
+/** Return whether an operation counted in a step, and belongs to its ballot or its tally if it has one. */
+const isCounted = (operation, step) => {
+  const { id, body } = operation;
+  return step.voices.includes(id) && (body.ballot && hex(body.ballot)) === step.id && (step.tally === null || fitsTally(operation, step.tally));
+};
+
+/** For each source of a standpoint, how to read its table, and the instruction that one of its effects amounts to. */
+const SOURCES = {
+  instruction: { read: readInstruction, convert: (effect) => effect },
+  lead: { read: readLead, convert: instructionOf },
+  tally: { read: readTally, convert: (effect) => ({ split: sharesOfTally(effect) }) },
+};
+
+/** Return the source of the standpoint that counted in the ballot above, and the ballot that it is about. */
+const findRow = (last, { id, proposed, rows = [] }) => {
   const question = proposed?.kind === "instruct" && isBallotEffect(proposed) ? proposed.ballot : null;
   const hasRow = (source) => !source.includes(null) && rows.some(([cast, seat, number]) => same(cast, hash(encode([seat, last.digest, ...source]))) && number === last.number);
-  const source = [[], [question], [Buffer.alloc(0), "lead"], [question, "lead"]].find(hasRow);
+  const source = [[], [question], [Buffer.alloc(0), "lead"], [question, "lead"], [Buffer.alloc(0), "tally"]].find(hasRow);
   require(source !== undefined, "trace-seat");
   const isDirect = source[0] !== question;
-  const isLead = source.includes("lead");
-  const read = isLead ? readLead : readInstruction;
+  return { source: source[1], isDirect, ballot: isDirect ? id : hex(question) };
+};
+
+/** Like `findRow`, for a council whose part counted in the tally above. */
+const findPart = (last, { tally, voices }) => {
+  const sources = [undefined, "lead", "tally"].filter((source) => voices.includes(hex(partId(last, source))));
+  require(sources.length > 0, "trace-seat");
+  return { source: sources[0], isDirect: true, ballot: hex(tally.ballot) };
+};
+
+/** Like `wordOf`, for a seat whose standpoint counted. */
+const standpointOf = (links, above) => {
+  const { council, proposed } = above;
+  const last = links.at(-1);
+  const { source = "instruction", isDirect, ballot } = above.tally === null ? findRow(last, above) : findPart(last, above);
+  const { read, convert } = SOURCES[source];
   const table = new Map();
   for (const { effects, number } of links) for (const effect of effects) read(table, effect, number);
-  const found = table.get(`${council} ${isDirect ? id : hex(question)}`);
+  const found = table.get(`${council} ${ballot}`);
   require(found !== undefined && links.filter(({ number }) => number > found.number).length === last.number - found.number, "trace-seat");
-  const instruction = isLead ? instructionOf(found.effect) : found.effect;
+  const instruction = convert(found.effect);
   require(isDirect ? instruction.split !== undefined : isAnswer(instruction), "trace-seat");
   const { split } = isDirect ? instruction : voteOf(instruction, proposed);
   return { effect: found.effect, number: last.number, isBound: true, said: split.map(([a, b, choice]) => [String(written(fraction(a, b))), choice]), delegate: null };
@@ -117,6 +150,15 @@ const wordOf = (links, spoken, above) => {
   return { effect, number, isBound, said: [["1", operation.kind === "ballot.cast" ? operation.body.choice : "yes"]], delegate: hex(person) };
 };
 
+/** Step 3 for a tally: return the ids of the parts that counted, which the leg may withhold. */
+const partsOf = ({ ballot, counted = null }, tally) => {
+  require(ballot === null, "trace-decision");
+  if (counted === null) return [];
+  require(Array.isArray(counted) && counted.length <= MAX_COUNTED && counted.every((id) => isBytes(id) && id.length === 32), "trace");
+  require(isBytes(tally.counted) && same(hash(encode(counted)), tally.counted), "trace-counted");
+  return counted.map(hex);
+};
+
 /** Verify a trace, and return its steps from the top down, and the warnings about each. */
 export const readTrace = (data) => {
   const trace = decode(data, MAX_BYTES);
@@ -131,14 +173,17 @@ export const readTrace = (data) => {
     const council = hex(links[0].council);
     const word = above === null ? null : wordOf(links, leg.spoken, above);
     const ballot = leg.ballot === null ? null : ballotOf(leg.ballot, links);
+    const tally = word?.effect.kind === "tally" ? word.effect : null;
+    const parts = tally && partsOf(leg, tally);
+    require(tally !== null || (leg.counted ?? null) === null, "trace-counted");
     if (word === null) require(ballot !== null && leg.spoken === null, "trace");
     else if (ballot !== null) require(word.effect.record !== undefined && same(word.effect.record, ballot.record), "trace-decision");
-    else require(Array.isArray(word.effect.assents), "trace-decision");
-    const voices = ballot?.voices ?? word.effect.assents.map(hex);
+    else require(tally !== null || Array.isArray(word.effect.assents), "trace-decision");
+    const voices = parts ?? ballot?.voices ?? word.effect.assents.map(hex);
     steps.push({ council, ballot: ballot && ballot.id, counted: voices.length, said: word && word.said, delegate: word && word.delegate });
     const history = links.filter(({ number }) => number <= Math.max(ballot?.epoch ?? 0, word?.number ?? 0));
     warnings.push([history.some(({ isByMembers }) => isByMembers) && "replaced", word?.isBound === false && "unbound"].filter(Boolean));
-    above = { council, id: ballot?.id, proposed: ballot?.proposed, rows: ballot?.rows, voices, history };
+    above = { council, id: ballot?.id, proposed: ballot?.proposed, rows: ballot?.rows, tally, voices, history };
   }
   const last = own === null ? null : readEnvelope(own);
   require(last === null || (signed(last) && VOTE_KINDS.includes(last.kind) && isCounted(last, above)), "trace-voice");
