@@ -28,11 +28,15 @@ _SALT = bytes(16)
 class RandomCommune:
     """A commune whose members answer questions from above, some from two devices and some while they are offline."""
 
+    rules = LEAD_RULES
+    older_rules = ANSWER_RULES
+
     def __init__(self, rng: Random) -> None:
         self.rng = rng
         self.people = [ADA, *(Person(f"member {number}") for number in range(rng.choice((7, 9, 11, 19))))]
         terms = {"durations": {"motion_epochs": rng.randint(2, 4)}, "ballots": {"quorum": ["at_least", 1, 8]}}
-        self.cases = DoorCases.found(*self.people[1:], rules=[rng.choice((LEAD_RULES,) * 3 + (ANSWER_RULES,))], **terms)
+        rules = rng.choice((self.rules,) * 3 + (self.older_rules,))
+        self.cases = DoorCases.found(*self.people[1:], rules=[rules], **terms)
         self.cases.decide(build_upward("join"), *self.people)
         self.cases.decide(self.cases.amend(thresholds={"adoption": rng.choice(_THRESHOLDS)}), *self.people)
         self.cases.epoch()
@@ -46,8 +50,11 @@ class RandomCommune:
         self.assents = []
         self.running = []
 
+    def weigh_actions(self):
+        return {self.answer: 20, self.withdraw: 3, self.ask: 2, self.vote: 6, self.count: 2, self.disturb: 3}
+
     def play(self, steps: int) -> DoorCases:
-        actions = {self.answer: 20, self.withdraw: 3, self.ask: 2, self.vote: 6, self.count: 2, self.disturb: 3}
+        actions = self.weigh_actions()
         for action in self.rng.choices([*actions], [*actions.values()], k=steps):
             action()
             if self.rng.random() < 0.4:
@@ -62,9 +69,12 @@ class RandomCommune:
             return self.cases.write(who, kind, body, needs)
         return self.cases.say(who, kind, body, needs, device=device)
 
+    def pick_choice(self):
+        return self.rng.choice(_CHOICES if self.rng.random() < 0.9 else _ODD_CHOICES)
+
     def pick_effect(self):
         rng = self.rng
-        choice = rng.choice(_CHOICES if rng.random() < 0.9 else _ODD_CHOICES)
+        choice = self.pick_choice()
         others = [{"split": [[rng.randint(1, 2), 2, choice]]}, {"allowed": [choice]}]
         fields = {"split": [[1, 1, choice]]} if rng.random() < 0.85 else rng.choice(others)
         return build_upward(
@@ -133,9 +143,9 @@ class RandomCommune:
             self.people.remove(who)
             self.devices = [signer for signer in self.devices if signer[0] != who]
         elif action == "rules":
-            is_new = LEAD_RULES in cases.council.charter.rules
+            is_new = self.rules in cases.council.charter.rules
             cases.decide(
-                cases.amend(rules=[ANSWER_RULES if is_new and rng.random() < 0.3 else LEAD_RULES]), *self.people
+                cases.amend(rules=[self.older_rules if is_new and rng.random() < 0.3 else self.rules]), *self.people
             )
         else:
             for _ in range(rng.randint(1, 3)):

@@ -7,7 +7,7 @@ It reads test vectors, exported logs and random councils.
 import json
 import shutil
 import subprocess
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from itertools import product
 from pathlib import Path
 from random import Random
@@ -21,12 +21,15 @@ from protocol.log.operation import Envelope, decode_envelope, select_inline_cont
 from tests.interop.random_books import RandomBook
 from tests.interop.random_decisions import play_council, play_federation, play_middle_tier
 from tests.interop.random_leads import RandomCommune, RandomTiers, play_false_leads
+from tests.interop.random_tallies import RandomListCommune, RandomMiddleTier
 from tests.property.test_assembly_rounds import random_rounds
+from tests.simulation.leads.tally_stories import Story, draw_setting
 from tests.support.assemblies.assembly_evenings import AssemblyEvening
 from tests.support.assemblies.convened_evenings import ConvenedEvening
 from tests.support.councils.conflicting_decisions import RIVALS
 from tests.support.councils.council_steps import STEPS, play_steps
 from tests.support.councils.operation_delivery import build_replica
+from tests.support.councils.small_councils import World
 from tests.support.harness.repetitions import covered_by, repetitions
 from tests.unit.council.assembly.test_random_evenings import random_events
 from tests.vectors.annotations import annotations_history
@@ -163,7 +166,9 @@ def test_random_councils_have_the_same_state_in_javascript(tmp_path: Path, seeds
         steps = [(rng.randrange(len(choices)), rng.randrange(4) % 3, who, what, how) for who, what, how in numbers]
         village = play_steps(steps, rules, choices)
         vector = build_council_vector("at random", village.founding, village.pool.values())
-        (tmp_path / f"council-{number}-{rules[-1]}.json").write_text(json.dumps({"version": 1, **vector}))
+        (tmp_path / f"council-{number}-{rules.removeprefix('folkmoot/')}.json").write_text(
+            json.dumps({"version": 1, **vector})
+        )
     run_client(tmp_path)
 
 
@@ -204,6 +209,27 @@ def test_random_answers_have_the_same_leads_in_javascript(tmp_path: Path, seeds:
         for number, vector in enumerate(vectors):
             (tmp_path / f"council-{seed}-{number}.json").write_text(json.dumps({"version": 1, **vector}))
     run_client(tmp_path)
+
+
+def compare_tallies(worlds: Iterable[World], folder: Path) -> None:
+    """Check these councils in JavaScript. At least one has to have recorded a tally."""
+    vectors = [build_council_vector("at random", world.said[0], world.said[1:]) for world in worlds]
+    assert any("parts" in one for vector in vectors for epoch in vector["epochs"] for one in epoch["effects"])
+    for number, vector in enumerate(vectors):
+        (folder / f"council-{number}.json").write_text(json.dumps({"version": 1, **vector}))
+    run_client(folder)
+
+
+@pytest.mark.parametrize("seed", repetitions(range(40), quick=1, long=0))
+def test_random_lists_have_the_same_tallies_in_javascript(tmp_path: Path, seed: int) -> None:
+    compare_tallies([RandomListCommune(Random(seed)).play(120), RandomMiddleTier(Random(seed)).play(60)], tmp_path)
+
+
+@pytest.mark.parametrize("seed", repetitions(range(24), quick=0, long=1))
+def test_votes_across_tiers_have_the_same_result_in_javascript(tmp_path: Path, seed: int) -> None:
+    story = Story(draw_setting(seed))
+    story.play()
+    compare_tallies([tier.world for tier in story.tree.tiers], tmp_path)
 
 
 @pytest.mark.parametrize("seeds", repetitions([range(1), range(1, 4), range(4, 60)], quick=1, long=0))

@@ -122,9 +122,15 @@ const standpointOf = (links, above) => {
   const found = table.get(`${council} ${ballot}`);
   require(found !== undefined && links.filter(({ number }) => number > found.number).length === last.number - found.number, "trace-seat");
   const instruction = convert(found.effect);
-  require(isDirect ? instruction.split !== undefined : isAnswer(instruction), "trace-seat");
+  require(isDirect ? instruction.split?.length > 0 : isAnswer(instruction), "trace-seat");
   const { split } = isDirect ? instruction : voteOf(instruction, proposed);
   return { effect: found.effect, number: last.number, isBound: true, said: split.map(([a, b, choice]) => [String(written(fraction(a, b))), choice]), delegate: null };
+};
+
+/** Return the shares that a delegate's operation shows. */
+const saidBy = ({ kind, body }, { tally }) => {
+  if (tally !== null) return kind === "motion.move" ? [["1", choiceOf(body.effect)]] : [];
+  return [["1", kind === "ballot.cast" ? body.choice : "yes"]];
 };
 
 /**
@@ -147,7 +153,7 @@ const wordOf = (links, spoken, above) => {
   const voter = above.rows?.find(([id]) => hex(id) === operation.id)[1];
   const namesSeat = ({ kind, seat, child }) => ["seat", "carried"].includes(kind) && same(seat, voter) && same(child, last.council);
   const isBound = voter !== undefined && above.history.some(({ effects }) => effects.some(namesSeat));
-  return { effect, number, isBound, said: [["1", operation.kind === "ballot.cast" ? operation.body.choice : "yes"]], delegate: hex(person) };
+  return { effect, number, isBound, said: saidBy(operation, above), delegate: hex(person) };
 };
 
 /** Step 3 for a tally: return the ids of the parts that counted, which the leg may withhold. */
