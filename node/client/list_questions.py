@@ -1,21 +1,42 @@
-"""Find a vote above that a council's members answer with lists, from any number of tiers up."""
+"""Find and answer a vote above that a council's members answer with lists. Its own log need not be here."""
+
+from typing import TYPE_CHECKING, Any
 
 from node.client.connection import Client
 from node.client.passed_questions import fetch_asked_item
 from node.support.name_matching import is_whole_title
 from node.views.schemas import Resolved
-from node.views.schemas.asked import AnswerRoute
+from node.views.schemas.asked import AskedItem, AskedLine
+from protocol.ids import parse_operation_id
+
+if TYPE_CHECKING:
+    from protocol.council.operations.seats import Instruct
 
 
-def fetch_route(client: Client, council: str, ballot: str) -> AnswerRoute | None:
-    """Return how a council answers the ballot with this id. None unless that takes tallies."""
+def fetch_list_item(client: Client, council: str, ballot: str) -> AskedItem | None:
+    """Return the vote with this id if it has a `route` from a council, and otherwise None."""
     item = fetch_asked_item(client, council, ballot)
-    return None if item is None else item.route
+    return item if item is not None and item.route is not None else None
 
 
-def find_route(client: Client, council: str, query: str) -> AnswerRoute | None:
-    """Do as `fetch_route` for a part of a title, or the start of an id. None unless it names just one open ballot."""
+def find_list_item(client: Client, council: str, query: str) -> AskedItem | None:
+    """Do as `fetch_list_item` for a part of a title, or the start of an id. None unless it names one open ballot."""
     matches = client.get("/v1/resolve", list[Resolved], what=query, kind="ballot")
-    above = [one for one in matches if one.open and one.council != council]
-    meant = [one for one in above if is_whole_title(one.title or "", query)] or above
-    return fetch_route(client, council, meant[0].id) if len(meant) == 1 else None
+    titles = {one.id: one.title for one in matches if one.open and one.council != council}
+    if not titles:
+        lines = client.get(f"/v1/councils/{council}/asked", list[AskedLine], what=query)
+        titles = {one.id: one.title for one in lines if one.open and one.lists}
+    meant = [id for id, title in titles.items() if is_whole_title(title or "", query)] or list(titles)
+    return fetch_list_item(client, council, meant[0]) if len(meant) == 1 else None
+
+
+def build_list_answer(item: AskedItem, choice: Any) -> "Instruct":
+    """Return the instruction that answers such a vote. choice: as `read_choice` returns it."""
+    from node.formats.parsing.choice import normalize_choice
+    from node.formats.parsing.pledges import restore_question
+    from protocol.council.operations.seats import Instruct
+
+    assert item.route is not None
+    # Only equal bytes are counted together.
+    normal = normalize_choice(restore_question(item.route.question), choice)
+    return Instruct(parse_operation_id(item.route.parent), parse_operation_id(item.id), [(1, 1, normal)])

@@ -5,6 +5,7 @@ from typing import Annotated, Literal
 from msgspec import Meta, field
 
 from node.views.schemas import CommentAnswer
+from node.views.schemas.ballots import QuestionAnswer
 from node.views.schemas.base import Answer
 from node.views.schemas.endorsements import AnswerTime
 from node.views.schemas.news import DecidedAnswer
@@ -81,6 +82,8 @@ class AskedLine(_Heading, frozen=True):
 
     passed: bool = False
     """True for a yes-or-no vote that tellers pass down to this council."""
+    lists: bool = False
+    """True for an uncounted vote whose item has a `route`."""
 
 
 class TierStanding(Answer, frozen=True):
@@ -135,10 +138,12 @@ class AnswerRoute(Answer, frozen=True):
 
     parent: _Id
     """The council that an answer names, together with the id of the vote. The plan for it names any further one."""
-    origin: _Id
-    """The council that holds the ballot."""
+    question: QuestionAnswer
+    """The options, and how they are counted."""
     is_shared: bool
     """True if this council's vote is shared among its members' answers, as `GET .../standing/{ballot}` tells."""
+    opening: bytes | None = None
+    """Only between nodes: the operation that opened the ballot, against which a teller's report is checked."""
 
 
 class AskedItem(_Heading, frozen=True):

@@ -164,7 +164,7 @@ def test_a_delegate_recalled_during_a_ballot_is_replaced_by_the_alternate(valley
     valley.sign("cleo", "ballot", "cast", "Paint it?", "yes", "-c", "The valley")
     assert "You have taken over" not in valley.mill.moot().out
     answer = valley.final("Paint")
-    assert answer["result"]["figures"] == "2-0"
+    assert answer["result"]["figures"] == "1-0"
     assert valley.stands("Paint it?")[0] == "cleo was free to choose, and voted yes"
 
 

@@ -5,7 +5,7 @@ from node.formats.parsing.pledges import read_pledge_question
 from node.views.messages.ballots.assembly_declines import explain_decline
 from node.views.messages.ballots.pledges import describe_needs
 from node.views.messages.reader_context import Reader
-from node.views.schemas.ballots import BallotAnswer, ResultAnswer
+from node.views.schemas.ballots import BallotAnswer, QuestionAnswer, ResultAnswer
 
 
 def quoted_title(title: str | None) -> str:
@@ -35,7 +35,11 @@ def describe_pledge_needs(answer: BallotAnswer, reader: Reader) -> list[str]:
 
 def format_options(answer: BallotAnswer) -> list[str]:
     """Return each option in full, on one line, with its cost if the ballot divides a budget."""
-    question = answer.question
+    return format_question_options(answer.question)
+
+
+def format_question_options(question: QuestionAnswer) -> list[str]:
+    """Do as `format_options` for a ballot's question."""
     if not question.options or read_pledge_question(question) is not None:
         return []  # the counting rule already names the answers
     from protocol.counting.elections import BudgetElection

@@ -5,7 +5,7 @@ from node.cli.actions.ballots.ballot_output import BallotHints, fetch_ballot_cha
 from node.cli.actions.ballots.proxy_reminders import remind_proxy
 from node.cli.actions.federation.answer_standing import fetch_standing
 from node.cli.actions.federation.asked import find_asked
-from node.cli.actions.federation.endorsement_output import describe_answer_command
+from node.cli.actions.federation.endorsement_output import describe_answer_command, format_answer_time
 from node.cli.actions.output import get_voter_reader, list_own_voters
 from node.cli.actions.pending_items import list_relevant_councils
 from node.cli.actions.wait_for_effect import describe_offline_tellers, is_counting_stopped
@@ -61,7 +61,8 @@ def describe_answer_at_home(caller: CommandContext, client: Client, query: str) 
         option = f" -c {council_argument(client, line.council)}"
         turns = (turn for member in members for turn in client.get(path, list[TurnAnswer], membership=member))
         if turn := next((one for one in turns if one.id == item.id and "answer" in one.can), None):
-            return f"To answer as a member of {one_line(line.name)}: {suggest_command(turn, option)}"
+            time = format_answer_time(item.answer_time) if item.route and item.answer_time else ""
+            return f"To answer as a member of {one_line(line.name)}{time}: {suggest_command(turn, option)}"
         hint = f"To see it as a member of {one_line(line.name)}: moot show {short_id(item.id)}{option}"
         if not item.open:
             return f"It is not open for answers. {hint}"

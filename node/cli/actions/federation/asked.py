@@ -118,9 +118,11 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         print_lines(["", *(one_line(line, 600) for line in (answer.binds, *answer.passed.progress) if line)])
     elif standing is not None:
         print_lines(["", *([one_line(answer.binds, 2000)] if answer.binds else []), *format_standing(standing)])
+    elif answer.route is not None and answer.route.is_shared and answer.reported_by:
+        print_lines(["", one_line(answer.binds, 2000)] if answer.binds else [])
     elif is_asked:
         print_lines(["", f"Our answer: {one_line(answer.instruction or 'not decided', 400)}"])
-    is_shared = standing is not None and standing.tally is not None
+    is_shared = answer.route is not None and answer.route.is_shared
     is_by_vote = answer.passed is not None and answer.passed.by_vote
     print_lines([HEAD_NOTICE] if answer.binds and not (is_shared or is_by_vote) else [])
     if answer.advice_only and is_read_at_terminal():

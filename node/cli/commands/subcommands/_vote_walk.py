@@ -13,6 +13,7 @@ from node.cli.actions.ballots.ballot_output import show_ballot_texts
 from node.cli.actions.ballots.ballot_phrases import format_options
 from node.cli.actions.bundle_files import get_offline_operations
 from node.cli.actions.federation.passed_answers import show_passed_words
+from node.cli.actions.federation.reported_lists import show_reported_words
 from node.cli.actions.federation.start_steps import list_start_steps
 from node.cli.actions.members.request_output import show_requests
 from node.cli.actions.open_questions import OpenQuestion, QuestionFinder
@@ -221,6 +222,8 @@ def _choose_answer(client: Client, question: OpenQuestion) -> str | None:
     path = f"/v1/councils/{question.origin}"
     if question.passed is not None:
         show_passed_words(question.passed)
+    elif question.reported is not None:
+        show_reported_words(question.reported)
     elif question.kind == "approval":
         text = client.get(f"{path}/endorsements/{question.id}", EndorsementAnswer).text
         print_lines([indent(text)] if text else [], hang=0)

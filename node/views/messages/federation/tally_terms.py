@@ -147,9 +147,19 @@ def _describe_recorded(standing: TallyStanding, language: Language) -> str:
     number = language.number(standing.lists)
     if standing.is_over:
         return language.gettext("%(number)s answers were recorded to share our vote.", number=number)
+    return _describe_closed(standing.lists, language)
+
+
+def _describe_closed(lists: int, language: Language) -> str:
     return language.gettext(
-        "Answering has closed. %(number)s answers are recorded, and share our vote equally.", number=number
+        "Answering has closed. %(number)s answers are recorded, and share our vote equally.",
+        number=language.number(lists),
     )
+
+
+def describe_recorded_part(lists: int, own: OwnPart, language: Language) -> str:
+    """Say how many lists a commune has recorded, and whether a member's is one of them."""
+    return f"{_describe_closed(lists, language)} {language.gettext(_OWN_PARTS[own])}"
 
 
 def describe_own_part(standing: TallyStanding, language: Language) -> str:

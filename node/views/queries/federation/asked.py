@@ -12,6 +12,7 @@ from node.engine.councils.foreign_subjects import can_pass, find_subject
 from node.engine.councils.history_index import list_instructing_ballots
 from node.engine.councils.passed_questions import shares_debate
 from node.engine.councils.visitor_view import CouncilSource, VisitorView
+from node.engine.federation.questions_above import sends_tallies
 from node.formats.documents.instruction_text import describe_instruction
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.federation.answer_force import describe_answer_force
@@ -40,6 +41,7 @@ from node.views.queries.federation.binding_decisions import get_endorsement_titl
 from node.views.queries.federation.councils_above import (
     ItemAbove,
     find_item_above,
+    has_logs_above,
     list_questions,
     list_readable_paths,
     list_tiers_above,
@@ -65,6 +67,7 @@ from node.views.queries.federation.passed_questions import (
     find_question_behind,
     list_passed_questions,
 )
+from node.views.queries.federation.reported_lists import add_opening, build_answer_route, check_reported_list
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.texts_above import list_texts_above
 from node.views.queries.federation.tier_ballots import find_tier_question
@@ -72,7 +75,7 @@ from node.views.queries.federation.upward_proposals import can_propose_up
 from node.views.queries.federation.upward_suggestions import read_wording
 from node.views.queries.operations import find_title
 from node.views.queries.outcomes.question_outcomes import QuestionOutcomes
-from node.views.schemas.asked import AnswerRoute, AskedItem, AskedLine, CommuneArguments, SuggestionBase, TierStanding
+from node.views.schemas.asked import AskedItem, AskedLine, CommuneArguments, SuggestionBase, TierStanding
 from node.views.schemas.endorsements import AnswerTime
 from node.views.schemas.news import DecidedAnswer
 from protocol.council.council import Council
@@ -86,6 +89,8 @@ log = logging.getLogger("folkmoot.above")
 
 _MAX_TIERS: Final = 8
 """How many tiers of a teller's report are shown at most."""
+_MAX_REPORTED: Final = 16
+"""How many reported votes with lists are fetched for an inbox at most."""
 _T = TypeVar("_T")
 AskTeller = Callable[[Council, bytes | None], Awaitable[tuple[bytes, bytes] | None]]
 """See `node.engine.p2p.above.ask_teller`."""
@@ -98,7 +103,9 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
     answer = await _build_answer(service, home, id)
     names = PeopleNames(service, home)
     is_here = answer is not None and _has_log(service, parse_operation_id(answer.council))
+    reported = None
     if not is_here and (report := await _fetch_report(ask, home, id, AskedItem)):
+        reported = report[1]
         # A teller must not replace the question that a member is about to answer.
         kept = ("id", "title", "text", "version", "base", *RelayNotes._fields) if answer and answer.asks else ()
         own = {name: getattr(answer, name) for name in kept}
@@ -122,9 +129,10 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
     obstacle, other_votes = ("", []) if tier is None else describe_obstacle(tier, home)
     deciding = [] if window is None else list_deciding_votes(service, home, window)
     through = None if tier is None or tier.middle is home else format_operation_id(tier.middle.id)
-    return replace(
+    route = find_question_route(service, home, parse_operation_id(answer.id))
+    answer = replace(
         _add_discussion(service, home, answer),
-        route=_build_route(service, home, parse_operation_id(answer.id), through),
+        route=None if route is None else build_answer_route(service, route, through),
         deciding_votes=[format_operation_id(one.id) for one in deciding],
         obstacle=obstacle or None,
         through=through,
@@ -136,14 +144,40 @@ async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Counc
         extension=describe_extension_above(service, home, parse_operation_id(answer.id)),
         passed=None,
     )
+    return answer if route is not None else _add_reported_list(home, answer, reported)
 
 
-def _build_route(service: CouncilSource, home: Council, id: bytes, through: str | None) -> AnswerRoute | None:
-    """Return `AskedItem.route`. It names the parent from which `find_own_seat_answer` leads to all the others."""
-    if (route := find_question_route(service, home, id)) is None:
-        return None
-    parent = through or format_operation_id(route.parents[-1].id)
-    return AnswerRoute(parent, format_operation_id(route.origin.id), route.is_tallied)
+async def fetch_reported_lists(service: CouncilSource, ask: AskTeller | None, home: Council) -> list[AskedItem]:
+    """List the open votes that share a commune's vote, and that only its teller can report."""
+    if home.head.seats or not sends_tallies(home) or has_logs_above(service, home):
+        return []
+    report = await _fetch_report(ask, home, None, list[AskedLine])
+    ids = [parse_operation_id(one.id) for one in (report[1] if report else ()) if one.open and one.lists]
+    missing = [id for id in ids if find_question_route(service, home, id) is None][:_MAX_REPORTED]
+    items = [await fetch_asked(service, ask, home, id) for id in missing]
+    return [one for one in items if one is not None and one.route is not None]
+
+
+def _add_reported_list(home: Council, answer: AskedItem, reported: AskedItem | None) -> AskedItem:
+    """Return an item with what a teller has reported on how to answer it, if that fits the ballot's opening."""
+    checked = None if reported is None or reported.id != answer.id else check_reported_list(home, reported)
+    if checked is None or checked.route is None:
+        return answer
+    answer = replace(answer, title=checked.title, options=checked.options, route=checked.route)
+    is_recorded = (parse_operation_id(checked.route.parent), parse_operation_id(answer.id)) in home.coming().tallies
+    return answer if is_recorded else replace(answer, binds=checked.binds, answer_time=checked.answer_time)
+
+
+def _add_list_report(service: CouncilSource, home: Council, answer: AskedItem) -> AskedItem:
+    """Return an item with what a member needs to answer it with a list on a node without its council's log."""
+    route = find_question_route(service, home, parse_operation_id(answer.id))
+    if route is None or not answer.open:
+        return answer
+    answer = replace(answer, route=add_opening(service, route, build_answer_route(service, route)))
+    if (window := find_answer_window(service, home, route.ballot)) is None:
+        return answer
+    binds = describe_answer_force(build_answer_force(service, home, window), PeopleNames(service, home).language)
+    return replace(answer, binds=binds, answer_time=window.time)
 
 
 def _add_discussion(service: CouncilSource, home: Council, answer: AskedItem) -> AskedItem:
@@ -274,8 +308,8 @@ async def build_report(service: VisitorView, home: Council, id: bytes | None) ->
         answer = _list_lines(service, home)
     elif (passed := find_passed_question(service, home, id)) is not None:
         answer = await _build_passed(passed)
-    else:
-        answer = await _build_answer(service, home, id)
+    elif (answer := await _build_answer(service, home, id)) is not None:
+        answer = _add_list_report(service, home, answer)
     return None if answer is None else msgspec.json.encode(answer)
 
 
@@ -352,7 +386,8 @@ async def _fetch_report(
 
 def _list_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
     found = dict[About, tuple[Council, bytes, bool]]()
-    questions = [(one.origin, one.ballot) for one in list_running_routes(service, home) if not one.is_direct]
+    routes = list_running_routes(service, home)
+    questions = [(one.origin, one.ballot) for one in routes if not one.is_direct]
     questions += list_questions(service, home)
     shared = [path[-1] for path in list_readable_paths(service, home) if shares_debate(path[-1])]
     for top in shared:
@@ -365,6 +400,8 @@ def _list_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
         if (is_open := takes_votes(service, council, ballot)) or about not in found:
             found[about] = council, ballot.id, is_open
     lines = [_build_line(service, *entry) for entry in reversed(found.values())]
+    routed = {format_operation_id(one.ballot.id) for one in routes}
+    lines = [replace(one, lists=one.id in routed) for one in lines]
     passed = [_build_passed_line(one) for one in reversed(list_passed_questions(service, home, ended=True))]
     ids = {one.id for one in passed}
     return [*passed, *(one for one in lines if one.id not in ids)]
@@ -407,7 +444,7 @@ async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> Ask
     instruction = own_instruction(home, council.id, item.id) if route is None else own_instruction(home, *route.key)
     aliases = {home.anchors.said[id].body.on for id in tiers[0].list_anchors()} - {about.on}
     return AskedItem(
-        **{name: value for name, value in asdict(line).items() if name != "passed"},
+        **{name: value for name, value in asdict(line).items() if name not in ("passed", "lists")},
         **build_relay_notes(service, ballot)._asdict(),
         on=format_operation_id(about.on),
         text=text,

@@ -13,7 +13,7 @@ from node.views.messages.federation.waiting_effects import find_asked_effect
 from node.views.queries.ballots.ballot_states import takes_votes
 from node.views.queries.federation.answer_delivery import list_receiving_ballots
 from node.views.queries.federation.councils_above import find_direct_ballot
-from node.views.queries.federation.late_answers import find_closed_route
+from node.views.queries.federation.late_answers import find_closed_question
 from node.views.queries.federation.list_routes import find_question_route
 from node.views.schemas import AgreeingAnswer
 from protocol.codec import encode
@@ -92,7 +92,7 @@ def find_answer_in_vote(service: CouncilSource, ballot: Ballot, choice: object) 
         return None
     if effect is None or not is_answer(home.head, effect) or (parent := service.councils.get(effect.parent)) is None:
         return None
-    if find_closed_route(service, home, effect) is not None:
+    if find_closed_question(home, effect) is not None:
         return None  # The answer would be refused, and the vote with it.
     running = (one for one in list_receiving_ballots(parent, effect.ballot) if takes_votes(service, parent, one))
     return effect if any(does_lead_count(service, home, one) for one in running) else None

@@ -4,34 +4,48 @@ Splitting the vote, leaving the delegate a choice, and a ballot of the commune r
 which replaces the tally.
 """
 
+from typing import NamedTuple
+
 from msgspec.structs import replace
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
-from node.views.queries.federation.list_routes import ListRoute, find_answer_route
-from node.views.queries.federation.tally_standing import build_tally_standing, find_tally_state
+from node.views.messages.federation.tally_terms import describe_recorded_part
+from node.views.messages.people import PeopleNames
+from node.views.queries.federation.tally_standing import find_own_tally, find_recorded_part
 from node.views.queries.motions.assent_history import get_effect, group_instructions
 from node.views.schemas import AgreeingAnswer
 from protocol.council.council import Council
+from protocol.council.epoch.standing_answers import is_answer
 from protocol.council.operations.kinds import Assent, Move, Withdraw
 from protocol.council.operations.seats import Instruct
 from protocol.errors import Refusal
 from protocol.ids import parse_operation_id
+from protocol.light_client.tally import Tally
 
 
-def find_closed_route(service: CouncilSource, council: Council, effect: object) -> ListRoute | None:
-    """Return the route of the question that `effect` answers, if the commune's tally on it is recorded."""
-    route = None if council.head.seats else find_answer_route(service, council, effect)
-    is_closed = route is not None and route.is_tallied and find_tally_state(service, route) == "recorded"
-    return route if is_closed else None
+class ClosedQuestion(NamedTuple):
+    """A commune's recorded tally. key: the ids of the parent and the ballot."""
+
+    key: tuple[bytes, bytes]
+    tally: Tally
+
+
+def find_closed_question(council: Council, effect: object) -> ClosedQuestion | None:
+    """Return the commune's tally on the question that `effect` answers with one choice, if it has recorded one."""
+    if not isinstance(effect, Instruct) or council.head.seats or not is_answer(council.head, effect):
+        return None
+    key = effect.parent, effect.ballot
+    tally = find_own_tally(council, key)
+    return None if tally is None else ClosedQuestion(key, tally)
 
 
 def check_late_answer(service: CouncilSource, council: Council, effect: object, member: bytes) -> Refusal | None:
     """Return why a member can neither give nor withdraw `effect` any more, and whether her list is in the tally."""
-    if (route := find_closed_route(service, council, effect)) is None:
+    if (closed := find_closed_question(council, effect)) is None:
         return None
-    tally = build_tally_standing(service, route, member)
-    recorded = f"{tally.summary} {tally.own_words}".rstrip()
+    own = find_recorded_part(service, council, *closed, member)
+    recorded = describe_recorded_part(len(closed.tally.counted), own, PeopleNames(service, council).language)
     return Refusal("answer-closed", f"{recorded} No answer can be given, changed or withdrawn now.")
 
 
@@ -44,7 +58,7 @@ def fit_plan_to_tally(
     if (plan.effect is not None or plan.assent) and (refusal := check_late_answer(service, council, effect, member)):
         raise Refused(refusal.rule, refusal.message)
     given = {id: _find_effect(council, Withdraw(parse_operation_id(id))) for id in plan.back}
-    return replace(plan, back=[id for id, one in given.items() if find_closed_route(service, council, one) is None])
+    return replace(plan, back=[id for id, one in given.items() if find_closed_question(council, one) is None])
 
 
 def check_late_operation(service: CouncilSource, council: Council, body: object, author: bytes) -> Refusal | None:

@@ -8,6 +8,7 @@ from node.views.queries.ballots.ballot_states import takes_votes
 from node.views.queries.ballots.vote_progress import build_instruction_progress
 from node.views.queries.federation.answer_delivery import find_delivery
 from node.views.queries.federation.instructions import map_sent_leads
+from node.views.queries.federation.late_answers import ClosedQuestion, find_closed_question
 from node.views.queries.federation.list_routes import ListRoute, find_answer_route
 from node.views.queries.federation.tally_standing import build_tally_standing, find_recorded_tally, find_tally_state
 from node.views.schemas.log import ProgressAnswer
@@ -15,14 +16,20 @@ from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.epoch.standing_answers import is_answer
 from protocol.council.operations.seats import Instruct
+from protocol.light_client.tally import Tally
 
 _ARRIVED: Final = ProgressAnswer.done("This answer has reached the federation.")
+_ON_ITS_WAY: Final = ProgressAnswer.pending("This answer is in the tally, which is on its way to the federation.")
+_LEFT_OUT: Final = ProgressAnswer.failed("without-effect", "This answer is not in the tally.")
 
 
 def build_answer_progress(service: CouncilSource, council: Council, effect: object) -> ProgressAnswer | None:
     """Return whether the answer in a motion's `effect` has reached the parent, in a tally or as a lead. Else None."""
     route = find_answer_route(service, council, effect)
     state = find_tally_state(service, route) if route is not None and route.is_tallied else None
+    if route is None and (closed := find_closed_question(council, effect)) is not None:
+        assert isinstance(effect, Instruct)
+        return _follow_unseen_tally(service, council, closed, encode(effect.split[0][2]))
     if route is None or state in (None, "decided", "none"):
         return _build_lead_progress(service, council, effect)
     assert isinstance(effect, Instruct)
@@ -42,13 +49,26 @@ def _follow_tally(service: CouncilSource, route: ListRoute, choice: bytes) -> Pr
     if choice not in tally.parts and route.home.head.seats and is_running:
         return ProgressAnswer.pending("This answer is not in the tally so far.")
     if choice not in tally.parts:
-        return ProgressAnswer.failed("without-effect", "This answer is not in the tally.")
-    links = (link for link in route.parents[0].head.seats.values() if link.council == route.home.id)
-    if any(link.number >= tally.number for link in links):
+        return _LEFT_OUT
+    if _has_arrived(route.parents[0], route.home, tally):
         return _ARRIVED
     if is_running:
-        return ProgressAnswer.pending("This answer is in the tally, which is on its way to the federation.")
+        return _ON_ITS_WAY
     return ProgressAnswer.failed("late", "This answer is in the tally, which did not reach the federation in time.")
+
+
+def _follow_unseen_tally(
+    service: CouncilSource, home: Council, closed: ClosedQuestion, choice: bytes
+) -> ProgressAnswer:
+    """Do as `_follow_tally` without the log of the council that asks."""
+    if choice not in closed.tally.parts:
+        return _LEFT_OUT
+    parent = service.councils.get(closed.key[0])
+    return _ARRIVED if parent is not None and _has_arrived(parent, home, closed.tally) else _ON_ITS_WAY
+
+
+def _has_arrived(parent: Council, home: Council, tally: Tally) -> bool:
+    return any(link.council == home.id and link.number >= tally.number for link in parent.head.seats.values())
 
 
 def _build_lead_progress(service: CouncilSource, council: Council, effect: object) -> ProgressAnswer | None:

@@ -30,6 +30,9 @@ from protocol.tellers.ballot_close import choose_casts
 Own = Literal["yes", "no", "abstain"]
 _ANSWERS: Final = {"agree": "yes", "disagree": "no", "block": "no"}
 
+UNKNOWN_ANSWER: Final = "something"
+"""Stands for a list whose ballot is not on this node."""
+
 
 def list_requested_instructions(
     service: CouncilSource, council: Council, ballot: bytes, me: bytes | None
@@ -52,7 +55,7 @@ def describe_instruct_effect(service: CouncilSource, effect: Instruct) -> str:
     instruction = apply_instruction({}, 0, effect.data()).get((effect.parent, effect.ballot))
     if parent is not None and ballot is not None and instruction is not None:
         return describe_instruction(build_shown_question(PeopleNames(service, parent), ballot), instruction)
-    return next((word for word in ANSWER_LABELS if effect.split == [(1, 1, word)]), "something")
+    return next((word for word in ANSWER_LABELS if effect.split == [(1, 1, word)]), UNKNOWN_ANSWER)
 
 
 def _list_from_motions(

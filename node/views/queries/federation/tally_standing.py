@@ -123,16 +123,21 @@ def compute_lead_deadline(end: int, now: int) -> int:
 
 
 def find_recorded_tally(route: ListRoute) -> Tally | None:
-    """Return the tally that the council has recorded, or that its next epoch will. A new answer is in neither."""
-    home = route.home
-    if (tally := home.coming().tallies.get(route.key)) is not None:
+    """Return the result of `find_own_tally` for a route."""
+    return find_own_tally(route.home, route.key)
+
+
+def find_own_tally(home: Council, key: tuple[bytes, bytes]) -> Tally | None:
+    """Return the tally that a council has recorded, or that its next epoch will. A new answer is in neither.
+
+    key: the ids of the parent and the ballot. This needs neither's log.
+    """
+    if (tally := home.coming().tallies.get(key)) is not None or key in home.head.tallies:
         return tally
-    if route.ballot.final is None:
-        return None
     # The council's table only keeps the latest questions, but each epoch has its own.
     entries = (one for kind in ("tally", "instruct") for one in list_entries(home, kind))
-    last = max((number for number, entry in entries if dict(entry)["ballot"] == route.ballot.id), default=None)
-    return None if last is None else home.branch.links[last].tallies.get(route.key)
+    last = max((number for number, entry in entries if dict(entry)["ballot"] == key[1]), default=None)
+    return None if last is None else home.branch.links[last].tallies.get(key)
 
 
 def map_parts(route: ListRoute) -> dict[Membership, Part]:
@@ -148,9 +153,16 @@ def _find_own_part(service: CouncilSource, route: ListRoute, tally: Tally | None
         return None
     if tally is None:
         return "given" if member in map_parts(route) else "none"
-    latest = map_answers_to(service, home, route.ballot.id, sys.maxsize).get(member)  # Her clock may be ahead.
+    return find_recorded_part(service, home, route.key, tally, member)
+
+
+def find_recorded_part(
+    service: CouncilSource, home: Council, key: tuple[bytes, bytes], tally: Tally, member: bytes
+) -> OwnPart:
+    """Return `TallyStanding.own` for a commune's recorded tally. key: as for `find_own_tally`."""
+    latest = map_answers_to(service, home, key[1], sys.maxsize).get(member)  # Her clock may be ahead.
     counted = set(tally.counted)
-    for motion in group_instructions(home).get(route.key, ()):
+    for motion in group_instructions(home).get(key, ()):
         if any(home.membership_of(id) == member for id in counted.intersection(home.fold.list_assents(motion))):
             effect = get_effect(home, motion)
             assert isinstance(effect, Instruct)

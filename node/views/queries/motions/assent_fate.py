@@ -11,10 +11,10 @@ from node.engine.councils.history_index import list_entries
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.queries.ballots.ballot_states import takes_votes
 from node.views.queries.discussion.proposal_status import get_adoption, group_adoption_motions
-from node.views.queries.federation.late_answers import find_closed_route
+from node.views.queries.federation.late_answers import find_closed_question
 from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.federation.question_standing import find_motion_standing
-from node.views.queries.federation.tally_standing import build_tally_standing
+from node.views.queries.federation.tally_standing import find_recorded_part
 from node.views.queries.last_answers import is_clearly_later
 from node.views.queries.motions.assent_history import (
     SignedAnswer,
@@ -109,8 +109,8 @@ def find_assent_fate(service: CouncilSource, council: Council, motion: bytes, me
     is_open = None in reasons and (decided is None or isinstance(decided.effect, Instruct))
     last = _select_meant(service, council, answers, Membership(member))
     found = AssentFate("confirmed", last, standing if is_open else [], decided, used, is_open)
-    if (route := find_closed_route(service, council, get_effect(council, last[0].motion))) is not None:
-        fate: Fate = "counted" if build_tally_standing(service, route, member).own == "counted" else "void"
+    if (closed := find_closed_question(council, get_effect(council, last[0].motion))) is not None:
+        fate: Fate = "counted" if find_recorded_part(service, council, *closed, member) == "counted" else "void"
         return found._replace(fate=fate, standing=[], is_open=False)
     if decided is not None:
         return _judge_decided(service, council, found, decided)

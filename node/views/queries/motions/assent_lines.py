@@ -8,7 +8,7 @@ from node.formats.i18n.languages import Language, gettext_noop
 from node.support.white_space import collapse_spaces
 from node.views.messages.federation.seat_status import translate_choice
 from node.views.queries.federation.question_standing import find_motion_standing
-from node.views.queries.federation.requested_instructions import describe_instruct_effect
+from node.views.queries.federation.requested_instructions import UNKNOWN_ANSWER, describe_instruct_effect
 from node.views.queries.motions.assent_fate import AssentFate
 from node.views.queries.motions.assent_history import SignedAnswer, get_effect
 from protocol.council.council import Council
@@ -87,6 +87,8 @@ def _describe_plain_answer(found: AssentFate, answers: list[str], language: Lang
     """Return the sentence about an answer that needs no note. Without `answers`, she has withdrawn it."""
     if answers and found.led is not None and found.fate == "lapsed":
         return language.gettext("You said “%(answer)s”, but “%(other)s” led.", answer=answers[0], other=found.led)
+    if answers == [UNKNOWN_ANSWER] and found.fate in ("confirmed", "counted", "void"):
+        return language.gettext(_ASSENT_TEXTS[found.fate])
     text = _ANSWER_TEXTS["counted" if found.used and not found.standing else found.fate]
     return language.gettext(text, answer=answers[0]) if answers else language.gettext(_WITHDRAWN)
 

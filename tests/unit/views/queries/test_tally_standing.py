@@ -1,5 +1,6 @@
 """A member reads what her list will do, when it is due, and whether it is in the tally."""
 
+import json
 from contextlib import closing
 from fractions import Fraction
 
@@ -7,12 +8,15 @@ import pytest
 
 from node.api.routes.signed_operations import check_signed
 from node.engine.councils.council_service import CouncilService
+from node.engine.councils.visitor_view import VisitorView
 from node.engine.storage.store import Store
 from node.views.messages.people import PeopleNames
 from node.views.pending.inbox import list_inbox_items
 from node.views.pending.list_questions import is_delegate_spared
 from node.views.pending.registry import list_answer_notes
+from node.views.pending.reported_lists import fetch_reported_turns
 from node.views.queries.federation.answer_windows import find_answer_window
+from node.views.queries.federation.asked import build_report
 from node.views.queries.federation.passed_progress import describe_lack_of_force
 from node.views.queries.federation.question_standing import find_question_standing
 from node.views.queries.motions.assent_history import group_instructions
@@ -193,3 +197,29 @@ def test_under_older_rules_members_read_that_lists_are_advice_and_who_has_to_mov
     assert words.startswith(f"Under the older rules of {old}, answers that differ are only advice for the delegate.")
     assert find_question_standing(scene.service, mill, scene.ballot) is None
     assert scene.list_asked(scene.district) == [0]
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize("lie", [{}, {"options": ["Birk", "Adler", "Cato", "Dorn"]}, {"rule": "score/1"}])
+async def test_a_laptop_without_the_log_above_takes_the_question_from_a_teller_unless_it_is_altered(
+    store, tmp_path, lie
+):
+    scene = Scene(store)
+    mill = scene.mill
+    scene.answer(mill, 1)
+    told = scene.read(mill)
+
+    async def ask(_, id):
+        report = json.loads(await build_report(VisitorView(scene.service), told, id))
+        if id is not None:
+            report["title"] = "Another title"
+            report["route"]["question"] |= lie
+        return mill.world.teller.node, json.dumps(report).encode()
+
+    with closing(Store(tmp_path / "laptop.db")) as own:
+        laptop = CouncilService(own, lambda: scene.tree.now, bytes(32))
+        laptop.submit_at_once([*scene.district.world.said, *mill.world.said])
+        home = laptop.councils[mill.id]
+        turns = [await fetch_reported_turns(laptop, ask, home, scene.find_member(mill, place)) for place in (1, 2)]
+    asked = [] if lie else [("?", scene.tree.closing)]
+    assert [[(one.title, one.until) for one in listed] for listed in turns] == [[], asked]

@@ -1,0 +1,68 @@
+"""Let a member answer with a list on a node that lacks the log of the council that asks, such as her own laptop.
+
+Her commune's teller reports the question together with the operation that opened it. That operation's id is what her
+answer names, so the teller cannot change the title, the options or their order.
+"""
+
+from msgspec.structs import replace
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.formats.parsing.opened_ballots import list_candidates, opens_election
+from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
+from node.views.queries.federation.list_routes import ListRoute
+from node.views.schemas.asked import AnswerRoute, AskedItem
+from node.views.schemas.ballots import QuestionAnswer
+from protocol.council.council import Council
+from protocol.council.operations.ballots import OpenBallot
+from protocol.council.operations.kinds import parse_body
+from protocol.errors import Malformed
+from protocol.ids import format_operation_id
+from protocol.log.operation import Envelope, decode_envelope
+
+
+def build_answer_route(service: CouncilSource, route: ListRoute, through: str | None = None) -> AnswerRoute:
+    """Return a route for the API. It names the parent from which `find_own_seat_answer` leads to all the others.
+
+    through: a middle tier that only takes advice, and has to come first.
+    """
+    question = build_ballot_answer(service, route.origin, route.ballot, voter=NO_VOTER).question
+    return AnswerRoute(through or format_operation_id(route.parents[-1].id), question, route.is_tallied)
+
+
+def add_opening(service: CouncilSource, route: ListRoute, answer: AnswerRoute) -> AnswerRoute:
+    """Return a route as a teller reports it."""
+    envelope = service.find_envelope(route.origin.id, route.ballot.id)
+    return answer if envelope is None else replace(answer, opening=envelope.encode())
+
+
+def check_reported_list(home: Council, item: AskedItem) -> AskedItem | None:
+    """Return a reported item with its opening's title. None unless its route fits that, and begins at `home`."""
+    route = item.route
+    if route is None or route.opening is None or route.parent not in map(format_operation_id, home.head.parents):
+        return None
+    try:
+        envelope = decode_envelope(route.opening)
+        body = parse_body(envelope.operation)
+    except Malformed:
+        return None
+    if format_operation_id(envelope.operation.id) != item.id or not isinstance(body, OpenBallot):
+        return None
+    if not _is_same_question(route.question, body):
+        return None
+    title = _read_text(envelope, body.title)
+    return replace(item, title=title, options=route.question.options, route=replace(route, opening=None))
+
+
+def _is_same_question(shown: QuestionAnswer, body: OpenBallot) -> bool:
+    """Compare all but the names of candidates, which only the roll of the council that asks has."""
+    signed = body.question
+    terms = (signed.rule, signed.seats, signed.settings, len(signed.options), opens_election(body), False)
+    if (shown.rule, shown.seats, shown.settings, len(shown.options), shown.election, shown.round) != terms:
+        return False
+    numbered = [f"{name} (#{number})" for number, name in enumerate(signed.options, 1)]
+    return bool(list_candidates(body)) or shown.options in (signed.options, numbered)
+
+
+def _read_text(envelope: Envelope, index: int) -> str | None:
+    content = envelope.contents[index] if index < len(envelope.contents) else None
+    return None if content is None else content.data.decode("utf-8", "replace")
