@@ -21,6 +21,7 @@ from tests.network.councils import keys_of
 from tests.support.councils.small_councils import Person, World
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF
 from tests.support.federations.federations import VALLEY, decide, found_parent, found_test_commune, submit_application
+from tests.support.federations.tallies import Tree, found_commune, found_federation
 from tests.support.harness.clocks import Clock
 from tests.support.nodes.hosted_rooms import LANE, MILL, find_sleep
 from tests.support.nodes.hosts import HostHome, host_council
@@ -147,3 +148,35 @@ async def test_sleeping_councils_exchange_their_decisions(
         village_clock.pass_by(25 * 3600)
         wait_until_asleep(host, village_clock, MILL, valley, len)
         assert "Nothing takes effect" in read()
+
+
+@pytest.mark.long
+@pytest.mark.xdist_group("waiting")
+@pytest.mark.trio
+async def test_a_sleeping_commune_is_started_for_its_tally(
+    tmp_path: Path, warm_moot: PreloadedMoot, village_clock: Clock
+) -> None:
+    host = HostHome(tmp_path / "host")
+    valley = found_federation("Valley")
+    mill = found_commune("Mill", valley, 6)
+    tree = Tree(valley)
+    tree.go_to(read_clock() - 600_000)
+    ballot = tree.ask({"rule": "approval/1", "options": ["Adler", "Birk", "Cato"]})
+    for place in range(3):
+        mill.answer(place, ballot, [place])
+    mill.world.said += valley.world.said
+    await host_council(host, MILL, mill.world, 6)
+
+    def find_wake_after(time: int) -> int | None:
+        record = find_sleep(host, MILL)
+        return record.later if record is not None and (record.planned or 0) >= time else None
+
+    with host.running(warm_moot):
+        wait_until_asleep(host, village_clock, MILL, mill.id, lambda council: not council.head.tallies)
+        # It would otherwise only wake for its next sync, which can be hours later.
+        shortly_before = tree.closing - 600_000
+        village_clock.reach(shortly_before)
+        assert village_clock.wait_for(lambda: find_wake_after(shortly_before)) <= tree.closing + 60_000
+        village_clock.reach(tree.closing + 60_000)
+        wait_until_asleep(host, village_clock, MILL, mill.id, lambda council: council.head.tallies)
+        assert read_clock() < tree.ballot.body.deadline
