@@ -78,6 +78,8 @@ def _list_lost_tallies(snapshot: CouncilSnapshot, expiry: NoticeExpiry) -> Itera
         for ballot in (origin.box.ballots[id] for id in sorted(questions & origin.box.ballots.keys())):
             if ballot.final is None or expiry.has_expired(get_arrival(service, origin, ballot.final.operation)):
                 continue
+            if find_standing(service, origin, ballot).phase == "failed":
+                continue  # It decides nothing, and may have ended before the closing time.
             route = find_tally_route(service, home, ballot)
             if route is not None and (holdup := find_holdup(service, route)) is not None:
                 words = snapshot.names.language.gettext(_TALLY_LOST, council=snapshot.names.council(holdup.receiver.id))

@@ -24,7 +24,7 @@ _PATIENCE_MS: Final = 900_000
 _URGENT: Final = 2
 """The urgency at which a phone is notified at once."""
 _TO_DELEGATE: Final = gettext_noop(
-    "Enough of us answered, but we have no confirmation that our answers have reached %(words)s. They can arrive %(until)s. Make sure that you have voted for us, in case they do not."
+    "Enough of us answered, but we have no confirmation that our answers have reached %(words)s. They can arrive %(until)s. Make sure that you have voted there for us, in case they do not."
 )
 
 
@@ -64,12 +64,14 @@ def _build_warning(snapshot: CouncilSnapshot, route: ListRoute) -> PendingItem |
         for member in snapshot.members
         if any(parent is holdup.receiver for parent, _ in list_delegate_seats(service, home, member))
     ]
+    id = format_operation_id(route.ballot.id)
+    # The question's page at home would take her answer as a member.
+    above = f"../{format_operation_id(holdup.receiver.id)}/{'b' if holdup.receiver is route.origin else 'question'}/{id}"
     requests = (
-        request._replace(members=delegates, says=_TO_DELEGATE, urgency=_URGENT),
+        request._replace(members=delegates, says=_TO_DELEGATE, urgency=_URGENT, page=above),
         request._replace(members=_list_owners(snapshot, holdup.sender), urgency=_URGENT),
         request._replace(members=() if home.head.seats else snapshot.members),  # Delegates are told in their communes.
     )
-    id = format_operation_id(route.ballot.id)
     return PendingItem(id, requests, until=standing.end, latest_end=standing.latest_end)
 
 

@@ -117,9 +117,7 @@ class Story:
         self.meant = {one: {} for one in self.communes}
         self.signed = {one: {} for one in self.communes}
         self.present = {one: list(range(len(one.people))) for one in self.communes}
-        self.own_minds = {}
-        for commune in self.communes:
-            self.own_minds[commune] = self._draw_own_mind(commune)
+        self.own_minds = {one: self.draw(dice) for one in self.communes}
         self.pasts = {one: [] for one in self.communes}
         self.mishaps = {}
         self.decided = {}
@@ -135,13 +133,6 @@ class Story:
             return found_commune(name, parent, _PADDERS + 6)
         tellers = self.setting.tellers or self.dice.choice([1, 4])
         return found_commune(name, parent, self.dice.randint(4, 14), tellers=tellers)
-
-    def _draw_own_mind(self, commune):
-        """Draw a delegate's list. In a middle tier they differ, since equal ones would be the delegates' decision."""
-        others = [] if commune.parent is self.tree.top else [self.own_minds.get(one) for one in commune.parent.below]
-        while (choice := self.draw(self.dice)) in others:
-            continue
-        return choice
 
     def _note(self, tier, words):
         minutes = (self.tree.now - self.tree.closing) / MINUTE_MS

@@ -1,5 +1,7 @@
 """On a member's node, with no teller in reach, people learn in time that their lists may be lost."""
 
+import re
+
 import pytest
 import trio
 
@@ -8,12 +10,13 @@ from node.testing import node_at, settled
 from node.views.pending.inbox import list_inbox_items
 from node.views.pending.unclear_assents import list_assent_notes
 from node.web.notifications.push_messages import build_push_message
+from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.network.councils import keys_of
 from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.councils.restored_councils import carry_all
 from tests.support.councils.small_councils import Person, seed
-from tests.support.federations.tallies import Tree, found_commune, found_federation
+from tests.support.federations.tallies import DELEGATE, Tree, found_commune, found_federation
 from tests.support.pages.page_client import open_pages, plain_page_text
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
@@ -64,6 +67,13 @@ class Scene:
     async def read_now(self, person):
         return plain_page_text(await self.pages.page(person, "/"))
 
+    async def read_linked_page(self):
+        """Follow the delegate's link from *Now* to the question in the parent."""
+        now = await self.pages.page(self.delegate, "/")
+        parent = format_operation_id(self.mill.parent.id)
+        (link,) = set(re.findall(f'href="(/c/{parent}/[a-z]+/{format_operation_id(self.ballot)})"', now))
+        return plain_page_text(await self.pages.page(self.delegate, f"/{link}", device=DELEGATE))
+
     def list_notes(self):
         service = self.pages.node.service
         me = membership(self.mill.world, self.member)
@@ -94,7 +104,7 @@ async def test_the_owner_is_reminded_and_everyone_is_warned_until_the_tally_has_
         assert scene.look(closing + HOUR + 10 * MINUTE) == NOTHING
         assert scene.look(closing + 2 * HOUR) == WARNED
         assert f"{MISSING}Region. They can arrive until" in await scene.read_now(scene.member)
-        assert "Make sure that you have voted for us" in await scene.read_now(scene.delegate)
+        assert "Make sure that you have voted there for us" in await scene.read_now(scene.delegate)
         assert scene.is_pushed_at_once(scene.delegate)
 
         # The teller's own node starts just before the deadline, and records the tally, but cannot deliver it.
@@ -107,6 +117,7 @@ async def test_the_owner_is_reminded_and_everyone_is_warned_until_the_tally_has_
             for id in list(hall.service.councils[mill.id].dag.ids):
                 mill.world.insert(hall.service.find_envelope(mill.id, id))
         assert scene.look(scene.tree.now + HOUR) == WARNED  # Region is in overtime.
+        assert "Tick everything that suits you" in await scene.read_linked_page()
         scene.tree.work()
         assert scene.look() == NOTHING
         scene.tree.count()
@@ -124,6 +135,7 @@ async def test_lists_are_followed_through_a_middle_tier_and_their_loss_is_told(t
     async with scene.open(tmp_path) as scene.pages:
         assert scene.look(scene.tree.closing + HOUR) == WARNED
         assert f"{MISSING}District." in await scene.read_now(scene.member)
+        assert "Tick everything that suits you" in await scene.read_linked_page()
         carry_all(district.world, mill.world, mill.seat)
         district.world.epoch()
         district.is_off = True
