@@ -143,7 +143,8 @@ class SeatVotes:
             if is_idle_lead(self._service, ballot, received):
                 received = None
             later = _find_later_instruction(self._service, self._parent, ballot, seat, child, received)
-            binding = received if later is None or self._is_over else later
+            # A tally may never arrive, so the delegate can vote until it has.
+            binding = received if later is None or later.is_tally or self._is_over else later
             if not self._is_over and later is None and self._has_lead_ended(child, received):
                 binding = None
             # A council cannot instruct its delegate in a ballot with hidden votes.

@@ -12,14 +12,10 @@ from node.views.messages.people import PeopleNames
 from node.views.messages.tellers.key_checks import check_ballot_keys
 from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
 from node.views.queries.federation.instructions import own_instruction
-from node.views.queries.federation.list_routes import ListRoute, find_list_route
+from node.views.queries.federation.list_routes import ListRoute, find_list_route, find_tally_route
 from node.views.queries.federation.member_answers import map_answers_to
-from node.views.queries.federation.tally_standing import (
-    build_tally_standing,
-    find_recorded_tally,
-    find_tally_standing,
-    map_parts,
-)
+from node.views.queries.federation.tally_delivery import find_holdup
+from node.views.queries.federation.tally_standing import build_tally_standing, find_recorded_tally, map_parts
 from node.views.schemas.leads import TallyStanding
 from node.web.components.ballots.ballot_form import build_ballot_form
 from node.web.components.ballots.ballot_notes import build_ranking_help
@@ -42,11 +38,13 @@ class Fallback(NamedTuple):
     """What a delegate reads about the council that she represents, whose tally takes the place of her answer.
 
     address: that of the question's page in that council. None if the reader cannot open it.
+    has_arrived: whether the tally is recorded, and is not waiting on its way here.
     """
 
     name: str
     tally: TallyStanding
     address: str | None
+    has_arrived: bool
 
     @property
     def is_needed(self) -> bool:
@@ -92,12 +90,14 @@ def find_delegate_fallback(visit: Visit, ballot: Ballot) -> Fallback | None:
     """
     member = visit.council.head.members[visit.me]
     child = None if member.seat is None else visit.service.councils.get(member.person)
-    tally = None if child is None else find_tally_standing(visit.service, child, ballot)
-    if tally is None or tally.state == "decided":
+    route = None if child is None else find_tally_route(visit.service, child, ballot)
+    if route is None or (tally := build_tally_standing(visit.service, route)).state == "decided":
         return None
+    holdup = find_holdup(visit.service, route)
+    has_arrived = tally.state == "recorded" and (holdup is None or holdup.sender is not child)
     below = find_represented_council(visit)
     address = None if below is None else f"{below.path}/question/{format_operation_id(ballot.id)}"
-    return Fallback(visit.names.council(member.person), tally, address)
+    return Fallback(visit.names.council(member.person), tally, address, has_arrived)
 
 
 def describe_list_answer(visit: Visit, route: ListRoute, texts: list[ChangeView]) -> dict[str, Any]:

@@ -117,7 +117,9 @@ async def test_the_owner_is_reminded_and_everyone_is_warned_until_the_tally_has_
             for id in list(hall.service.councils[mill.id].dag.ids):
                 mill.world.insert(hall.service.find_envelope(mill.id, id))
         assert scene.look(scene.tree.now + HOUR) == WARNED  # Region is in overtime.
-        assert "Tick everything that suits you" in await scene.read_linked_page()
+        page = await scene.read_linked_page()
+        assert "Tick everything that suits you" in page
+        assert "only counts if the answers in Mill do not" in page
         scene.tree.work()
         assert scene.look() == NOTHING
         scene.tree.count()
