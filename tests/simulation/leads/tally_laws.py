@@ -62,7 +62,9 @@ def _is_traced(story, commune):
     """Return whether the top's result leads down to the answers of a commune's members. Padding may be lost."""
     lists = {story.signed[commune][place]: choice for place, choice in story.meant[commune].items() if choice}
     honest = {id for id, choice in lists.items() if not is_padding(choice)}
-    if not honest:
+    # A single list can equal the lead or the delegate's answer, so that a middle tier records nothing new.
+    is_unanimous = len(set(map(encode, lists.values()))) == 1
+    if not honest or (is_unanimous and commune.parent is not story.tree.top):
         return True
     tiers = [commune]
     while tiers[0].parent is not None:
