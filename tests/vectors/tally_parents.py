@@ -319,6 +319,12 @@ def tallies_length_vector() -> dict[str, Any]:
     shows = "7.14, length: the longest part loses the highest of its longest lists"
     cases.expect_tally(shows, parts, 3 * _UNITS, ["carried"] * 3)
 
+    cases.report("mill", cases.build_tally(ferry, [[1, shared], [1, _fill(1, 8900)]], 2))
+    cases.recount("ferry")
+    parts = _measure((1, 1, shared), (1, 2, _fill(1, 8900)))
+    shows = "7.14, length: a list that one part loses keeps the units of another"
+    cases.expect_tally(shows, parts, 3 * _UNITS, ["carried"])
+
     room = MAX_TALLY_SIZE - len(encode(_measure((2, 1, [0]), (1, 1, [])))) + 1
     for name in _COMMUNES[1:]:
         cases.report(name, cases.build_tally(ferry))

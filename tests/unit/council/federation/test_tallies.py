@@ -11,13 +11,16 @@ from protocol.codec import encode
 from protocol.council.epoch.signatures import sign_epoch
 from protocol.council.epoch.tallies import Part, add_up_parts
 from protocol.council.teller_tasks.next_action import TellerTasks
+from protocol.council.teller_tasks.recounts import compute_recount_delay, is_tally_due
 from protocol.light_client.tally import MAX_TALLIES, MAX_TALLY_SIZE, apply_tally
+from protocol.light_client.trace import verify_trace
 from protocol.tellers.signatures import pack_signatures
 from tests.attacks.councils import forge_epoch, insert_signed_epoch, leave, membership, new_tellers
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness
 from tests.support.councils.small_councils import Teller
 from tests.support.federations.federations import decide, deliver_epochs
 from tests.support.federations.tallies import DELEGATE, Tree, found_commune, found_federation
+from tests.support.federations.traced_tallies import build_trace
 from tests.vectors.council_histories import cast_in_ballot, run_tellers
 
 ROOFERS = {"rule": "approval/1", "options": ["Adler", "Birk", "Cato", "Dorn"]}
@@ -53,12 +56,21 @@ def test_three_lists_share_the_vote_and_blanks_take_nothing(size):
     tree.work()
     assert not mill.list_entries()
     assert count(tree, mill) == THIRDS
+    (point,) = map(tree.ballot.standpoints.point, set(tree.ballot.standpoints.told.values()))
+    assert point.is_tally
 
 
 def test_too_few_lists_leave_the_vote_to_the_delegate():
     tree, mill, ballot = ask(19)
-    answer_all(mill, ballot, LISTS)
+    ids = answer_all(mill, ballot, LISTS)
+    parts = mill.council.fold.unabsorbed.preview().map_parts(mill.parent.id, ballot)
+    assert {part.id for part in parts.values()} == set(ids)
     assert count(tree, mill) == DORN
+
+
+@pytest.mark.parametrize(("left", "delay"), [(DAY, 60_000), (80_000, 20_000), (0, 1000)])
+def test_a_teller_waits_less_for_answers_as_the_deadline_nears(left, delay):
+    assert compute_recount_delay(DAY + left, DAY) == delay
 
 
 def test_a_list_that_the_rule_refuses_loses_its_share():
@@ -177,6 +189,7 @@ def test_only_tellers_under_these_rules_can_ask():
     tree, mill, ballot = ask(4, rules="folkmoot/9")
     answer_all(mill, ballot, LISTS)
     assert mill.council.without_effect[mill.recount(ballot)].rule == "recount-rules"
+    assert not is_tally_due(mill.council, mill.parent.id, ballot, mill.world.teller.key)
     assert count(tree, mill) == DORN
 
 
@@ -207,7 +220,7 @@ def ask_through(communes=3, **terms):
 def test_a_middle_tier_adds_up_tallies_instructions_leads_and_delegates():
     tree, north, ballot = ask_through(6)
     tallied, split, leading, allowed, spoilt, abstaining = north.below
-    answer_all(tallied, ballot, LISTS)
+    own, *_ = answer_all(tallied, ballot, LISTS)
     terms = {"kind": "instruct", "parent": north.id, "ballot": ballot}
     decide(split.world, split.people, terms | {"split": [[1, 4, [0]], [1, 4, [0]], [1, 2, "abstain"]]})
     decide(allowed.world, allowed.people, terms | {"allowed": [[2], [3]]})
@@ -220,6 +233,7 @@ def test_a_middle_tier_adds_up_tallies_instructions_leads_and_delegates():
         commune.answer_above(ballot, choice)
     shares = {encode(choice): 30 * share for share, choice in count(tree, north)}
     assert shares == {encode([0]): 2 + 3, encode([1]): 2 + 6, encode([0, 1]): 2, encode([2]): 6, encode([3]): 6}
+    assert verify_trace(build_trace(tree, tallied, own)).own_list == LISTS[0]
 
 
 @pytest.mark.parametrize(("terms", "expected"), [({}, THIRDS), ({"endorsement": None}, DORN)])
