@@ -184,6 +184,8 @@ class Story:
             self._answer(commune, place, [] if roll > 0.93 else self.draw(dice))
 
     def _answer(self, commune, place, choice):
+        if commune in self.decided:
+            return  # Overturning a decision is left to the law of answers.
         self._note(commune, f"{place} answers {'with padding' if is_padding(choice) else choice}")
         meant = self.meant[commune]
         meant[place] = choice
