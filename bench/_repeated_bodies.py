@@ -234,6 +234,7 @@ _KINDS: Final[dict[str, _Body]] = {
     "teller.key": _fixed(key=_ID, proof=_SIGNATURE),
     "teller.unseal": _on("ballot.open", "ballot", value=_ID, quorum=0, rows=b"0", proof=b"0"),
     "teller.count": _on("ballot.open", "ballot", value=_ID, turn=_ID, signature=_SIGNATURE),
+    "teller.recount": _fixed(parent=_ID, ballot=_ID, tally=True),
     "teller.noticed": _on("assembly.convene", "call"),
     "teller.entries": lambda r: {"entries": [r.last("book.entry")], "at": 0},
     "teller.signups": lambda r: {"on": r.last("signup.offer"), "seen": [r.last("signup.answer")]},
