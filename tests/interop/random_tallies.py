@@ -135,7 +135,7 @@ class RandomMiddleTier:
 
     def recount(self):
         body = {"parent": PARENT, "ballot": self.question, "tally": True}
-        self.cases.write(self.cases.teller, "teller.recount", body, self.cases.council.heads())
+        self.cases.insert(self.cases.draft(self.cases.teller.seed, "teller.recount", body))
 
     def report(self, name=None, ballot=None):
         """Carry a commune's epoch with random entries here, and have it absorbed."""

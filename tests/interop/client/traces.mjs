@@ -127,9 +127,9 @@ const standpointOf = (links, above) => {
   return { effect: found.effect, number: last.number, isBound: true, said: split.map(([a, b, choice]) => [String(written(fraction(a, b))), choice]), delegate: null };
 };
 
-/** Return the shares that a delegate's operation shows. */
+/** Return the shares that a delegate's operation shows. The list of an assent in a tally is unknown. */
 const saidBy = ({ kind, body }, { tally }) => {
-  if (tally !== null) return kind === "motion.move" ? [["1", choiceOf(body.effect)]] : [];
+  if (tally !== null) return [["1", kind === "motion.move" ? choiceOf(body.effect) : null]];
   return [["1", kind === "ballot.cast" ? body.choice : "yes"]];
 };
 
