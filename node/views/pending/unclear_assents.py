@@ -11,6 +11,7 @@ from node.views.messages.discussion.current_text import find_current_text
 from node.views.messages.motions.motions import describe_motion
 from node.views.messages.reader_context import capitalize
 from node.views.pending.feature import ActionRequest, AnswerNote, CouncilSnapshot, Feature, ItemKind, PendingItem
+from node.views.pending.list_questions import list_tally_notes
 from node.views.pending.notice_expiry import NoticeExpiry
 from node.views.pending.undelivered_answers import list_delivery_notes
 from node.views.pending.unfollowed_advice import list_advice_notes
@@ -74,6 +75,7 @@ def list_assent_notes(service: CouncilSource, council: Council, me: bytes) -> li
     """
     snapshot = CouncilSnapshot(service, council, me=Membership(me))
     ended = [note for note in list_vote_notes(snapshot) if parse_operation_id(note.id) not in council.box.running]
+    above = (*list_advice_notes(snapshot), *list_delivery_notes(snapshot), *list_tally_notes(snapshot))
     return [
         TurnAnswer(
             kind="assent-note",
@@ -95,7 +97,7 @@ def list_assent_notes(service: CouncilSource, council: Council, me: bytes) -> li
             command=f"moot show {note.id}",
             section="news",
         )
-        for note in (*_list_notes(snapshot), *ended, *list_advice_notes(snapshot), *list_delivery_notes(snapshot))
+        for note in (*_list_notes(snapshot), *ended, *above)
     ]
 
 

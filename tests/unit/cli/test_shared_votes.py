@@ -72,6 +72,7 @@ def test_after_the_tally_a_member_is_refused_and_told_that_hers_is_in_it(tmp_pat
     tree, mill = ask(6 * DAY + HOUR)
     tree.close()
     with open_member(tmp_path, tree, mill, 1) as laptop:
+        assert "Yours is one of them." in " ".join(laptop.read().split())
         refused = type_line(laptop.home, "ben", f"moot vote {laptop.question} Adler", sign=True).screen
         assert "3 answers are recorded, and share our vote equally. Yours is one of them." in " ".join(refused.split())
         with pytest.raises(Refused, match="Yours is one of them") as caught:
