@@ -33,7 +33,7 @@ _AS_IF_UNSHARED: Final = re.compile(
 _PAIR: Final = re.compile(
     rf"(?<![,>=] )(?<!and )(?<!then ){_OPTION}(?:, then |, | and | > ){_OPTION}(?!,? (and |then |[>=] )?{_OPTION})"
 )
-_NO_ANSWERS: Final = re.compile(r'(Our advice|our answers give): [^.]*\.|"how":".*?",')
+_NO_ANSWERS: Final = re.compile(r'(Our advice|our answers give): [^.]*\.|"how":".*?",|CHOICE is ".*?"')
 """Matches the advice of a commune without a tally, which its delegate reads above, and the example of a vote."""
 _TIE: Final = re.compile(r" (were tied|are tied|did equally well|had (the fewest|equally few))")
 _WINNERS: Final = re.compile(rf"Chosen: ((?:{_OPTION}(?:, | and )?)+)")
