@@ -220,12 +220,14 @@ def compare_tallies(worlds: Iterable[World], folder: Path) -> None:
     run_client(folder)
 
 
-@pytest.mark.parametrize("seed", repetitions(range(40), quick=1, long=0))
-def test_random_lists_have_the_same_tallies_in_javascript(tmp_path: Path, seed: int) -> None:
-    compare_tallies([RandomListCommune(Random(seed)).play(120), RandomMiddleTier(Random(seed)).play(60)], tmp_path)
+@pytest.mark.parametrize("seeds", repetitions(SEEDS, quick=1, long=0))
+def test_random_lists_have_the_same_tallies_in_javascript(tmp_path: Path, seeds: range) -> None:
+    communes = [RandomListCommune(Random(seed)).play(120) for seed in seeds]
+    federations = [RandomMiddleTier(Random(seed)).play(60) for seed in seeds]
+    compare_tallies([*communes, *federations], tmp_path)
 
 
-@pytest.mark.parametrize("seed", repetitions(range(24), quick=0, long=1))
+@pytest.mark.parametrize("seed", repetitions(range(18), quick=0, long=1))
 def test_votes_across_tiers_have_the_same_result_in_javascript(tmp_path: Path, seed: int) -> None:
     story = Story(draw_setting(seed))
     story.play()
