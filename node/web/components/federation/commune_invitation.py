@@ -61,7 +61,7 @@ def format_invitation(visit: Visit, address: str, language: Language) -> str:
     for id in sorted(council.head.parents):
         if not (id in visit.service.councils and shares_debate(visit.service.councils[id])):
             parts.append(language.gettext("Also ask us which texts are in force in %(name)s.", name=names.council(id)))
-    if council.charter.behaviour.version == NEWEST_RULES:  # An older program applies, and never learns why it waits.
+    if NEWEST_RULES in council.charter.rules:  # An older program applies, and never learns why it waits.
         parts.append(language.gettext("Your computers need the latest version of Folkmoot to take part."))
     parts += [address, instructions]
     return "\n\n".join(filter(None, parts))
