@@ -74,6 +74,23 @@ def test_one_teller_cannot_have_the_tally_counted_again_without_someone_who_left
     assert len(mill.list_entries()) == 1
 
 
+@pytest.mark.parametrize(("tellers", "first", "later"), [(3, [0], [1]), (4, [0, 1], [2, LIAR])])
+def test_tellers_that_have_not_seen_the_tally_cause_no_second_one(tellers, first, later):
+    tree, mill, ballot = ask(tellers=tellers)
+    answer_all(mill, ballot, HONEST, 1)
+    tree.go_to(tree.closing)
+    past = tuple(mill.council.heads())
+    for teller in first:
+        assert is_tally_due(mill.council, tree.top.id, ballot, mill.world.tellers[teller].key)
+        mill.recount(ballot, teller=teller)
+    mill.world.epoch()
+    late = mill.world.move(mill.people[4], mill.build_answer(ballot, [2]), deps=past)
+    for teller in later:
+        mill.recount(ballot, teller=teller, deps=(late,))
+    mill.world.epoch()
+    assert [entry["of"] for entry in mill.list_entries()] == [3]
+
+
 def test_a_request_outlasts_epochs_but_not_its_teller():
     tree, mill, ballot = ask()
     halls = mill.world.tellers

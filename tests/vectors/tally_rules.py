@@ -88,22 +88,23 @@ def tallies_vector() -> dict[str, Any]:
     cases.expect_tally("7.14, count: equal parts, ascending by their CBOR, and other answers take nothing", parts, 3)
     cases.assert_counted([first, second, third])
 
-    cases.answer_lists("ferry", [[24], [0, 1]])
-    cases.recount("ferry")
-    cases.expect("7.14, entry: there is none if only `counted` would change")
-    twice = cases.answer([DAN, DAN], "ferry", [1])
-    (deepest,) = cases.answer([FAY], "ferry", nest(11))
+    cases.answer([DAN], "ferry", [2])
     cases.expect("7.14, entry: later answers do not change a tally")
     cases.recount("ferry")
-    parts = [[2, [1]], [1, [24]], [1, nest(11)], [1, [0, 1]]]
-    cases.expect_tally("7.14, parts: 11 levels are a list, equal lists add up, and a member has one part", parts, 5)
-    assert {min(twice), deepest} <= set(cases.council.head.tallies[PARENT, seed("ferry")].counted)
-
+    cases.expect("7.14, final: without seats, a tally is not counted again")
     cases.withdraw(CYD, third)
-    cases.withdraw(FAY, deepest)
     cases.answer([DAN], "ferry", "abstain")
     cases.recount("ferry")
-    cases.expect_tally("7.14, entry: a tally ends", None, None)
+    cases.expect("7.14, final: without seats, no count ends a tally")
+
+    *_, withdrawn = cases.answer_lists("dam", [[0, 1], [24], [1], [2], [3]])
+    cases.withdraw(EVA, withdrawn)
+    twice = cases.answer([DAN, DAN], "dam", [1])
+    (deepest,) = cases.answer([FAY], "dam", nest(11))
+    cases.recount("dam")
+    parts = [[2, [1]], [1, [24]], [1, nest(11)], [1, [0, 1]]]
+    cases.expect_tally("7.14, parts: 11 levels are a list, equal lists add up, and a member has one part", parts, 5)
+    assert {min(twice), deepest} <= set(cases.council.head.tallies[PARENT, seed("dam")].counted)
     _add_decision(cases)
     _add_departure(cases)
     return cases.describe("Recounts and tallies (7.14)")
@@ -125,13 +126,17 @@ def _add_decision(cases: _Commune) -> None:
 
 
 def _add_departure(cases: _Commune) -> None:
-    cases.answer(SIX[3:], "roof", [2])
-    cases.answer([ADA], "roof", [0])
+    for question in ("roof", "gate"):
+        cases.answer(SIX[3:], question, [2])
+        cases.answer([ADA], question, [0])
     cases.recount("roof")
-    cases.expect_tally("7.14, count: a lead and a tally stand side by side", [[1, [0]], [3, [2]]], 4, ["lead"])
+    parts = [[1, [0]], [3, [2]]]
+    cases.expect_tally("7.14, count: a lead and a tally stand side by side", parts, 4, ["lead", "lead"])
     cases.leave(FAY)
     cases.expect("7.14, entry: a departure does not change a tally", "leave")
     cases.recount("roof")
+    cases.expect("7.14, final: the lead is still counted", "lead")
+    cases.recount("gate")
     cases.expect_tally("7.14, recount: the lead, then the tally, by today's roll", [[1, [0]], [2, [2]]], 3, ["lead"])
 
 
@@ -140,7 +145,8 @@ def tallies_ballots_vector() -> dict[str, Any]:
     cases = _Commune.join(rules=[TALLY_RULES])
     cases.answer_lists("ferry")
     ballot = cases.ask(build_answer("ferry", [2], split=[[2, 2, [2]]]))
-    noes = [cases.cast(who, ballot, "no") for who in (CYD, DAN, EVA)]
+    for who in (CYD, DAN, EVA):
+        cases.cast(who, ballot, "no")
     others = [build_answer("bridge", [0]), build_answer("ferry", split=[[1, 2, [0]]]), office_effect("cook")]
     others += [build_answer("ferry", [0], parent=seed("stranger")), build_answer("bridge", [seed("ferry")])]
     others.append(build_answer("ferry", "abstain"))
@@ -148,9 +154,10 @@ def tallies_ballots_vector() -> dict[str, Any]:
         cases.cast(FAY, cases.ask(effect), "no")
     cases.recount("ferry")
     cases.expect_tally("7.14, votes: only those against a whole list on the question are in `of`, once", _THIRDS, 5)
+    cases.answer_lists("dam")
+    ballot = cases.ask(build_answer("dam", [2]))
+    noes = [cases.cast(who, ballot, "no") for who in (DAN, EVA)]
     cases.cast(EVA, ballot, "abstain", revision=1, replaces=noes[-1])
-    cases.recount("ferry")
-    cases.expect_tally("7.14, votes: another `of` is another tally", _THIRDS, 4)
 
     cases.answer_lists("roof")
     cases.epoch()
@@ -171,8 +178,10 @@ def tallies_ballots_vector() -> dict[str, Any]:
     cases.vote(cases.ask(build_answer("gate", [2])), None, None, None, "yes")
     cases.expect("7.14, ballots: too few lists are no opponents", "instruct")
     cases.leave(DAN)
-    cases.recount("ferry")
-    cases.expect_tally("7.14, votes: that of a former member is left out", _THIRDS, 3, ["leave"])
+    cases.recount("dam")
+    cases.expect_tally(
+        "7.14, votes: one that was changed, and that of a former member, are left out", _THIRDS, 3, ["leave"]
+    )
     return cases.describe("Ballots beside a tally (7.14)")
 
 
@@ -186,14 +195,15 @@ def tallies_age_vector() -> dict[str, Any]:
     cases.recount("ferry")
     cases.expect_tally("7.14, recount: it makes the question's motions young again", _THIRDS, 3, ["office"] * 2)
     motion = cases.decide(office_effect("chair", cases.council.id), ADA, BEN, CYD)
-    for choice in ([2], [3]):
-        cases.answer([DAN], "ferry", choice)
-        cases.recount("ferry")
+    for question in ("bridge", "roof"):
+        cases.answer_lists(question)
+        cases.recount(question)
+    cases.answer_lists("well")
     cases.assent(DAN, motion)
     cases.expect("7.14, entry: it does not count for the age of motions", "tally", "tally", "office")
     cases.carry(office_effect("cook"))
-    cases.recount("ferry")
-    cases.expect("7.14, recount: it does not revive motions that are too old", "office", "tally", *["too old"] * 5)
+    cases.recount("well")
+    cases.expect("7.14, recount: it does not revive motions that are too old", "office", *["too old"] * 12)
     return cases.describe("Recounts (7.14) and the age of motions (7.7)")
 
 
@@ -213,13 +223,15 @@ def tallies_charter_vector() -> dict[str, Any]:
     plain = cases.council.charter.data()
     workers = {"name": "workers", "members": [format_operation_id(cases.membership(FAY))], "share": [1, 2]}
     cases.enact(cases.amend(ballots={"classes": {"by": "shares", "of": [{"name": "users", "share": [1, 2]}, workers]}}))
-    cases.recount("ferry")
-    cases.expect_tally("7.14, count: there is no tally with classes", None, None)
+    for question in ("bridge", "roof"):
+        cases.answer_lists(question)
+    cases.recount("bridge")
+    cases.expect("7.14, count: there is no tally with classes")
     cases.enact({**cases.amend(), "charter": {**plain, "size": {**plain["size"], "min": 6}}})
-    cases.recount("ferry")
+    cases.recount("bridge")
     cases.leave(FAY)
-    cases.recount("ferry")
-    cases.expect_tally("7.14, count: there is no tally while the council is forming", None, None, ["tally", "leave"])
+    cases.recount("roof")
+    cases.expect("7.14, count: there is no tally while the council is forming", "tally", "leave")
     return cases.describe("Councils that have no tally (7.14)")
 
 
@@ -239,23 +251,25 @@ def tallies_tellers_vector() -> dict[str, Any]:
     cases.expect_tally("7.14, askers: they last from one epoch to the next", _THIRDS, 3)
     assert cases.entry["reason"] == completing
     cases.answer([DAN], "ferry", [0])
-    cases.recount("ferry", first)
-    cases.expect("7.14, askers: a count empties them")
+    for teller in (third, fourth):
+        cases.recount("ferry", teller)
+    cases.expect("7.14, final: further tellers cause no second tally")
+    cases.answer_lists("roof")
+    cases.recount("roof", first)
     cases.recount("bridge", third)
     cases.answer_lists("bridge")
     cases.recount("bridge", fourth)
-    cases.expect("7.14, askers: a count without an entry empties them too")
+    cases.expect("7.14, askers: a count empties them, even without an entry")
 
     others = (Teller("weir"), second, third, fourth)
     cases.replace_tellers("4", others, *SIX[:4])
-    cases.recount("ferry", second)
+    cases.recount("roof", second)
     cases.expect("7.14, askers: a former teller is not counted")
     cases.recount("bridge", third)
     cases.expect_tally("7.14, askers: they outlast a change of tellers", _THIRDS, 3)
     cases.carry(cases.appoint("3-absence", *others[1:]))
-    cases.recount("ferry", second)
-    parts = [[2, [0]], *_THIRDS[1:]]
-    cases.expect_tally("7.14, askers: f is that of the profile at that point", parts, 4, ["tellers"])
+    cases.recount("roof", second)
+    cases.expect_tally("7.14, askers: f is that of the profile at that point", _THIRDS, 3, ["tellers"])
     return cases.describe("The tellers who ask for a tally (7.14)")
 
 
@@ -289,19 +303,18 @@ def tallies_room_vector() -> dict[str, Any]:
     cases.answer_lists("bridge")
     cases.answer_lists("roof", [[0], [0], [1], "abstain", "abstain", [0]])
     cases.leave(FAY)
-    cases.answer([ADA], "ferry")
+    cases.answer_lists("well")
+    cases.answer([ADA, BEN], "ferry")
+    motions = [cases.answer([CYD], "ferry", split=[[2, 2, choice]])[0] for choice in ("yes", "abstain")]
     cases.epoch()
-    motions = [cases.answer([ADA], "bridge", choice)[0] for choice in ([2], [3])]
-    for turn in range(MAX_EPOCH_DECISIONS - 1):
-        cases.assent(ADA, motions[turn % 2])
-        cases.recount("bridge")
-    cases.recount("roof")
-    cases.answer([DAN], "bridge", [0])
-    cases.recount("bridge")
-    full = ["tally"] * (MAX_EPOCH_DECISIONS - 1)
+    for turn in range(MAX_EPOCH_DECISIONS - 2):
+        cases.assent(CYD, motions[turn % 2])
+    for question in ("bridge", "roof", "well"):
+        cases.recount(question)
+    full = [*["lead"] * (MAX_EPOCH_DECISIONS - 2), "tally"]
     cases.expect("7.14, entry: it counts among the 96, and needs no room after a lead", *full, "lead", "tally")
     cases.expect("7.14, entry: the next recount has waited for room", "tally")
-    return cases.describe("An epoch that is full of tallies (7.6, 7.14)")
+    return cases.describe("An epoch that recounts fill (7.6, 7.14)")
 
 
 def tallies_older_vector() -> dict[str, Any]:

@@ -53,8 +53,16 @@ class Recounts:
         if not draft.state.seats:
             self._answers.renew_motions(question)
         self._leads.record(question, fact.id)
-        if body.tally:
+        if body.tally and not self._is_final(question):
             self._ask_for_tally(question, fact)
+
+    def _is_final(self, question: Question) -> bool:
+        """Return whether a council without seats has recorded a question's tally.
+
+        Tellers that have not seen it yet could otherwise cause a second one, and the difference show a single answer.
+        """
+        state = self._draft.state
+        return not state.seats and question in state.tallies
 
     def _ask_for_tally(self, question: Question, fact: GoverningOperation) -> None:
         """Note a teller's request, and count the tally once an honest teller must be among those who have asked.
@@ -84,6 +92,8 @@ class Recounts:
 
     def has_new_tally(self, question: Question) -> bool:
         """Return whether counting a question's tally now would add an entry."""
+        if self._is_final(question):
+            return False
         return not is_recorded(self._draft.state, question, self._count_tally(question))
 
     def list_opponents(self, effect: Instruct) -> set[Membership]:

@@ -45,14 +45,8 @@ def is_recount_due(council: CoreCouncil, parent: bytes, ballot: bytes) -> bool:
 
 
 def is_tally_due(council: CoreCouncil, parent: bytes, ballot: bytes, teller: bytes) -> bool:
-    """Return whether the teller with this key has to ask for the tally of a question whose closing time has passed.
-
-    A council without seats records only one, since the difference between two would show single answers.
-    """
+    """Return whether the teller with this key has to ask for the tally of a question whose closing time has passed."""
     if not council.charter.behaviour.answers_tallied:
         return False
     preview = council.fold.unabsorbed.preview()
-    is_final = not council.head.seats and (parent, ballot) in preview.state().tallies
-    if is_final or preview.is_request_waiting(parent, ballot, teller):
-        return False
-    return preview.has_new_tally(parent, ballot)
+    return not preview.is_request_waiting(parent, ballot, teller) and preview.has_new_tally(parent, ballot)

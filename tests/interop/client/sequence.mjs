@@ -387,7 +387,7 @@ class Sequence {
     const question = { kind: "instruct", parent, ballot };
     if (state.seats.size === 0) this.renew(question);
     this.addCount(leadEntry(state, question, this.findLead(question)));
-    if (!tally) return;
+    if (!tally || (state.seats.size === 0 && state.tallies.has(questionOf(question)))) return;
     const askers = new Set(state.askers.get(questionOf(question))).add(author);
     state.askers.set(questionOf(question), askers);
     if (tellers.filter((key) => askers.has(key)).length <= profileNamed(state.profile).f) return;

@@ -16,7 +16,7 @@ from protocol.council.federation import entry_into_force
 from protocol.council.federation.seat_votes import Standpoints
 from protocol.council.rules import Rules
 from protocol.council.teller_tasks import accepting_endorsements
-from protocol.council.teller_tasks.recounts import can_still_count, is_tally_due
+from protocol.council.teller_tasks.recounts import can_still_count
 from protocol.council.voting import all_ballots
 from tests.support.harness.planted_code import plant
 
@@ -53,7 +53,7 @@ FAULTS = {
 
 TALLY_FAULTS = {
     "a waking teller does not listen": plant(TallyWait._has_passed, "min(period, longest)", "0"),
-    "tellers count again": plant(is_tally_due, "is_final or ", ""),
+    "tellers count again": plant(Recounts._is_final, "question in state.tallies", "False"),
     "lost lists leave the divisor": plant(
         tallies.add_up_parts, "unit * len(parts.keys() | refusing)", "sum(total.values())"
     ),
@@ -63,5 +63,5 @@ TALLY_FAULTS = {
     ),
     "a broken gate is awaited for ever": plant(TallyWait.choose_ways, "if gives_up and", "if False and"),
     "no tally in overtime": plant(can_still_count, "get_latest_end(ballot)", "0"),
-    "a middle tier counts once": plant(is_tally_due, "not council.head.seats and ", ""),
+    "a middle tier counts once": plant(Recounts._is_final, "not state.seats and ", ""),
 }

@@ -27,7 +27,8 @@ class Tier:
     """A council whose first `people` is its delegate above."""
 
     def __init__(self, kind, name, parent, tellers, rules, terms):
-        terms = {"size": {"min": 1, "max": 500, "reason": "a test"}, "tellers": str(tellers), **terms}
+        profile = "3-absence" if tellers == 3 else str(tellers)
+        terms = {"size": {"min": 1, "max": 500, "reason": "a test"}, "tellers": profile, **terms}
         charter = create_charter(kind, name, "", rules=[rules], **{key: one for key, one in terms.items() if one})
         halls = tuple(Teller(f"{name} hall {number}") for number in range(tellers))
         self.world = QuorumWorld(Person(f"{name} 0"), charter, halls)
