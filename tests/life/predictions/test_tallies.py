@@ -31,7 +31,7 @@ def name_a_late_deadline(service, route, state):
 
 @pytest.mark.parametrize(
     ("name", "fault", "answers"),
-    [("compute_tally_deadline", name_a_late_deadline, f"{ENOUGH} 1"), ("_count_fewest_parts", lambda _: 3, TOO_FEW)],
+    [("compute_tally_deadline", name_a_late_deadline, f"{ENOUGH} 1"), ("count_fewest_parts", lambda _: 3, TOO_FEW)],
     ids=["the closing time is ignored", "the minimum ignores the commune's size"],
 )
 async def test_the_law_finds_a_false_promise(tmp_path, monkeypatch, name, fault, answers):
