@@ -7,6 +7,7 @@ from node.views.schemas.annotations import TouchAnswer as TouchAnswer
 from node.views.schemas.annotations import UndertakingAnswer as UndertakingAnswer
 from node.views.schemas.answer_totals import AnswerTotals as AnswerTotals
 from node.views.schemas.answer_totals import OptionTotal as OptionTotal
+from node.views.schemas.asked import AnswerRoute as AnswerRoute
 from node.views.schemas.asked import AskedItem as AskedItem
 from node.views.schemas.asked import AskedLine as AskedLine
 from node.views.schemas.asked import CommuneArguments as CommuneArguments
@@ -84,6 +85,7 @@ from node.views.schemas.joining import NameAnswer as NameAnswer
 from node.views.schemas.leads import AnswerStanding as AnswerStanding
 from node.views.schemas.leads import LeadNotice as LeadNotice
 from node.views.schemas.leads import SupportedAnswer as SupportedAnswer
+from node.views.schemas.leads import TallyStanding as TallyStanding
 from node.views.schemas.log import ContentAnswer as ContentAnswer
 from node.views.schemas.log import LastAssent as LastAssent
 from node.views.schemas.log import OperationAnswer as OperationAnswer
@@ -145,6 +147,9 @@ from node.views.schemas.seats import SeatRival as SeatRival
 from node.views.schemas.seats import SeatsAnswer as SeatsAnswer
 from node.views.schemas.talks import TalkAnswer as TalkAnswer
 from node.views.schemas.talks import TalkLine as TalkLine
+from node.views.schemas.tallies import OurShare as OurShare
+from node.views.schemas.tallies import SharedTotal as SharedTotal
+from node.views.schemas.tallies import SharedVote as SharedVote
 from node.views.schemas.teller_exchange import TellerExchangeAnswer as TellerExchangeAnswer
 from node.views.schemas.teller_waits import TellerWait as TellerWait
 from node.views.schemas.terms import TermsAnswer as TermsAnswer
