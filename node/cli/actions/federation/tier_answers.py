@@ -63,7 +63,7 @@ def warn_of_waiting_motion(signer: Signer) -> None:
     """Tell the delegates of a middle tier that their motion may outlast the vote that it answers."""
     is_federation = signer.client.get(f"{signer.path}/seats", SeatsAnswer).seats
     if is_federation and signer.client.get(f"{signer.path}/charter", CharterAnswer).charter.get("endorsement"):
-        print_notes(["This motion may have to wait for the communes until after that vote. To avoid that, use --vote."])
+        print_notes(["This motion may not be decided before that vote ends. To avoid that, use --vote."])
 
 
 def vote_as_delegate(

@@ -223,3 +223,12 @@ async def test_a_laptop_without_the_log_above_takes_the_question_from_a_teller_u
         turns = [await fetch_reported_turns(laptop, ask, home, scene.find_member(mill, place)) for place in (1, 2)]
     asked = [] if lie else [("?", scene.tree.closing)]
     assert [[(one.title, one.until) for one in listed] for listed in turns] == [[], asked]
+
+
+def test_a_delegates_list_is_not_awaited_where_no_tally_counts(store):
+    scene = Scene(store, region={"rules": "folkmoot/9"})
+    scene.mill.answer_above(scene.ballot, [0])
+    home = scene.read(scene.district)
+    (motion,) = home.pending().motions
+    progress = build_progress(scene.service, home, motion)
+    assert (progress.state, progress.rule) == ("failed", "without-effect")
