@@ -35,7 +35,7 @@ NOT_SHOWN = "The trace does not show that an answer of yours is one of them."
 
 @pytest.fixture(scope="module")
 def vote(tmp_path_factory):
-    """Before any trace is brought, both tiers record a tally that came too late for the vote."""
+    """Before any trace is brought, a member leaves Mill, and Valley records a tally too late for the vote."""
     vote = scene.hold_tallied_vote()
     leave(vote.mill.world, vote.mill.people[scene.NONSENSE])
     vote.kiln.answer(3, vote.tree.ballot.id, [2])
@@ -44,7 +44,7 @@ def vote(tmp_path_factory):
         tier.world.epoch()
         carry_all(tier.parent.world, tier.world, tier.seat)
         tier.parent.world.epoch()
-    assert [len(tier.list_entries()) for tier in (vote.mill, vote.valley)] == [2, 2]
+    assert [len(tier.list_entries()) for tier in (vote.mill, vote.valley)] == [1, 2]
     scene.bring_down(tmp_path_factory.mktemp("tellers"), vote.tree.top, vote.valley, vote.mill)
     return vote
 
