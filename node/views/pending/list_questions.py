@@ -22,14 +22,19 @@ from node.views.queries.federation.tally_standing import (
     is_tally_expected,
     map_parts,
 )
+from protocol.council.epoch.recounts import count_fewest_parts
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
 
+URGENT: Final = 2
+"""The urgency at which a phone is notified at once."""
 ASKS_US: Final = gettext_noop("%(words)s asks us. We can answer %(until)s.")
 ANSWER_DISPUTED: Final = gettext_noop(
     "Some of us would answer %(words)s differently. We can change it %(until)s. What do you think?"
 )
-_TOO_FEW: Final = gettext_noop("Too few of us have answered %(words)s. You can still answer %(until)s.")
+_TOO_FEW: Final = gettext_noop(
+    "Too few of us have answered %(words)s. Answering closes as soon as enough have, and is only possible %(until)s."
+)
 FALLBACK: Final = gettext_noop(
     "Your answer counts unless enough of the members whom you represent answer. You can answer %(until)s."
 )
@@ -76,8 +81,9 @@ def _build_request(
     if state in (None, "decided") and own_instruction(home, *route.key) is not None:
         return ActionRequest("instruct", silent if answered else NO_MEMBERS, says=ANSWER_DISPUTED)
     if home.head.seats:
-        return ActionRequest("instruct", _select_delegates(snapshot, route, silent), says=FALLBACK)
-    if state == "short":
+        urgency = URGENT if snapshot.has_passed(route.closing) else None  # The next daily notification can be too late.
+        return ActionRequest("instruct", _select_delegates(snapshot, route, silent), says=FALLBACK, urgency=urgency)
+    if state == "short" and count_fewest_parts(home.coming()) <= len(snapshot.voters):
         return ActionRequest("instruct", silent, says=_TOO_FEW)
     return ActionRequest("instruct", NO_MEMBERS if state == "due" else silent, says=ASKS_US)
 

@@ -19,6 +19,7 @@ from node.views.pending.vote_notes import list_vote_notes
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.ballots.refused_yes import describe_possible_answers
+from node.views.queries.federation.answer_windows import find_answer_window
 from node.views.queries.federation.binding_decisions import get_endorsement_title
 from node.views.queries.federation.helper_ballots import names_helper_ballot
 from node.views.queries.federation.passed_questions import find_passed_question
@@ -117,7 +118,8 @@ def _describe_question(snapshot: CouncilSnapshot, motion: bytes) -> tuple[str, P
     )
     if isinstance(effect, Instruct) and parent is not None and (ballot := parent.box.ballots.get(effect.ballot)):
         id = format_operation_id(ballot.id)
-        end = find_standing(service, parent, ballot).end
+        window = find_answer_window(service, council, ballot)
+        end = find_standing(service, parent, ballot).end if window is None or window.route is None else window.end
         item = PendingItem(id, until=None if snapshot.has_passed(end) else end, page=f"question/{id}")
         how = describe_possible_answers(service, parent, ballot)
         if ballot.endorsing:

@@ -9,6 +9,7 @@ from typing import Final
 
 from node.formats.i18n.languages import gettext_noop
 from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
+from node.views.pending.list_questions import URGENT
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.federation.list_routes import ListRoute, list_running_routes
@@ -21,8 +22,6 @@ from protocol.time_units import DAY_MS
 
 _PATIENCE_MS: Final = 900_000
 """How long lists can wait without a warning. A teller that has just started listens for six minutes."""
-_URGENT: Final = 2
-"""The urgency at which a phone is notified at once."""
 _TO_DELEGATE: Final = gettext_noop(
     "Enough of us answered, but we have no confirmation that our answers have reached %(words)s. They can arrive %(until)s. Make sure that you have voted there for us, in case they do not."
 )
@@ -66,10 +65,12 @@ def _build_warning(snapshot: CouncilSnapshot, route: ListRoute) -> PendingItem |
     ]
     id = format_operation_id(route.ballot.id)
     # The question's page at home would take her answer as a member.
-    above = f"../{format_operation_id(holdup.receiver.id)}/{'b' if holdup.receiver is route.origin else 'question'}/{id}"
+    above = (
+        f"../{format_operation_id(holdup.receiver.id)}/{'b' if holdup.receiver is route.origin else 'question'}/{id}"
+    )
     requests = (
-        request._replace(members=delegates, says=_TO_DELEGATE, urgency=_URGENT, page=above),
-        request._replace(members=_list_owners(snapshot, holdup.sender), urgency=_URGENT),
+        request._replace(members=delegates, says=_TO_DELEGATE, urgency=URGENT, page=above),
+        request._replace(members=_list_owners(snapshot, holdup.sender), urgency=URGENT),
         request._replace(members=() if home.head.seats else snapshot.members),  # Delegates are told in their communes.
     )
     return PendingItem(id, requests, until=standing.end, latest_end=standing.latest_end)
@@ -86,7 +87,7 @@ FEATURE: Final = Feature(
     list_items=_list_items,
     item_kinds={
         "tally-ahead": ItemKind(
-            _URGENT,
+            URGENT,
             gettext_noop(
                 "We can answer %(until)s. Your computer counts the answers after that. Keep it on and online then, or they do not count in %(words)s."
             ),

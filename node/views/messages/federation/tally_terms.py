@@ -11,11 +11,12 @@ class TallyTerms(NamedTuple):
 
     council: the parent in which the vote is shared.
     origin: the council that holds the ballot, if that is further up.
-    delegate: who answers in `council` if there is no tally. None if no one can.
+    delegate: who answers in `council` if there is no tally. None if no one can, or if her answer would not count.
     whole: how many equal answers are a decision.
     others: the further councils that get the lists.
     also: the other parents in which the vote is shared, for a council with several ways to the ballot.
     public: a council that gets the lists, and whose log anyone can read.
+    overruling: a middle tier on the way in which the member councils do not have the last word.
     """
 
     council: str
@@ -26,6 +27,7 @@ class TallyTerms(NamedTuple):
     others: list[str]
     also: list[str]
     public: str | None
+    overruling: str | None
     is_home_public: bool
     is_election: bool
 
@@ -67,6 +69,11 @@ def describe_terms(standing: TallyStanding, terms: TallyTerms, language: Languag
             origin=terms.origin,
         )
         sentences.append(onward)
+    if terms.overruling is not None:
+        overruled = language.gettext(
+            "If enough delegates in %(council)s give the same answer, it counts instead.", council=terms.overruling
+        )
+        sentences.append(overruled)
     return " ".join(sentences)
 
 
@@ -78,6 +85,13 @@ def _list_sharing(standing: TallyStanding, terms: TallyTerms, language: Language
             council=council,
         )
         return [late]
+    if standing.state == "short":
+        rule = language.gettext(
+            "As soon as %(needed)s of us have answered, answering closes, and our vote in %(council)s is shared equally among these answers.",
+            needed=language.number(standing.minimum),
+            council=council,
+        )
+        return [rule, _describe_fallback(terms, language)]
     assert standing.deadline is not None
     date, hour = language.format_deadline_parts(standing.deadline, now)
     rule = language.gettext(
@@ -118,7 +132,7 @@ def _describe_whole(terms: TallyTerms, language: Language) -> str:
     )
 
 
-def describe_tally(standing: TallyStanding, language: Language) -> str:
+def describe_tally(standing: TallyStanding, terms: TallyTerms, language: Language) -> str:
     """Return `TallyStanding.summary`."""
     values = {"number": language.number(standing.lists), "needed": language.number(standing.minimum)}
     if standing.state == "decided":
@@ -129,6 +143,8 @@ def describe_tally(standing: TallyStanding, language: Language) -> str:
         return language.gettext("Communes with an answer: %(number)s. At least %(needed)s are needed.", **values)
     if standing.state == "recorded":
         return _describe_recorded(standing, language)
+    if standing.minimum > terms.voters:
+        return language.gettext("We are too few to share our vote. That takes %(needed)s members.", **values)
     counted = language.gettext("Answers so far: %(number)s. At least %(needed)s are needed.", **values)
     if standing.state == "open" and standing.lists >= standing.minimum:
         return language.gettext("Answers so far: %(number)s. That is enough to share our vote.", **values)

@@ -39,7 +39,7 @@ class ListRoute(NamedTuple):
     @property
     def is_tallied(self) -> bool:
         """Whether `home` sends a tally. Otherwise its decision, its lead or its delegate answers."""
-        return sends_tallies(self.home)
+        return sends_tallies(self.home) or self.key in self.home.head.tallies  # It outlasts a loss of members.
 
     @property
     def closing(self) -> int:
@@ -63,7 +63,8 @@ def find_list_route(service: CouncilSource, home: Council, ballot: Ballot) -> Li
 
 def find_tally_route(service: CouncilSource, home: Council, ballot: Ballot) -> ListRoute | None:
     """Do as `find_list_route`, but return None unless `home` sends a tally."""
-    return find_list_route(service, home, ballot) if sends_tallies(home) else None
+    route = find_list_route(service, home, ballot) if sends_tallies(home) or home.head.tallies else None
+    return route if route is not None and route.is_tallied else None
 
 
 def find_question_route(service: CouncilSource, home: Council, question: bytes) -> ListRoute | None:

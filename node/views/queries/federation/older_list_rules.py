@@ -45,4 +45,9 @@ def _describe_cause(names: PeopleNames, way: tuple[Council, ...], ballot: Ballot
         return language.gettext(
             "This vote was opened under older rules, so answers that differ are only advice for the delegate."
         )
+    if forming := [names.council(one.id) for one in way[:-1] if one.head.forming]:
+        return language.gettext(
+            "There are too few members in %(councils)s for decisions, so answers are only advice for the delegate.",
+            councils=language.format_list(forming),
+        )
     return None

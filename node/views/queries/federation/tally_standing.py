@@ -65,7 +65,7 @@ def build_tally_standing(service: CouncilSource, route: ListRoute, member: bytes
     return replace(
         standing,
         terms=describe_terms(standing, terms, language, now),
-        summary=describe_tally(standing, language),
+        summary=describe_tally(standing, terms, language),
         own_words=describe_own_part(standing, language),
     )
 
@@ -163,10 +163,16 @@ def find_recorded_part(
     latest = map_answers_to(service, home, key[1], sys.maxsize).get(member)  # Her clock may be ahead.
     counted = set(tally.counted)
     for motion in group_instructions(home).get(key, ()):
-        if any(home.membership_of(id) == member for id in counted.intersection(home.fold.list_assents(motion))):
-            effect = get_effect(home, motion)
-            assert isinstance(effect, Instruct)
-            return "counted" if latest == effect.split[0][2] else "earlier"
+        for assent in counted.intersection(home.fold.list_assents(motion)):
+            if home.membership_of(assent) != member:
+                continue
+            if latest is None:  # She may only have removed the device since.
+                is_changed = member in map(home.membership_of, home.fold.withdrawals.get(assent, ()))
+            else:
+                effect = get_effect(home, motion)
+                assert isinstance(effect, Instruct)
+                is_changed = latest != effect.split[0][2]
+            return "earlier" if is_changed else "counted"
     return "left out" if latest else "none"
 
 
@@ -175,6 +181,12 @@ def find_route_delegate(service: CouncilSource, route: ListRoute) -> str | None:
     parent = route.parents[0]
     person = find_acting_person(parent, find_seat(parent, route.home.id), service.clock())
     return None if person is None else get_delegate_name(service, parent, route.home.id, person)
+
+
+def _has_blank_lead(route: ListRoute) -> bool:
+    """Return whether an empty answer leads. Unlike a middle tier, a ballot counts that in place of the delegate's."""
+    lead = route.home.coming().leads.get(route.key)
+    return route.is_direct and lead is not None and lead.choices[0] == []
 
 
 def _build_terms(service: CouncilSource, route: ListRoute) -> TallyTerms:
@@ -187,15 +199,17 @@ def _build_terms(service: CouncilSource, route: ListRoute) -> TallyTerms:
     for middle in (one for one in route.parents if one is not route.origin):
         readers |= middle.head.parents
     public = (one for one in above if one.id in readers and one.charter.visibility == "public")
+    middles = (one for one in (home, *route.parents) if one.head.seats and one is not route.origin)
     return TallyTerms(
         council=names.council(parent.id),
         origin=None if route.is_direct else names.council(route.origin.id),
-        delegate=find_route_delegate(service, route),
+        delegate=None if _has_blank_lead(route) else find_route_delegate(service, route),
         voters=len(home.coming().list_voters()),
         whole=count_needed_for_new(home, *route.key),
         others=[names.council(id) for id in sorted(readers - {parent.id, route.origin.id})],
         also=[names.council(one.id) for one in route.parents[1:]],
         public=next((names.council(one.id) for one in public), None),
+        overruling=next((names.council(one.id) for one in middles if not one.head.refers), None),
         is_home_public=home.charter.visibility == "public",
         is_election=bool(list_candidates(route.ballot.body)),
     )

@@ -19,12 +19,16 @@ from node.views.queries.federation.answer_windows import find_answer_window
 from node.views.queries.federation.asked import build_report
 from node.views.queries.federation.passed_progress import describe_lack_of_force
 from node.views.queries.federation.question_standing import find_question_standing
+from node.views.queries.motions.assent_fate import find_item_fate
 from node.views.queries.motions.assent_history import group_instructions
 from node.views.queries.motions.motions import build_motion_answer
 from node.views.queries.progress import build_progress
 from protocol.ids import format_operation_id
+from tests.attacks.councils import leave
 from tests.support.councils.real_charters import HOUR
+from tests.support.federations.federations import decide
 from tests.support.federations.tallies import Tree, found_commune, found_federation
+from tests.support.replication.log_writing import enrol_device, revoke_device
 
 ROOFERS = {"rule": "approval/1", "options": ["Adler", "Birk", "Cato", "Dorn"]}
 
@@ -32,12 +36,12 @@ ROOFERS = {"rule": "approval/1", "options": ["Adler", "Birk", "Cato", "Dorn"]}
 class Scene:
     """Mill in District in Region, which asks for a roofer, and a node that has all their logs."""
 
-    def __init__(self, store, *, region=None, district=None, others="", **mill):
+    def __init__(self, store, *, region=None, district=None, others="", barn=5, **mill):
         self.region = found_federation("Region", **(region or {}))
         self.district = found_federation("District", self.region, **(district or {}))
         self.mill = found_commune("Mill", self.district, 7, **mill)
         self.others = [found_commune(name, self.district, 3) for name in others]
-        self.barn = found_commune("Barn", self.region, 5)
+        self.barn = found_commune("Barn", self.region, barn)
         self.tree = Tree(self.region)
         self.ballot = self.tree.ask(ROOFERS)
         teller = self.mill.world.teller
@@ -66,6 +70,10 @@ class Scene:
         inboxes = (list_inbox_items(self.service, home, member) for member in members)
         id = format_operation_id(self.ballot)
         return [place for place, items in enumerate(inboxes) if any(one.id == id for one in items)]
+
+    def list_items(self, tier, member):
+        items = list_inbox_items(self.service, self.read(tier), member)
+        return [one for one in items if one.id == format_operation_id(self.ballot)]
 
     def check(self, tier, place, kind, body, needs=()):
         """Return why the node refuses an operation that a member hands in, or None."""
@@ -186,6 +194,94 @@ def test_after_the_tally_no_answer_is_given_or_withdrawn_but_a_split_can_be_prop
     (note,) = list_answer_notes(scene.service, home, scene.find_member(mill, 5))
     assert note.words.endswith("4 answers are recorded, and share our vote equally. Yours is not one of them.")
     assert build_progress(scene.service, home, late).state == "failed"
+
+
+def test_a_member_whose_devices_disagree_is_asked_again_until_the_closing_time(store):
+    scene = Scene(store)
+    mill = scene.mill
+    enrol_device(mill.world, mill.people[1], 1)
+    heads = tuple(mill.council.heads())
+    for device in (0, 1):
+        mill.answer(1, scene.ballot, [device], device=device, deps=heads)
+    (item,) = scene.list_items(mill, scene.find_member(mill, 1))
+    assert (item.kind, item.until) == ("instruct-again", scene.tree.closing)
+
+
+def test_an_answer_stays_counted_when_its_phone_is_replaced_after_the_tally(store):
+    scene = Scene(store)
+    mill = scene.mill
+    scene.answer(mill, 1, 2)
+    first = mill.answer(3, scene.ballot, [3])
+    scene.tree.close()
+    enrol_device(mill.world, mill.people[1], 1)
+    revoke_device(mill.world, mill.people[1], 0)
+    mill.world.say(mill.people[3], "motion.withdraw", {"assent": first}, (first,))
+    assert [scene.find_tally(mill, place).own for place in (1, 3)] == ["counted", "earlier"]
+    assert find_item_fate(scene.service, scene.read(mill), scene.ballot, scene.find_member(mill, 1)).fate == "counted"
+
+
+def test_latecomers_are_promised_no_time_that_the_next_answer_takes_away(store):
+    scene = Scene(store)
+    scene.answer(scene.mill, 1, 2)
+    scene.tree.close()
+    assert scene.find_tally(scene.mill).terms.startswith("As soon as 3 of us have answered, answering closes")
+    (item,) = scene.list_items(scene.mill, scene.find_member(scene.mill, 4))
+    assert "Answering closes as soon as enough have" in item.says
+
+
+def test_a_delegate_who_has_to_step_in_is_notified_at_once_in_a_middle_tier_too(store):
+    scene = Scene(store)
+    scene.tree.go_to(scene.tree.closing + 1)
+    items = [*scene.list_items(scene.region, scene.barn.seat), *scene.list_items(scene.district, scene.mill.seat)]
+    assert [one.urgency for one in items] == [2, 2]
+
+
+@pytest.mark.parametrize("is_recorded", [False, True])
+def test_members_read_what_a_departure_below_the_minimum_size_does_to_their_lists(store, is_recorded):
+    scene = Scene(store)
+    mill = scene.mill
+    charter = mill.council.charter.data() | {"size": {"min": 7, "max": 50, "reason": "a test"}}
+    decide(mill.world, mill.people, {"kind": "charter", "charter": charter, "replaces": mill.council.charter.digest()})
+    scene.answer(mill, 1, 2, 3)
+    if is_recorded:
+        scene.tree.close()
+    leave(mill.world, mill.people[6])
+    mill.world.epoch()
+    words = describe_lack_of_force(scene.service, scene.read(mill), scene.ballot)
+    if is_recorded:
+        assert (words, scene.find_window(mill), scene.find_tally(mill).own) == (None, None, "counted")
+    else:
+        assert words.startswith("There are too few members in Mill")
+
+
+def test_a_commune_of_two_is_not_told_to_wait_for_a_third_answer(store):
+    scene = Scene(store, barn=2)
+    scene.answer(scene.barn, 0, 1)
+    scene.tree.close()
+    assert scene.find_tally(scene.barn).summary == "We are too few to share our vote. That takes 3 members."
+
+
+def test_the_delegate_is_not_said_to_decide_where_blank_answers_take_her_place(store):
+    scene = Scene(store, barn=7)
+    for place in (1, 2, 3):
+        scene.mill.answer(place, scene.ballot, [])
+    assert " decides." in scene.find_tally(scene.mill).terms, "a middle tier passes over a blank lead"
+    for place in (1, 2, 3):
+        scene.barn.answer(place, scene.ballot, [])
+    assert "Otherwise we do not vote." in scene.find_tally(scene.barn).terms
+
+
+def test_members_and_delegates_read_that_delegates_can_overrule_lists_where_communes_lack_the_last_word(store):
+    scene = Scene(store, district={"endorsement": None}, others="AB")
+    scene.answer(scene.mill, 1, 2, 3)
+    warning = "If enough delegates in District give the same answer, it counts instead."
+    assert scene.find_tally(scene.mill).terms.endswith(warning)
+    assert find_question_standing(scene.service, scene.read(scene.district), scene.ballot).tally.terms.endswith(warning)
+    scene.tree.close()
+    for commune in scene.others:
+        commune.answer_above(scene.ballot, [0])
+    scene.tree.count()
+    assert scene.tree.find_shares(scene.district) == [(1, [0])]
 
 
 @pytest.mark.parametrize("old", ["Mill", "District", "Region"])

@@ -38,6 +38,7 @@ async def test_a_member_reads_the_terms_answers_once_and_learns_whether_she_is_i
         page = await region.read(commune, 1)
         assert "Answers so far: 2. At least 3 are needed. Your answer: Adler" in page
         assert "counts as taking part" not in page
+        assert region.question in await region.fetch(commune.people[1], commune, "/proposals")
 
         region.tree.close()
         assert "Too few of us answered in time" in await region.read(commune, 4)
