@@ -12,9 +12,9 @@ from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, 
 from node.views.pending.list_questions import URGENT
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.ballots import find_ballot_title
-from node.views.queries.federation.list_routes import ListRoute, list_running_routes
+from node.views.queries.federation.list_routes import ListRoute, list_running_routes, list_tally_steps
 from node.views.queries.federation.mandates import list_delegate_seats
-from node.views.queries.federation.tally_delivery import find_holdup, list_tally_steps
+from node.views.queries.federation.tally_delivery import find_holdup
 from node.views.queries.federation.tally_standing import find_tally_state
 from protocol.council.council import Council
 from protocol.ids import format_operation_id

@@ -17,6 +17,7 @@ class TallyTerms(NamedTuple):
     also: the other parents in which the vote is shared, for a council with several ways to the ballot.
     public: a council that gets the lists, and whose log anyone can read.
     overruling: a middle tier on the way in which the member councils do not have the last word.
+    short: a middle tier that has too few answers to pass the recorded tally on.
     """
 
     council: str
@@ -28,10 +29,15 @@ class TallyTerms(NamedTuple):
     also: list[str]
     public: str | None
     overruling: str | None
+    short: str | None
     is_home_public: bool
     is_election: bool
 
 
+NOT_PASSED_ON: Final = gettext_noop("Our answers were not passed on, because too few members of %(council)s answered.")
+_NOT_PASSED_YET: Final = gettext_noop(
+    "Too few members of %(council)s have answered. It only passes our answers on if more do, so ask their delegates."
+)
 _OWN_PARTS: Final[dict[OwnPart, str]] = {
     "counted": gettext_noop("Yours is one of them."),
     "earlier": gettext_noop("Your earlier answer is one of them. Your change came too late."),
@@ -142,7 +148,7 @@ def describe_tally(standing: TallyStanding, terms: TallyTerms, language: Languag
     if standing.of_seats:
         return language.gettext("Communes with an answer: %(number)s. At least %(needed)s are needed.", **values)
     if standing.state == "recorded":
-        return _describe_recorded(standing, language)
+        return _describe_recorded(standing, terms, language)
     if standing.minimum > terms.voters:
         return language.gettext("We are too few to share our vote. That takes %(needed)s members.", **values)
     counted = language.gettext("Answers so far: %(number)s. At least %(needed)s are needed.", **values)
@@ -159,11 +165,15 @@ def describe_tally(standing: TallyStanding, terms: TallyTerms, language: Languag
     return f"{late} {counted}"
 
 
-def _describe_recorded(standing: TallyStanding, language: Language) -> str:
+def _describe_recorded(standing: TallyStanding, terms: TallyTerms, language: Language) -> str:
     number = language.number(standing.lists)
     if standing.is_over:
-        return language.gettext("%(number)s answers were recorded to share our vote.", number=number)
-    return _describe_closed(standing.lists, language)
+        recorded = language.gettext("%(number)s answers were recorded to share our vote.", number=number)
+    else:
+        recorded = _describe_closed(standing.lists, language)
+    if terms.short is None:
+        return recorded
+    return f"{language.gettext(NOT_PASSED_ON if standing.is_over else _NOT_PASSED_YET, council=terms.short)} {recorded}"
 
 
 def _describe_closed(lists: int, language: Language) -> str:

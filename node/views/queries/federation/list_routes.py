@@ -67,6 +67,17 @@ def find_tally_route(service: CouncilSource, home: Council, ballot: Ballot) -> L
     return route if route is not None and route.is_tallied else None
 
 
+def list_tally_steps(service: CouncilSource, route: ListRoute) -> list[ListRoute]:
+    """List a route, and then that of each middle tier which passes its lists on."""
+    steps = [route]
+    while not steps[-1].is_direct:
+        onward = find_tally_route(service, steps[-1].parents[0], route.ballot)
+        if onward is None or any(one.home is onward.home for one in steps):
+            break
+        steps.append(onward)
+    return steps
+
+
 def find_question_route(service: CouncilSource, home: Council, question: bytes) -> ListRoute | None:
     """Do as `find_list_route` for the id of a ballot."""
     ballots = (one.box.ballots.get(question) for one in list_councils_above(service, home))

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from node.engine.councils.history_index import get_epoch_time
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.queries.federation.councils_above import has_current_log
-from node.views.queries.federation.list_routes import ListRoute, find_tally_route
+from node.views.queries.federation.list_routes import ListRoute, list_tally_steps
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.tally_standing import find_tally_state, map_parts
 from protocol.council.council import Council
@@ -26,17 +26,6 @@ class Holdup(NamedTuple):
     sender: Council
     receiver: Council
     since: int
-
-
-def list_tally_steps(service: CouncilSource, route: ListRoute) -> list[ListRoute]:
-    """List a route, and then that of each middle tier which passes its lists on."""
-    steps = [route]
-    while not steps[-1].is_direct:
-        onward = find_tally_route(service, steps[-1].parents[0], route.ballot)
-        if onward is None or any(one.home is onward.home for one in steps):
-            break
-        steps.append(onward)
-    return steps
 
 
 def find_holdup(service: CouncilSource, route: ListRoute) -> Holdup | None:

@@ -13,8 +13,9 @@ from node.formats.parsing.opened_ballots import list_candidates
 from node.views.messages.federation.tally_terms import TallyTerms, describe_own_part, describe_tally, describe_terms
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.federation.councils_above import has_current_log
 from node.views.queries.federation.instructions import count_needed_for_new, own_instruction
-from node.views.queries.federation.list_routes import ListRoute, find_tally_route, list_councils_above
+from node.views.queries.federation.list_routes import ListRoute, find_tally_route, list_councils_above, list_tally_steps
 from node.views.queries.federation.mandates import get_delegate_name
 from node.views.queries.federation.member_answers import map_answers_to
 from node.views.queries.federation.seats import find_seat
@@ -103,6 +104,19 @@ def compute_fallback_time(route: ListRoute) -> int:
     """Return from when too few lists leave the vote to the delegate, ms. A middle tier first waits for those below."""
     closing = route.closing
     return closing + (route.ballot.body.deadline - closing) // _DELIVERY_PART if route.home.head.seats else closing
+
+
+def find_short_tier(service: CouncilSource, route: ListRoute) -> Council | None:
+    """Return the middle tier in which a recorded tally ends, because too few of that tier's members have a part."""
+    if find_recorded_tally(route) is None:
+        return None
+    for step in list_tally_steps(service, route)[1:]:
+        if service.clock() < compute_fallback_time(step) or not has_current_log(service, step.home.id):
+            return None
+        has_no_tally = find_tally_state(service, step) in ("short", "none")
+        if has_no_tally and len(map_parts(step)) < count_fewest_parts(step.home.coming()):
+            return step.home
+    return None
 
 
 def compute_tally_deadline(service: CouncilSource, route: ListRoute, state: TallyState) -> int | None:
@@ -200,6 +214,7 @@ def _build_terms(service: CouncilSource, route: ListRoute) -> TallyTerms:
         readers |= middle.head.parents
     public = (one for one in above if one.id in readers and one.charter.visibility == "public")
     middles = (one for one in (home, *route.parents) if one.head.seats and one is not route.origin)
+    short = find_short_tier(service, route)
     return TallyTerms(
         council=names.council(parent.id),
         origin=None if route.is_direct else names.council(route.origin.id),
@@ -210,6 +225,7 @@ def _build_terms(service: CouncilSource, route: ListRoute) -> TallyTerms:
         also=[names.council(one.id) for one in route.parents[1:]],
         public=next((names.council(one.id) for one in public), None),
         overruling=next((names.council(one.id) for one in middles if not one.head.refers), None),
+        short=None if short is None else names.council(short.id),
         is_home_public=home.charter.visibility == "public",
         is_election=bool(list_candidates(route.ballot.body)),
     )

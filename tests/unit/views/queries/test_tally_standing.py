@@ -284,6 +284,29 @@ def test_members_and_delegates_read_that_delegates_can_overrule_lists_where_comm
     assert scene.tree.find_shares(scene.district) == [(1, [0])]
 
 
+@pytest.mark.parametrize("is_made_up", [False, True])
+def test_members_are_told_if_a_middle_tier_has_too_few_answers_to_pass_theirs_on(store, is_made_up):
+    scene = Scene(store, others="AB")
+    tree = scene.tree
+
+    def read_notes():
+        notes = list_answer_notes(scene.service, scene.read(scene.mill), scene.find_member(scene.mill, 1))
+        return " ".join(one.words for one in notes)
+
+    scene.answer(scene.mill, 1, 2, 3)
+    tree.cast(scene.barn, [0])
+    tree.close()
+    assert "Too few" not in read_notes(), "other communes' tallies can be on their way"
+    tree.go_to(tree.closing + 4 * HOUR)
+    assert "Too few members of District have answered" in read_notes()
+    if is_made_up:
+        scene.others[0].answer_above(scene.ballot, [0])
+        assert "Too few" not in read_notes()
+    tree.count()
+    assert bool(tree.find_shares(scene.district)) == is_made_up
+    assert ("Our answers were not passed on" in read_notes()) != is_made_up
+
+
 @pytest.mark.parametrize("old", ["Mill", "District", "Region"])
 def test_under_older_rules_members_read_that_lists_are_advice_and_who_has_to_move(store, old):
     rules = {name: {"rules": "folkmoot/9"} if name == old else {} for name in ("Mill", "District", "Region")}
