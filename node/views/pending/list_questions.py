@@ -14,7 +14,7 @@ from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.ballots.refused_yes import describe_possible_answers
 from node.views.queries.federation.answer_windows import AnswerWindow, find_answer_window
 from node.views.queries.federation.instructions import list_proposed_instructions, own_instruction
-from node.views.queries.federation.list_routes import ListRoute, find_tally_route, list_running_routes
+from node.views.queries.federation.list_routes import ListRoute, find_tally_route, list_running_routes, list_tally_steps
 from node.views.queries.federation.tally_standing import (
     build_tally_standing,
     compute_fallback_time,
@@ -127,6 +127,8 @@ def list_tally_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
     for route in list_running_routes(service, snapshot.council):
         if not route.is_tallied or not snapshot.has_passed(route.closing):
             continue
+        for step in list_tally_steps(service, route):
+            snapshot.has_passed(compute_fallback_time(step))  # The summary then names a tier with too few answers.
         tally = build_tally_standing(service, route, snapshot.me)
         if tally.own in ("counted", "earlier", "left out"):
             id = format_operation_id(route.ballot.id)
