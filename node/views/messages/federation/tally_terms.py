@@ -70,7 +70,7 @@ def describe_terms(standing: TallyStanding, terms: TallyTerms, language: Languag
         ]
     if terms.origin is not None:
         onward = language.gettext(
-            "%(council)s passes the answers on to %(origin)s, if more than half of its members have any.",
+            "%(council)s passes our answers on to %(origin)s if more than half of its communes answer.",
             council=terms.council,
             origin=terms.origin,
         )
@@ -127,6 +127,7 @@ def _list_readers(terms: TallyTerms, language: Language) -> list[str]:
         sentences.append(language.gettext("They also reach %(councils)s.", councils=language.format_list(others)))
     if terms.public is not None:
         sentences.append(language.gettext("Anyone can read them, because %(council)s is public.", council=terms.public))
+    sentences.append(language.gettext("%(council)s may see earlier which answer is ahead.", council=terms.council))
     return sentences
 
 

@@ -103,8 +103,9 @@ def test_a_tally_is_told_truly_from_the_question_to_its_record(store):
     assert ", our vote in District is shared equally among our answers. Otherwise " in tally.terms
     assert tally.terms.endswith(
         " decides. District gets all our answers together, without names. If all of us leave out an option, it can tell."
+        " District may see earlier which answer is ahead."
         " If more than half of us give the same answer, it gets our whole vote."
-        " District passes the answers on to Region, if more than half of its members have any."
+        " District passes our answers on to Region if more than half of its communes answer."
     )
 
     scene.tree.close()
