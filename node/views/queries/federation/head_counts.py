@@ -213,7 +213,7 @@ class _RowBuilder:
         self._top = top
         self._language = audience_language(service)
         self._question = question
-        self._visited = {council.id}  # Seats can form a circle.
+        self._visited: set[bytes] = {council.id}  # Seats can form a circle.
 
     def list_rows(self, ballot: Ballot, offers: Sequence[tuple[Ballot, Any]] = ()) -> list[HeadRow]:
         """List a ballot's councils by name.

@@ -71,7 +71,7 @@ def find_own_seat_answer(service: CouncilSource, home: Council, signed: object) 
     if not isinstance(signed, Instruct):
         return None
     route = find_question_route(service, home, signed.ballot)
-    parents = [] if route is None else [one.id for one in route.parents]
+    parents: list[bytes] = [] if route is None else [one.id for one in route.parents]
     if signed.parent in parents[1:]:
         return Instruct(parents[parents.index(signed.parent) - 1], signed.ballot, signed.split, signed.allowed)
     ballot = find_direct_ballot(service, home, signed.ballot)

@@ -67,7 +67,9 @@ def check_late_operation(service: CouncilSource, council: Council, body: object,
         return None
     effect = _find_effect(council, body)
     standing = None if effect is None else council.standings.at(author, council.head.number)
-    return None if standing is None else check_late_answer(service, council, effect, standing.membership)
+    if standing is None or standing.membership is None:
+        return None
+    return check_late_answer(service, council, effect, standing.membership)
 
 
 def _find_effect(council: Council, body: object) -> object:

@@ -81,4 +81,4 @@ def _judge(part: TierPart, ballot: Ballot) -> Literal["as told", "differs", "fre
         return "silent"
     if part.given is None or part.given.is_tally:
         return "free"
-    return "as told" if part.list_shares(ballot) == [(1, part.own)] else "differs"
+    return "as told" if part.list_shares(ballot) == [(Fraction(1), part.own)] else "differs"

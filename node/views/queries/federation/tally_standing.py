@@ -181,7 +181,7 @@ def find_recorded_part(
             if home.membership_of(assent) != member:
                 continue
             if latest is None:  # She may only have removed the device since.
-                is_changed = member in map(home.membership_of, home.fold.withdrawals.get(assent, ()))
+                is_changed = any(home.membership_of(one) == member for one in home.fold.withdrawals.get(assent, ()))
             else:
                 effect = get_effect(home, motion)
                 assert isinstance(effect, Instruct)
