@@ -7,6 +7,7 @@ from node.engine.councils.history_index import get_epoch_time, list_entries
 from node.engine.federation.questions_above import sends_tallies
 from node.formats.i18n.languages import gettext_noop
 from node.views.messages.ballots.ballot_ends import describe_deadline
+from node.views.messages.federation.shared_votes import describe_our_share
 from node.views.messages.federation.tally_terms import NOT_PASSED_ON
 from node.views.pending.feature import AnswerNote, CouncilSnapshot, Feature
 from node.views.pending.notice_expiry import NoticeExpiry
@@ -16,7 +17,8 @@ from node.views.queries.federation.answer_delivery import Delivery, find_deliver
 from node.views.queries.federation.binding_decisions import get_endorsement_title
 from node.views.queries.federation.councils_above import has_current_log
 from node.views.queries.federation.helper_ballots import describe_vote_above
-from node.views.queries.federation.list_routes import ListRoute, find_tally_route, list_councils_above
+from node.views.queries.federation.list_routes import find_tally_route, list_councils_above
+from node.views.queries.federation.our_share import find_our_share
 from node.views.queries.federation.tally_delivery import find_holdup
 from node.views.queries.federation.tally_standing import find_short_tier
 from node.views.queries.motions.assent_history import LONGEST_NOTICE_MS, group_instructions
@@ -82,17 +84,23 @@ def _list_lost_tallies(snapshot: CouncilSnapshot, expiry: NoticeExpiry) -> Itera
                 continue
             if find_standing(service, origin, ballot).phase == "failed":
                 continue  # It decides nothing, and may have ended before the closing time.
-            route = find_tally_route(service, home, ballot)
-            if route is not None and (words := _describe_loss(snapshot, route)) is not None:
+            if (words := _describe_loss(snapshot, ballot)) is not None:
                 yield _build_note(snapshot, origin, ballot, words)
 
 
-def _describe_loss(snapshot: CouncilSnapshot, route: ListRoute) -> str | None:
+def _describe_loss(snapshot: CouncilSnapshot, ballot: Ballot) -> str | None:
+    """Say that a result lacks the members' lists, and why if the logs show it. None if it has them."""
+    service = snapshot.service
     names = snapshot.names
-    if (holdup := find_holdup(snapshot.service, route)) is not None:
-        return names.language.gettext(_TALLY_LOST, council=names.council(holdup.receiver.id))
-    short = find_short_tier(snapshot.service, route)
-    return None if short is None else names.language.gettext(NOT_PASSED_ON, council=names.council(short.id))
+    share = find_our_share(service, snapshot.council, ballot.id, ballot)
+    if share is not None and share.is_counted:
+        return None  # An earlier tally of a middle tier can have them, even if its last one was lost.
+    if (route := find_tally_route(service, snapshot.council, ballot)) is not None:
+        if (holdup := find_holdup(service, route)) is not None:
+            return names.language.gettext(_TALLY_LOST, council=names.council(holdup.receiver.id))
+        if (short := find_short_tier(service, route)) is not None:
+            return names.language.gettext(NOT_PASSED_ON, council=names.council(short.id))
+    return None if share is None or share.is_counted is None else describe_our_share(share, names.language)
 
 
 def _list_recent_answers(snapshot: CouncilSnapshot) -> Iterator[tuple[int, InstructEntry | LeadEntry]]:

@@ -5,7 +5,7 @@ from typing import Any, Literal
 from node.views.schemas.base import Answer
 from node.views.schemas.tallies import SharedVote
 
-Fate = Literal["sent", "confirmed", "crossed", "void", "instructed", "counted", "late", "omitted", "lapsed"]
+Fate = Literal["sent", "confirmed", "crossed", "void", "instructed", "shared", "counted", "late", "omitted", "lapsed"]
 """A browser adds `unsent` for an answer that has not left it."""
 VoidReason = Literal["device", "term", "left", "owner", "proxy", "roll", "owner-roll"]
 
@@ -18,7 +18,8 @@ class LastAnswer(Answer, frozen=True):
     `counted`: it is in the result.
 
     `crossed`: two answers were signed without knowing of each other, and they differ or are sealed. `void`: see `why`.
-    `instructed`: the delegate's council has ruled it out, or shares its vote.
+    `instructed`: the delegate's council has ruled it out. `shared`: that council's vote is shared among its
+    members' answers instead.
     `late`: it was not confirmed in time, and not counted.
     `omitted`: it was confirmed, but not counted. `lapsed`: the ballot decides nothing.
     An answer can be `late` although it was signed before the deadline.
@@ -46,10 +47,10 @@ class LastAnswer(Answer, frozen=True):
     proxy: str | None = None
     """The name of the proxy who cast `standing` for the voter; otherwise null."""
     council: str | None = None
-    """If `instructed`: the name of the delegate's council."""
+    """If `instructed` or `shared`: the name of the delegate's council."""
     instruction: str | None = None
     """If `instructed`: the vote that this council decided, in words; null if it only limited the choices."""
     is_lead: bool = False
     """True if `instruction` is no decision, but the leading answer of that council's members."""
     shared: SharedVote | None = None
-    """If `instructed`: how the council's vote is shared among its members' answers, which is no decision. Else null."""
+    """If `shared`: how the council's vote is shared among its members' answers, which is no decision. Else null."""

@@ -80,15 +80,21 @@ def describe_fate(last: LastAnswer, ballot: BallotAnswer | FateSetting, reader: 
     return StatusText(last.fate, words, actions)
 
 
+def describe_answer_fate(key: str, answer: str | None, language: Language, **values: str) -> str:
+    """Return the sentence for a key of `_SENTENCES`. answer: in words; None if it is sealed or unknown."""
+    if answer is None:
+        return language.gettext(_SENTENCES[key][1], **values)
+    return language.gettext(_SENTENCES[key][0], answer=answer, **values)
+
+
 def list_fate_sentences(last: LastAnswer, setting: FateSetting, reader: Reader) -> Iterator[str]:
     """Yield the sentences of a voter's line, the most important one first."""
     language = reader.language
     fate = last.fate
 
     def word(key: str, choice: Any, **values: str) -> str:
-        if choice is None:
-            return language.gettext(_SENTENCES[key][1], **values)
-        return language.gettext(_SENTENCES[key][0], answer=setting.format_answer(choice, language), **values)
+        answer = None if choice is None else setting.format_answer(choice, language)
+        return describe_answer_fate(key, answer, language, **values)
 
     if fate == "lapsed":
         yield language.gettext("This vote ended without a count.")

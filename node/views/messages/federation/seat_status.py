@@ -146,7 +146,7 @@ def list_seat_results(ballot: BallotAnswer, entry: VoterAnswer, reader: Reader) 
     if seat is None or ballot.endorsement is not None or (ballot.brief and ballot.brief.outcome == "lapsed"):
         return ()
     notes = []
-    if seat.says is not None and not (entry.last and entry.last.fate == "instructed"):
+    if seat.says is not None and not (entry.last and entry.last.fate in ("instructed", "shared")):
         notes.append(
             language.gettext(
                 "%(council)s answered: %(what)s. That was its vote.",

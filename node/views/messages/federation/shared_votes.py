@@ -13,7 +13,7 @@ PARTS_NOTE: Final = gettext_noop("A vote that is shared among answers counts in 
 ADVICE_NOTE: Final = gettext_noop("Under the older rules of this vote, our answers were only advice.")
 _OUR_TEXTS: Final = {
     True: gettext_noop("Our vote was %(shared)s."),
-    None: gettext_noop("Our vote was %(shared)s. This computer cannot see whether it arrived in time."),
+    None: gettext_noop("Our vote was to be %(shared)s. This computer cannot see whether that was counted."),
     False: gettext_noop("Our vote was to be %(shared)s, but that was not counted."),
 }
 """By `OurShare.is_counted`."""

@@ -34,9 +34,11 @@ class TallyTerms(NamedTuple):
     is_election: bool
 
 
-NOT_PASSED_ON: Final = gettext_noop("Our answers were not passed on, because too few members of %(council)s answered.")
+NOT_PASSED_ON: Final = gettext_noop(
+    "%(council)s did not pass our answers on, because too few of its communes answered."
+)
 _NOT_PASSED_YET: Final = gettext_noop(
-    "Too few members of %(council)s have answered. It only passes our answers on if more do, so ask their delegates."
+    "Too few communes in %(council)s have answered. It only passes our answers on if more do, so ask their delegates."
 )
 _OWN_PARTS: Final[dict[OwnPart, str]] = {
     "counted": gettext_noop("Yours is one of them."),

@@ -11,7 +11,8 @@ from node.engine.councils.history_index import list_entries
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.queries.ballots.ballot_states import takes_votes
 from node.views.queries.discussion.proposal_status import get_adoption, group_adoption_motions
-from node.views.queries.federation.late_answers import find_closed_question
+from node.views.queries.federation.late_answers import ClosedQuestion, find_closed_question
+from node.views.queries.federation.outcomes_above import OutcomesAbove
 from node.views.queries.federation.passed_questions import find_passed_question
 from node.views.queries.federation.question_standing import find_motion_standing
 from node.views.queries.federation.tally_standing import find_recorded_part
@@ -57,6 +58,7 @@ class AssentFate(NamedTuple):
     is_asked: whether she should answer once more, and can.
     is_noted: whether she has to be told, since something that she may not mean counts.
     led: in words, the answer that led when voting ended above.
+    is_tallied: whether her commune has recorded a tally on the question.
     """
 
     fate: Fate
@@ -68,6 +70,7 @@ class AssentFate(NamedTuple):
     is_asked: bool = False
     is_noted: bool = False
     led: str | None = None
+    is_tallied: bool = False
 
 
 def find_item_fate(service: CouncilSource, council: Council, id: bytes, member: bytes) -> AssentFate | None:
@@ -110,8 +113,8 @@ def find_assent_fate(service: CouncilSource, council: Council, motion: bytes, me
     last = _select_meant(service, council, answers, Membership(member))
     found = AssentFate("confirmed", last, standing if is_open else [], decided, used, is_open)
     if (closed := find_closed_question(council, get_effect(council, last[0].motion))) is not None:
-        fate: Fate = "counted" if find_recorded_part(service, council, *closed, member) == "counted" else "void"
-        return found._replace(fate=fate, standing=[], is_open=False)
+        fate = _judge_tallied(service, council, closed, member, last[0])
+        return found._replace(fate=fate, standing=[], is_open=False, is_tallied=True)
     if decided is not None:
         return _judge_decided(service, council, found, decided)
     if not is_open and (lead := _find_counted_lead(service, council, last[0])) is not None:
@@ -121,6 +124,23 @@ def find_assent_fate(service: CouncilSource, council: Council, motion: bytes, me
         return found._replace(fate="late" if lapse_reasons.SAME_DECIDED in reasons and last[0].agrees else "lapsed")
     voter = council.head.members.get(Membership(member))
     return _judge_open(service, council, found) if voter and voter.has_vote else found._replace(fate="void")
+
+
+def _judge_tallied(
+    service: CouncilSource, council: Council, closed: ClosedQuestion, member: bytes, last: SignedAnswer
+) -> Fate:
+    """Return the fate of a member's list once her commune has a tally, which can still be lost on its way up."""
+    if find_recorded_part(service, council, *closed, member) != "counted":
+        return "void"
+    outcome = OutcomesAbove(service, council).find(closed.key[1])
+    if outcome is None or outcome.our_share is None or outcome.our_share.is_counted is None:
+        return "confirmed"
+    if outcome.our_share.is_counted:
+        return "counted"
+    choice = get_effect(council, last.motion).data()["split"][0][2]
+    leads = (dict(entry) for _, entry in list_entries(council, "lead"))
+    has_led = any(one["ballot"] == closed.key[1] and one.get("choice") == choice for one in leads)
+    return "confirmed" if has_led else "omitted"  # A lead can have arrived without the tally.
 
 
 def _find_counted_lead(service: CouncilSource, council: Council, answer: SignedAnswer) -> SupportedAnswer | None:

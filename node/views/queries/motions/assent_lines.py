@@ -6,6 +6,7 @@ from typing import Final
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language, gettext_noop
 from node.support.white_space import collapse_spaces
+from node.views.messages.ballots.fate_lines import describe_answer_fate
 from node.views.messages.federation.seat_status import translate_choice
 from node.views.queries.federation.question_standing import find_motion_standing
 from node.views.queries.federation.requested_instructions import UNKNOWN_ANSWER, describe_instruct_effect
@@ -87,6 +88,8 @@ def _describe_plain_answer(found: AssentFate, answers: list[str], language: Lang
     """Return the sentence about an answer that needs no note. Without `answers`, she has withdrawn it."""
     if answers and found.led is not None and found.fate == "lapsed":
         return language.gettext("You said “%(answer)s”, but “%(other)s” led.", answer=answers[0], other=found.led)
+    if answers and found.is_tallied and found.fate != "void":
+        return describe_answer_fate(found.fate, None if answers == [UNKNOWN_ANSWER] else answers[0], language)
     if answers == [UNKNOWN_ANSWER] and found.fate in ("confirmed", "counted", "void"):
         return language.gettext(_ASSENT_TEXTS[found.fate])
     text = _ANSWER_TEXTS["counted" if found.used and not found.standing else found.fate]

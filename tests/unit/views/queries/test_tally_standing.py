@@ -10,6 +10,7 @@ from node.api.routes.signed_operations import check_signed
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.visitor_view import VisitorView
 from node.engine.storage.store import Store
+from node.views.messages.federation.shared_votes import describe_our_share
 from node.views.messages.people import PeopleNames
 from node.views.pending.inbox import list_inbox_items
 from node.views.pending.list_questions import is_delegate_spared
@@ -17,6 +18,7 @@ from node.views.pending.registry import list_answer_notes
 from node.views.pending.reported_lists import fetch_reported_turns
 from node.views.queries.federation.answer_windows import find_answer_window
 from node.views.queries.federation.asked import build_report
+from node.views.queries.federation.our_share import find_our_share
 from node.views.queries.federation.passed_progress import describe_lack_of_force
 from node.views.queries.federation.question_standing import find_question_standing
 from node.views.queries.motions.assent_fate import find_item_fate
@@ -218,7 +220,7 @@ def test_an_answer_stays_counted_when_its_phone_is_replaced_after_the_tally(stor
     revoke_device(mill.world, mill.people[1], 0)
     mill.world.say(mill.people[3], "motion.withdraw", {"assent": first}, (first,))
     assert [scene.find_tally(mill, place).own for place in (1, 3)] == ["counted", "earlier"]
-    assert find_item_fate(scene.service, scene.read(mill), scene.ballot, scene.find_member(mill, 1)).fate == "counted"
+    assert find_item_fate(scene.service, scene.read(mill), scene.ballot, scene.find_member(mill, 1)).fate == "confirmed"
 
 
 def test_latecomers_are_promised_no_time_that_the_next_answer_takes_away(store):
@@ -299,13 +301,78 @@ def test_members_are_told_if_a_middle_tier_has_too_few_answers_to_pass_theirs_on
     tree.close()
     assert "Too few" not in read_notes(), "other communes' tallies can be on their way"
     tree.go_to(tree.closing + 4 * HOUR)
-    assert "Too few members of District have answered" in read_notes()
+    assert "Too few communes in District have answered" in read_notes()
     if is_made_up:
         scene.others[0].answer_above(scene.ballot, [0])
         assert "Too few" not in read_notes()
     tree.count()
     assert bool(tree.find_shares(scene.district)) == is_made_up
-    assert ("Our answers were not passed on" in read_notes()) != is_made_up
+    assert ("District did not pass our answers on" in read_notes()) != is_made_up
+
+
+@pytest.mark.parametrize("end", ["passed on", "dropped", "overruled"])
+def test_an_answer_is_only_called_counted_once_the_result_has_its_tally(store, tmp_path, end):
+    scene = Scene(store, others="AB", district={"endorsement": None} if end == "overruled" else None)
+    mill = scene.mill
+    first = mill.answer(1, scene.ballot, [1])
+    scene.answer(mill, 2, 3)
+    scene.tree.cast(scene.barn, [0])
+    scene.tree.close()
+
+    def read_fate():
+        progress = build_progress(scene.service, scene.read(mill), first)
+        return progress.fate, progress.answer.words
+
+    assert read_fate() == ("confirmed", "Your 'Birk' was received.")
+    for commune in () if end == "dropped" else scene.others:
+        commune.answer_above(scene.ballot, [0])
+    scene.tree.count()
+    if end == "passed on":
+        assert read_fate() == ("counted", "Your 'Birk' was counted.")
+    else:
+        assert read_fate() == ("omitted", "Your 'Birk' was received, but not counted.")
+    notes = [one.words for one in list_answer_notes(scene.service, scene.read(mill), scene.find_member(mill, 1))]
+    assert (
+        notes
+        == {
+            "passed on": [],
+            "dropped": ["District did not pass our answers on, because too few of its communes answered."],
+            "overruled": ["Our vote was to be shared among 3 answers, but that was not counted."],
+        }[end]
+    )
+
+    with closing(Store(tmp_path / "laptop.db")) as own:
+        laptop = CouncilService(own, lambda: scene.tree.now, bytes(32))
+        laptop.submit_at_once([*scene.district.world.said, *mill.world.said])
+        home = laptop.councils[mill.id]
+        assert build_progress(laptop, home, first).answer.words == "Your answer was received."
+        words = describe_our_share(find_our_share(laptop, home, scene.ballot, None), PeopleNames(laptop, home).language)
+    assert words == "Our vote was to be shared among 3 answers. This computer cannot see whether that was counted."
+
+
+def test_an_answer_that_led_is_not_called_uncounted_when_the_tally_is_lost(store):
+    scene = Scene(store, barn=9)
+    barn = scene.barn
+    for place, choice in enumerate([[0], [0], [0], [1]], 1):
+        barn.answer(place, scene.ballot, choice)
+    scene.tree.work()
+    barn.recount(scene.ballot)
+    barn.world.epoch()
+    barn.is_off = True
+    scene.tree.count()
+    assert scene.tree.find_shares(barn) == [(1, [0])]
+    members = [scene.find_member(barn, place) for place in (1, 4)]
+    fates = [find_item_fate(scene.service, scene.read(barn), scene.ballot, one).fate for one in members]
+    assert fates == ["confirmed", "omitted"]
+
+
+def test_a_delegates_vote_under_a_tally_is_not_called_instructed(store):
+    scene = Scene(store)
+    scene.answer(scene.barn, 1, 2, 3)
+    scene.tree.cast(scene.barn, [0])
+    scene.tree.count()
+    (vote,) = scene.tree.ballot.casts
+    assert build_progress(scene.service, scene.read(scene.region), vote).fate == "shared"
 
 
 @pytest.mark.parametrize("old", ["Mill", "District", "Region"])
