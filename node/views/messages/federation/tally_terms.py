@@ -18,6 +18,7 @@ class TallyTerms(NamedTuple):
     public: a council that gets the lists, and whose log anyone can read.
     overruling: a middle tier on the way in which the member councils do not have the last word.
     short: a middle tier that has too few answers to pass the recorded tally on.
+    is_overruled: whether the delegates in `council` have decided its vote in place of a tally.
     """
 
     council: str
@@ -30,6 +31,7 @@ class TallyTerms(NamedTuple):
     public: str | None
     overruling: str | None
     short: str | None
+    is_overruled: bool
     is_home_public: bool
     is_election: bool
 
@@ -39,6 +41,9 @@ NOT_PASSED_ON: Final = gettext_noop(
 )
 _NOT_PASSED_YET: Final = gettext_noop(
     "Too few communes in %(council)s have answered. It only passes our answers on if more do, so ask their delegates."
+)
+_OVERRULED: Final = gettext_noop(
+    "The delegates in %(council)s have decided its vote, so it does not pass our answers on."
 )
 _OWN_PARTS: Final[dict[OwnPart, str]] = {
     "counted": gettext_noop("Yours is one of them."),
@@ -174,6 +179,8 @@ def _describe_recorded(standing: TallyStanding, terms: TallyTerms, language: Lan
         recorded = language.gettext("%(number)s answers were recorded to share our vote.", number=number)
     else:
         recorded = _describe_closed(standing.lists, language)
+    if terms.is_overruled and not standing.is_over:  # Afterwards, only the result shows what came in time.
+        return f"{language.gettext(_OVERRULED, council=terms.council)} {recorded}"
     if terms.short is None:
         return recorded
     return f"{language.gettext(NOT_PASSED_ON if standing.is_over else _NOT_PASSED_YET, council=terms.short)} {recorded}"

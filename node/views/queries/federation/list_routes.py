@@ -57,7 +57,10 @@ def find_list_route(service: CouncilSource, home: Council, ballot: Ballot) -> Li
         return None
     parents = [service.councils[id] for id in list_receiving_parents(service.councils, home, ballot)]
     direct = [one for one in parents if one is origin]
-    passing = [one for one in parents if one is not origin and shares_debate(origin) and not _has_ended(one, ballot)]
+    middles = [one for one in parents if one is not origin and shares_debate(origin)]
+    passing = [one for one in middles if not has_overruled(one, ballot)]
+    if not direct and not passing:  # Members can still read what they have sent.
+        passing = [one for one in middles if not home.head.seats and (one.id, ballot.id) in home.head.tallies]
     return ListRoute(home, origin, ballot, (*direct, *passing)) if direct or passing else None
 
 
@@ -108,6 +111,6 @@ def list_councils_above(service: CouncilSource, home: Council) -> list[Council]:
     return found[1:]
 
 
-def _has_ended(middle: Council, ballot: Ballot) -> bool:
+def has_overruled(middle: Council, ballot: Ballot) -> bool:
     """Return whether a middle tier's delegates have decided its vote, and its members cannot overrule them."""
     return not middle.head.refers and any(own_instruction(middle, id, ballot.id) for id in middle.head.parents)

@@ -40,7 +40,7 @@ def list_votes_through(service: CouncilSource, home: Council, middle: Council, s
 
 def build_part_vote(service: CouncilSource, home: Council, middle: Council, ballot: Ballot) -> SeatVote | None:
     """Return what `home` and its delegate answered in `middle` to a ballot further up. None if it had no vote."""
-    counted = find_counted_tally(service, middle, ballot)[0]
+    counted, is_known = find_counted_tally(service, middle, ballot)
     number = None if counted is None or counted.number > middle.head.number else counted.number
     part = next((one for one in list_tier_parts(service, middle, ballot, number) if one.link.council == home.id), None)
     if part is None:
@@ -72,7 +72,10 @@ def build_part_vote(service: CouncilSource, home: Council, middle: Council, ball
         is_lead=told is not None and told.is_lead,
         shared=shared,
     )
-    words = describe_vote(vote, over=bool(ballot.certified), endorsing=False, missed=False, hidden=False)
+    is_lost = shared is not None and ballot.final is not None and is_known and counted is None
+    if is_lost:  # The middle tier has the lists, but the result has no tally from it.
+        vote = replace(vote, shared=None, later_shared=shared, late=True, vote=None)
+    words = describe_vote(vote, over=bool(ballot.certified), endorsing=False, missed=is_lost, hidden=False)
     return replace(vote, words=words)
 
 

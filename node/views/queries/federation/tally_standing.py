@@ -15,7 +15,13 @@ from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.councils_above import has_current_log
 from node.views.queries.federation.instructions import count_needed_for_new, own_instruction
-from node.views.queries.federation.list_routes import ListRoute, find_tally_route, list_councils_above, list_tally_steps
+from node.views.queries.federation.list_routes import (
+    ListRoute,
+    find_tally_route,
+    has_overruled,
+    list_councils_above,
+    list_tally_steps,
+)
 from node.views.queries.federation.mandates import get_delegate_name
 from node.views.queries.federation.member_answers import map_answers_to
 from node.views.queries.federation.seats import find_seat
@@ -226,6 +232,7 @@ def _build_terms(service: CouncilSource, route: ListRoute) -> TallyTerms:
         public=next((names.council(one.id) for one in public), None),
         overruling=next((names.council(one.id) for one in middles if not one.head.refers), None),
         short=None if short is None else names.council(short.id),
+        is_overruled=not route.is_direct and has_overruled(parent, route.ballot),
         is_home_public=home.charter.visibility == "public",
         is_election=bool(list_candidates(route.ballot.body)),
     )

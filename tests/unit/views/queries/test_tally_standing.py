@@ -21,6 +21,7 @@ from node.views.queries.federation.asked import build_report
 from node.views.queries.federation.our_share import find_our_share
 from node.views.queries.federation.passed_progress import describe_lack_of_force
 from node.views.queries.federation.question_standing import find_question_standing
+from node.views.queries.federation.seat_status import list_part_standings
 from node.views.queries.motions.assent_fate import find_item_fate
 from node.views.queries.motions.assent_history import group_instructions
 from node.views.queries.motions.motions import build_motion_answer
@@ -283,6 +284,8 @@ def test_members_and_delegates_read_that_delegates_can_overrule_lists_where_comm
     scene.tree.close()
     for commune in scene.others:
         commune.answer_above(scene.ballot, [0])
+    assert scene.find_tally(scene.mill).summary.startswith("The delegates in District have decided its vote, so it")
+    assert scene.find_window(scene.mill) is None
     scene.tree.count()
     assert scene.tree.find_shares(scene.district) == [(1, [0])]
 
@@ -331,6 +334,8 @@ def test_an_answer_is_only_called_counted_once_the_result_has_its_tally(store, t
         assert read_fate() == ("counted", "Your 'Birk' was counted.")
     else:
         assert read_fate() == ("omitted", "Your 'Birk' was received, but not counted.")
+    (stand,) = list_part_standings(scene.service, scene.read(mill))
+    assert ("its vote was shared" in " ".join(stand.seat.words)) == bool(stand.seat.vote) == (end == "passed on")
     notes = [one.words for one in list_answer_notes(scene.service, scene.read(mill), scene.find_member(mill, 1))]
     assert (
         notes
