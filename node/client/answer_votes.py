@@ -1,8 +1,11 @@
 """Sign the votes that go with a member's answer to a question from above."""
 
 from node.client.ballots import sign_ballot
+from node.client.motions import check_unattended, plan_motion, support
 from node.client.signer import MemberSigner, cast_vote
-from node.views.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked, TierVotes
+from node.errors import Refused
+from node.views.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked, TierAnswerAsked, TierVotes
+from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.votes import CastAsked, CastDraft
 from protocol.council.operations.seats import Instruct
 from protocol.ids import format_operation_id, parse_operation_id
@@ -15,7 +18,7 @@ def plan_votes(signer: MemberSigner, effect: Instruct) -> AnswerVotes:
     return signer.client.post(path, asked, AnswerVotes)
 
 
-def sign_votes(signer: MemberSigner, plan: AnswerVotes, answer: str) -> list[str]:
+def sign_votes(signer: MemberSigner, plan: AnswerVotes, answer: str, reason: str | None = None) -> list[str]:
     """Sign and submit a plan, and return the ids of the ballots. Raise `Refused` first if a vote would not count."""
     drafts = {id: _fetch_draft(signer, id, answer) for id in plan.ballots}
     if plan.opening is not None:
@@ -23,7 +26,7 @@ def sign_votes(signer: MemberSigner, plan: AnswerVotes, answer: str) -> list[str
         # The node cannot draft this vote in a dry run, in which it never sees the ballot.
         drafts[id] = CastDraft(revision=0, replaces=None, needs=[id], hidden=False, tellers=[], secret=None)
     for id, draft in drafts.items():
-        cast_vote(signer, id, draft, answer, None)
+        cast_vote(signer, id, draft, answer, reason)
     return list(drafts)
 
 
@@ -36,15 +39,49 @@ def _fetch_draft(signer: MemberSigner, ballot: str, answer: str) -> CastDraft:
     return draft
 
 
-def sign_tier_votes(signer: MemberSigner, plan: TierVotes, choice: object) -> list[str]:
-    """Open a delegate's planned ballots, vote for `choice` and against the other answers, and return their ids."""
+def fetch_tier_votes(signer: MemberSigner, effect: Instruct) -> TierVotes:
+    """Ask the node which votes stand for an answer. Raise `Refused` unless it is one whole answer, in time."""
+    if [part[:2] for part in effect.split] != [(1, 1)]:
+        raise Refused("instruction", "Give one answer to this vote, without --share or --allow.")
+    asked = TierAnswerAsked(signer.me.membership, effect.split[0][2])
+    return signer.client.post(f"{signer.path}/said/{format_operation_id(effect.ballot)}/votes", asked, TierVotes)
+
+
+def sign_tier_votes(signer: MemberSigner, plan: TierVotes, choice: object, reason: str | None = None) -> list[str]:
+    """Open a delegate's planned ballots, vote for `choice` and against the other answers, and return their ids.
+
+    reason: goes with the yes.
+    """
     for id, vote in plan.votes.items():
         _fetch_draft(signer, id, vote)  # None is signed if one is refused.
     steps = [(vote, AnswerVotes(None, [id])) for id, vote in plan.votes.items()]
     steps += [("yes" if answer == choice else "no", AnswerVotes(draft, [])) for answer, draft in plan.openings]
     # The yes comes last, so that an interruption never leaves her with two.
     steps.sort(key=lambda one: one[0] == "yes")
-    return [id for vote, step in steps for id in sign_votes(signer, step, vote)]
+    return [id for vote, step in steps for id in sign_votes(signer, step, vote, reason if vote == "yes" else None)]
+
+
+def support_answer(signer: MemberSigner, effect: Instruct, reason: str | None, attached: str | None) -> str:
+    """Give a program's answer. Return the id of its motion or, if only a vote can decide it, of that ballot."""
+    plan = plan_motion(signer, effect)
+    if not plan.steps.by_vote:
+        return support(signer, [plan], reason, attached)[0]
+    check_unattended(signer, [plan], reason, attached)
+    votes = fetch_tier_votes(signer, effect)
+    if not votes.offered:
+        raise Refused("answer-late", "A vote of the delegates on this answer cannot be started now.")
+    signed = sign_tier_votes(signer, votes, effect.split[0][2], reason)
+    return votes.ballot or signed[-1]
+
+
+def find_voted_answer(signer: MemberSigner, ballot: str) -> Instruct | None:
+    """Return the answer for which `support_answer` returns this ballot. None for any other ballot."""
+    data = signer.client.get(f"{signer.path}/ballots/{ballot}", BallotAnswer).effect
+    if data is None or data["kind"] != "instruct" or not data.get("split"):
+        return None
+    effect = Instruct(bytes.fromhex(data["parent"]), bytes.fromhex(data["ballot"]), list(map(tuple, data["split"])))
+    is_voted = plan_motion(signer, effect).steps.by_vote and fetch_tier_votes(signer, effect).ballot == ballot
+    return effect if is_voted else None
 
 
 def build_tier_instructions(parent: bytes, plan: TierVotes) -> list[Instruct]:

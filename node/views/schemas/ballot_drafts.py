@@ -123,3 +123,5 @@ class TierVotes(Answer, frozen=True):
     """False if this answer has no ballot and gets none, so that it only counts against the others."""
     binds: str | None = None
     """As in `AskedItem`, but for this answer."""
+    ballot: str | None = None
+    """The middle tier's open ballot on this answer; null if it has none yet, or tellers pass the vote down."""

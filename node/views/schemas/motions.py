@@ -203,5 +203,7 @@ class AgreeingAnswer(Answer, frozen=True):
     """For a version: whether someone else has attached one of its `riders`, or one confirms waiting entries."""
     key_warnings: list[str] = msgspec.field(default_factory=list)
     """What to tell the member before a yes to new tellers: which computers have not confirmed their keys."""
+    by_vote: bool = False
+    """True for a middle tier's answer that no motion can decide. Sign the votes from `POST .../said/{ballot}/votes`."""
     implied: bytes | None = None
     """With a yes to the delegates' proposed answer: that answer as an effect in CBOR, which the member supports too."""

@@ -15,12 +15,11 @@ from node.client.answer_votes import build_tier_instructions, sign_tier_votes
 from node.client.motions import plan_motion
 from node.errors import Refused
 from node.views.schemas import CharterAnswer
-from node.views.schemas.ballot_drafts import TierAnswerAsked, TierVotes, VotedBallotsAnswer
+from node.views.schemas.ballot_drafts import TierVotes, VotedBallotsAnswer
 from node.views.schemas.ballots import BallotAnswer
 from node.views.schemas.log import ProgressAnswer
 from node.views.schemas.mandates import MandateAnswer
 from node.views.schemas.seats import SeatsAnswer
-from protocol.ids import format_operation_id
 
 if TYPE_CHECKING:
     from protocol.council.operations.seats import Instruct
@@ -51,14 +50,6 @@ def _list_mandates_above(client: Client, mandate: MandateAnswer) -> list[Mandate
     return found[1:]
 
 
-def fetch_tier_votes(signer: Signer, effect: "Instruct") -> TierVotes:
-    """Ask the node which votes stand for an answer. Raise `Refused` unless it is one whole answer, in time."""
-    if [part[:2] for part in effect.split] != [(1, 1)]:
-        raise Refused("instruction", "Give one answer to this vote, without --share or --allow.")
-    asked = TierAnswerAsked(signer.me.membership, effect.split[0][2])
-    return signer.client.post(f"{signer.path}/said/{format_operation_id(effect.ballot)}/votes", asked, TierVotes)
-
-
 def warn_of_waiting_motion(signer: Signer) -> None:
     """Tell the delegates of a middle tier that their motion may outlast the vote that it answers."""
     is_federation = signer.client.get(f"{signer.path}/seats", SeatsAnswer).seats
@@ -71,9 +62,9 @@ def vote_as_delegate(
 ) -> None:
     """Open the planned ballots, cast the votes, and print what they mean.
 
-    params: the options of the command: wait, seconds.
+    params: the options of the command: wait, seconds, reason.
     """
-    ballots = sign_tier_votes(signer, plan, effect.split[0][2])
+    ballots = sign_tier_votes(signer, plan, effect.split[0][2], params["reason"])
     if params["wait"] and not is_dry_run():
         _wait_for_receipts(signer, ballots, params["seconds"])
     words = (

@@ -11,11 +11,10 @@ from node.views.queries.federation.instructions import map_sent_leads
 from node.views.queries.federation.late_answers import ClosedQuestion, find_closed_question
 from node.views.queries.federation.list_routes import ListRoute, find_answer_route
 from node.views.queries.federation.tally_standing import build_tally_standing, find_recorded_tally, find_tally_state
-from node.views.queries.federation.tier_ballots import find_tier_question
+from node.views.queries.federation.tier_ballots import needs_delegates_vote
 from node.views.schemas.log import ProgressAnswer
 from protocol.codec import encode
 from protocol.council.council import Council
-from protocol.council.epoch.effect_subjects import is_only_part
 from protocol.council.epoch.standing_answers import is_answer
 from protocol.council.operations.seats import Instruct
 from protocol.light_client.tally import Tally
@@ -23,14 +22,12 @@ from protocol.light_client.tally import Tally
 _ARRIVED: Final = ProgressAnswer.done("This answer has reached the federation.")
 _ON_ITS_WAY: Final = ProgressAnswer.pending("This answer is in the tally, which is on its way to the federation.")
 _LEFT_OUT: Final = ProgressAnswer.failed("without-effect", "This answer is not in the tally.")
-_NEEDS_VOTE: Final = ProgressAnswer.failed(
-    "without-effect", "Only a vote of the delegates can decide this answer. Use `moot mandate instruct --vote`."
-)
+_NEEDS_VOTE: Final = ProgressAnswer.failed("without-effect", "Only a vote of the delegates can decide this answer.")
 
 
 def build_answer_progress(service: CouncilSource, council: Council, effect: object) -> ProgressAnswer | None:
     """Return whether the answer in a motion's `effect` has reached the parent, in a tally or as a lead. Else None."""
-    if _needs_delegates_vote(service, council, effect):
+    if needs_delegates_vote(service, council, effect):
         return _NEEDS_VOTE
     route = find_answer_route(service, council, effect)
     state = find_tally_state(service, route) if route is not None and route.is_tallied else None
@@ -46,13 +43,6 @@ def build_answer_progress(service: CouncilSource, council: Council, effect: obje
     if lead is not None and lead.state == "done":
         return _ARRIVED  # It counts even if no tally follows.
     return ProgressAnswer.pending(f"This answer waits for the tally. {build_tally_standing(service, route).summary}")
-
-
-def _needs_delegates_vote(service: CouncilSource, council: Council, effect: object) -> bool:
-    """Return whether a motion gives a list that no tally will take, in a middle tier whose motions cannot decide it."""
-    if not isinstance(effect, Instruct) or not is_only_part(council.head, effect):
-        return False
-    return find_tier_question(service, council, effect.ballot) is not None
 
 
 def _follow_tally(service: CouncilSource, route: ListRoute, choice: bytes) -> ProgressAnswer:

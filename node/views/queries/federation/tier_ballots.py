@@ -33,6 +33,7 @@ from node.views.queries.federation.passed_questions import is_left_to_tellers
 from node.views.queries.federation.seats import find_seat
 from protocol.council.council import Council
 from protocol.council.epoch.door import count_needed_signatures
+from protocol.council.epoch.effect_subjects import is_only_part
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
@@ -288,6 +289,13 @@ def list_tier_questions(service: CouncilSource, home: Council, only: bytes | Non
 def find_tier_question(service: CouncilSource, home: Council, id: bytes) -> TierQuestion | None:
     """Return the vote `id` if `home` answers it as a middle tier, or as a commune directly below one."""
     return next(list_tier_questions(service, home, id), None)
+
+
+def needs_delegates_vote(service: CouncilSource, council: Council, effect: object) -> bool:
+    """Return whether `effect` gives a list that no tally will take, in a middle tier whose motions cannot decide it."""
+    if not isinstance(effect, Instruct) or not is_only_part(council.head, effect):
+        return False
+    return find_tier_question(service, council, effect.ballot) is not None
 
 
 def find_original_question(service: CouncilSource, home: Council, ballot: Ballot) -> TierQuestion | None:

@@ -67,6 +67,7 @@ def plan_tier_votes(
         openings,
         choice in offered,
         describe_answer_force(force, PeopleNames(local.service, home).language),
+        next((format_operation_id(one.ballot.id) for one in question.running if one.choice == choice), None),
     )
 
 
