@@ -231,7 +231,7 @@ def tallies_middle_vector() -> dict[str, Any]:
     cases.assert_counted([*ids, own])
     cases.report("weir", cases.build_lead(ferry, [2]))
     cases.recount("ferry")
-    cases.expect("7.14, entry: there is none if only `counted` would change", "carried")
+    cases.expect_tally("7.14, entry: another `counted` alone gives one", parts, 4 * _UNITS, ["carried"])
     ballot = cases.ask(build_answer("ferry", [3]))
     cases.count(ballot, [cases.cast(who, ballot, "yes") for who in (ADA, Person("mill"), Person("barn"))])
     cases.recount("ferry")

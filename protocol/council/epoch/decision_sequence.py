@@ -193,7 +193,7 @@ class DecisionSequence:
         return self._motions.recounts.is_needed((parent, ballot))
 
     def has_new_tally(self, parent: bytes, ballot: bytes) -> bool:
-        """Return whether counting a question's tally now would add an entry."""
+        """Return whether counting a question's tally now would record other shares, or other parts behind them."""
         return self._motions.recounts.has_new_tally((parent, ballot))
 
     def is_request_waiting(self, parent: bytes, ballot: bytes, teller: bytes) -> bool:

@@ -14,7 +14,7 @@ from .draft import EpochDraft
 from .leading_answers import LeadingAnswers, count_fewest_answers
 from .record import EpochState, GoverningOperation
 from .standing_answers import Question, StandingAnswers, encode_choice, is_whole
-from .tallies import GivenAnswer, Part, add_up_parts, collect_parts, is_recorded, record_tally
+from .tallies import GivenAnswer, Part, add_up_parts, collect_parts, is_up_to_date, record_tally
 
 __all__ = ["Recounts", "count_fewest_parts"]
 
@@ -91,10 +91,10 @@ class Recounts:
         return is_aging or self._leads.is_outdated(question)
 
     def has_new_tally(self, question: Question) -> bool:
-        """Return whether counting a question's tally now would add an entry."""
+        """Return whether counting a question's tally now would record other shares, or other parts behind them."""
         if self._is_final(question):
             return False
-        return not is_recorded(self._draft.state, question, self._count_tally(question))
+        return not is_up_to_date(self._draft.state.tallies.get(question), self._count_tally(question))
 
     def list_opponents(self, effect: Instruct) -> set[Membership]:
         """Return the members with a part in a tally of people, unless `effect` instructs just their list."""

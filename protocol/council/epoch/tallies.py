@@ -21,7 +21,7 @@ from .draft import EpochDraft
 from .standing_answers import Question
 from .state import EpochState
 
-__all__ = ["GivenAnswer", "Part", "add_up_parts", "collect_parts", "is_recorded", "record_tally"]
+__all__ = ["GivenAnswer", "Part", "add_up_parts", "collect_parts", "is_up_to_date", "record_tally"]
 
 
 class GivenAnswer(NamedTuple):
@@ -32,10 +32,15 @@ class GivenAnswer(NamedTuple):
 
 
 class Part(NamedTuple):
-    """What one member adds to a tally. shares: each encoded list -> its share of the part."""
+    """What one member adds to a tally.
+
+    shares: each encoded list -> its share of the part.
+    origin: the seat's council and the number of its epoch that recorded the shares. None for a member's own part.
+    """
 
     id: bytes
     shares: Mapping[bytes, Fraction]
+    origin: tuple[bytes, int] | None = None
 
 
 def collect_parts(
@@ -53,31 +58,34 @@ def collect_parts(
 
 
 def _build_own_part(answer: GivenAnswer | None) -> Part | None:
-    return None if answer is None else _build_part(answer.id, [(Fraction(1), answer.choice)])
+    return None if answer is None else Part(answer.id, _map_shares([(Fraction(1), answer.choice)]))
 
 
 def _read_seat_part(link: EpochLink, question: Question, answer: GivenAnswer | None) -> Part | None:
     """Return a seat's part: its council's tally, instruction or lead, or else `answer`, which is its delegate's."""
     if (tally := link.tallies.get(question)) is not None:
-        return Part(compute_standpoint_id(link.council, link.digest, is_tally=True), tally.map_shares())
+        id = compute_standpoint_id(link.council, link.digest, is_tally=True)
+        return Part(id, tally.map_shares(), (link.council, tally.number))
     if (instruction := link.instructions.get(question)) is not None:
         if instruction.split:
-            return _build_part(compute_standpoint_id(link.council, link.digest), instruction.split)
+            id = compute_standpoint_id(link.council, link.digest)
+            return Part(id, _map_shares(instruction.split), (link.council, instruction.number))
         is_allowed = answer is not None and encode(answer.choice) in map(encode, instruction.allowed)
         return _build_own_part(answer) if is_allowed else None
     # A few members could otherwise void the delegate's answer by a `yes` to a budget.
     if (lead := link.leads.get(question)) is not None and is_list(lead.choices[0]):
-        return _build_part(compute_standpoint_id(link.council, link.digest, is_lead=True), lead.split)
+        id = compute_standpoint_id(link.council, link.digest, is_lead=True)
+        return Part(id, _map_shares(lead.split), (link.council, lead.number))
     return _build_own_part(answer)
 
 
-def _build_part(id: bytes, split: Iterable[tuple[Fraction, Any]]) -> Part:
+def _map_shares(split: Iterable[tuple[Fraction, Any]]) -> dict[bytes, Fraction]:
     shares: dict[bytes, Fraction] = {}
     for share, choice in split:
         if is_list(choice):
             encoded = encode(choice)
             shares[encoded] = shares.get(encoded, 0) + share
-    return Part(id, shares)
+    return shares
 
 
 def add_up_parts(state: EpochState, parts: Mapping[Membership, Part], refusing: Set[Membership]) -> Tally | None:
@@ -90,8 +98,10 @@ def add_up_parts(state: EpochState, parts: Mapping[Membership, Part], refusing: 
     total = _shorten(list(held.values()))
     if not total:
         return None
-    counted = tuple(sorted(parts[member].id for member, units in held.items() if units))
-    return Tally(state.number + 1, dict(sorted(total.items())), unit * len(parts.keys() | refusing), counted)
+    kept = [parts[member] for member, units in held.items() if units]
+    counted = tuple(sorted(part.id for part in kept))
+    origins = frozenset(part.origin or part.id for part in kept)
+    return Tally(state.number + 1, dict(sorted(total.items())), unit * len(parts.keys() | refusing), counted, origins)
 
 
 def _convert_to_units(part: Part, unit: int) -> dict[bytes, int]:
@@ -129,17 +139,25 @@ def _measure_row(choice: bytes, units: int) -> int:
     return 1 + len(encode(units)) + len(choice) if units else 0
 
 
-def is_recorded(state: EpochState, question: Question, tally: Tally | None) -> bool:
-    """Return whether the council's table has this result of a count already."""
-    recorded = state.tallies.get(question)
+def is_up_to_date(recorded: Tally | None, tally: Tally | None) -> bool:
+    """Return whether a recorded tally has the shares that a count finds, from the same answers and entries.
+
+    Its ids may still differ, since that of a seat's part changes with each epoch of the seat's council.
+    """
     if tally is None or recorded is None:
         return tally is recorded
-    return (tally.parts, tally.of) == (recorded.parts, recorded.of)
+    return (tally.parts, tally.of, tally.origins) == (recorded.parts, recorded.of, recorded.origins)
+
+
+def _is_same_entry(recorded: Tally | None, tally: Tally | None) -> bool:
+    if tally is None or recorded is None:
+        return tally is recorded
+    return (tally.parts, tally.of, tally.counted) == (recorded.parts, recorded.of, recorded.counted)
 
 
 def record_tally(draft: EpochDraft, question: Question, tally: Tally | None, cause: bytes) -> None:
     """Add the entry for the result of a count, unless nothing has changed."""
-    if is_recorded(draft.state, question, tally):
+    if _is_same_entry(draft.state.tallies.get(question), tally):
         return
     entry: TallyEntry = {"kind": "tally", "parent": question[0], "ballot": question[1], "reason": cause}
     if tally is not None:

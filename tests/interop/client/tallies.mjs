@@ -106,7 +106,8 @@ export const tallyEntry = (state, question, tally) => {
   const entry = { kind: "tally", parent: question.parent, ballot: question.ballot };
   if (tally === null) return recorded === undefined ? null : entry;
   const { parts, of, counted } = tally;
-  return recorded?.of === of && same(encode(recorded.parts), encode(parts)) ? null : { ...entry, parts, of, counted };
+  const isRecorded = recorded?.of === of && same(recorded.counted, counted) && same(encode(recorded.parts), encode(parts));
+  return isRecorded ? null : { ...entry, parts, of, counted };
 };
 
 /** Return the members with a part in a tally whom a ballot's instruction would overrule. */

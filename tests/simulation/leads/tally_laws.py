@@ -6,6 +6,7 @@ from fractions import Fraction
 from protocol.codec import encode
 from protocol.council.federation.trace_legs import build_first_leg, build_next_leg
 from protocol.counting.ties import compute_lot_seed
+from protocol.errors import Refusal
 from protocol.light_client.trace import TRACE_FORMAT, Trace, VerifiedTrace, read_trace, verify_leg, verify_trace
 from protocol.tellers.ballot_question import BallotQuestion, tally_votes
 from tests.attacks.councils import copy_council
@@ -62,9 +63,7 @@ def _is_traced(story, commune):
     """Return whether the top's result leads down to the answers of a commune's members. Padding may be lost."""
     lists = {story.signed[commune][place]: choice for place, choice in story.meant[commune].items() if choice}
     honest = {id for id, choice in lists.items() if not is_padding(choice)}
-    # A single list can equal the lead or the delegate's answer, so that a middle tier records nothing new.
-    is_unanimous = len(set(map(encode, lists.values()))) == 1
-    if not honest or (is_unanimous and commune.parent is not story.tree.top):
+    if not honest:
         return True
     tiers = [commune]
     while tiers[0].parent is not None:
@@ -75,6 +74,8 @@ def _is_traced(story, commune):
         load = {one.operation.id: one for one in tier.world.said}.__getitem__
         council = tier.council
         legs.append(build_next_leg(council, load, step) if step else build_first_leg(council, load, story.tree.ballot))
+        if isinstance(legs[-1], Refusal):
+            return False
         step = verify_leg(step, legs[-1])
     find_member = commune.council.membership_of
     own = {find_member(id): id for id in step.voices}

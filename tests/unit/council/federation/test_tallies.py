@@ -206,13 +206,13 @@ def test_an_older_parent_gets_no_tally_and_ignores_one():
     assert count(tree, mill) == DORN
 
 
-def ask_through(communes=3, **terms):
+def ask_through(communes=3, size=7, **terms):
     """Return a top with a commune and a middle tier, that tier, and a vote at the top."""
     top = found_federation("Top")
     found_commune("Mill", top, 1)
     north = found_federation("North", top, **terms)
     for number in range(communes):
-        found_commune(f"Barn {number}", north, 7)
+        found_commune(f"Barn {number}", north, size)
     tree = Tree(top)
     return tree, north, tree.ask(ROOFERS)
 
@@ -234,6 +234,25 @@ def test_a_middle_tier_adds_up_tallies_instructions_leads_and_delegates():
     shares = {encode(choice): 30 * share for share, choice in count(tree, north)}
     assert shares == {encode([0]): 2 + 3, encode([1]): 2 + 6, encode([0, 1]): 2, encode([2]): 6, encode([3]): 6}
     assert verify_trace(build_trace(tree, tallied, own)).own_list == LISTS[0]
+
+
+def test_a_middle_tier_counts_again_for_a_tally_that_equals_the_lead_but_not_for_other_epochs():
+    tree, north, ballot = ask_through(2, size=9)
+    early, late = north.below
+    answer_all(early, ballot, LISTS)
+    answer_all(late, ballot, [[1]] * 3)
+    tree.work()
+    (last,) = answer_all(late, ballot, [[1]], first=0)
+    late.is_off = True
+    tree.close()
+    late.is_off = False
+    tree.work()
+    answer_all(early, bytes(32), ["yes"] * 3)
+    tree.work()
+    tree.count()
+    first, second = north.list_entries()
+    assert first["parts"] == second["parts"]
+    assert verify_trace(build_trace(tree, late, last)).own_list == [1]
 
 
 @pytest.mark.parametrize(("terms", "expected"), [({}, THIRDS), ({"endorsement": None}, DORN)])
