@@ -51,6 +51,7 @@ class Tally:
     of: the number of units in the whole vote. Those that no list gets are no vote.
     counted: the ids behind the entry's digest `counted`. Only the council's own table has them.
     origins: where each of these parts comes from: an answer's id, or a council with the number of its epoch.
+    repeats: how many entries in a row have only changed `counted`.
     """
 
     number: int
@@ -58,6 +59,7 @@ class Tally:
     of: int
     counted: tuple[bytes, ...] = field(default=(), compare=False)
     origins: frozenset[bytes | tuple[bytes, int]] = field(default=frozenset(), compare=False)
+    repeats: int = field(default=0, compare=False)
 
     def map_shares(self) -> dict[bytes, Fraction]:
         """Map each encoded list to its share of the council's vote."""

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Set
 from dataclasses import replace
 from fractions import Fraction
 from heapq import heapify, heappop, heappush
-from typing import Any, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from ...codec import decode, encode
 from ...ids import Membership, digest
@@ -22,6 +22,9 @@ from .standing_answers import Question
 from .state import EpochState
 
 __all__ = ["GivenAnswer", "Part", "add_up_parts", "collect_parts", "is_up_to_date", "record_tally"]
+
+_MAX_REPEATS: Final = 32
+"""How often in a row tellers have the same shares recorded again. Seats can form a circle, which would never end."""
 
 
 class GivenAnswer(NamedTuple):
@@ -142,23 +145,31 @@ def _measure_row(choice: bytes, units: int) -> int:
 def is_up_to_date(recorded: Tally | None, tally: Tally | None) -> bool:
     """Return whether a recorded tally has the shares that a count finds, from the same answers and entries.
 
-    Its ids may still differ, since that of a seat's part changes with each epoch of the seat's council.
+    Its ids may still differ, since that of a seat's part changes with each epoch of the seat's council. After
+    `_MAX_REPEATS`, equal shares are enough.
     """
     if tally is None or recorded is None:
         return tally is recorded
-    return (tally.parts, tally.of, tally.origins) == (recorded.parts, recorded.of, recorded.origins)
+    return _has_same_shares(recorded, tally) and (tally.origins == recorded.origins or recorded.repeats >= _MAX_REPEATS)
+
+
+def _has_same_shares(recorded: Tally, tally: Tally) -> bool:
+    return (tally.parts, tally.of) == (recorded.parts, recorded.of)
 
 
 def _is_same_entry(recorded: Tally | None, tally: Tally | None) -> bool:
     if tally is None or recorded is None:
         return tally is recorded
-    return (tally.parts, tally.of, tally.counted) == (recorded.parts, recorded.of, recorded.counted)
+    return _has_same_shares(recorded, tally) and tally.counted == recorded.counted
 
 
 def record_tally(draft: EpochDraft, question: Question, tally: Tally | None, cause: bytes) -> None:
     """Add the entry for the result of a count, unless nothing has changed."""
-    if _is_same_entry(draft.state.tallies.get(question), tally):
+    recorded = draft.state.tallies.get(question)
+    if _is_same_entry(recorded, tally):
         return
+    if tally is not None and recorded is not None and _has_same_shares(recorded, tally):
+        tally = replace(tally, repeats=recorded.repeats + 1)
     entry: TallyEntry = {"kind": "tally", "parent": question[0], "ballot": question[1], "reason": cause}
     if tally is not None:
         entry["parts"] = [[units, decode(choice, MAX_TALLY_SIZE)] for choice, units in tally.parts.items()]

@@ -164,7 +164,8 @@ class Tree:
         councils = {one.id: one.council for one in self.tiers}
         for due in list(list_due_recounts(councils, tier.council, tier.world.tellers[teller].key, self.now)):
             if not due.body.tally or (due.above.closing <= self.now and tier.is_ready(due)):
-                tier.recount(due.body.ballot, tally=due.body.tally, teller=teller)
+                body = {"parent": due.body.parent, "ballot": due.body.ballot, "tally": due.body.tally}
+                tier.sign(teller, "teller.recount", body)
 
     def close(self):
         self.go_to(max(self.now, self.closing))

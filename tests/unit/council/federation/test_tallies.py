@@ -17,8 +17,9 @@ from protocol.light_client.trace import verify_trace
 from protocol.tellers.signatures import pack_signatures
 from tests.attacks.councils import forge_epoch, insert_signed_epoch, leave, membership, new_tellers
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness
+from tests.support.councils.restored_councils import carry_all
 from tests.support.councils.small_councils import Teller
-from tests.support.federations.federations import decide, deliver_epochs
+from tests.support.federations.federations import decide, deliver_epochs, submit_application
 from tests.support.federations.tallies import DELEGATE, Tree, found_commune, found_federation
 from tests.support.federations.traced_tallies import build_trace
 from tests.vectors.council_histories import cast_in_ballot, run_tellers
@@ -253,6 +254,30 @@ def test_a_middle_tier_counts_again_for_a_tally_that_equals_the_lead_but_not_for
     first, second = north.list_entries()
     assert first["parts"] == second["parts"]
     assert verify_trace(build_trace(tree, late, last)).own_list == [1]
+
+
+def test_federations_with_seats_in_each_other_stop_counting():
+    top = found_federation("Top")
+    found_commune("Mill", top, 1)
+    north = found_federation("North", top)
+    barns = [found_commune(name, north, 1) for name in ("Barn", "Farm")]
+    south = found_federation("South", north, endorsement=None)
+    hill = found_commune("Hill", south, 1)
+    decide(north.world, north.people, {"kind": "join", "parent": south.id})
+    seat = submit_application(south.world, south.world.founder, north.world)
+    tree = Tree(top)
+    south.world.move(hill.people[0], {"kind": "seat", "application": seat}, (seat,), device=DELEGATE)
+    south.world.epoch()
+    ballot = tree.ask(ROOFERS)
+    for commune in (*barns, hill):
+        commune.answer(0, ballot, [1])
+    counts = []
+    tree.close()
+    for _ in range(40):
+        carry_all(south.world, north.world, seat)
+        tree.work()
+        counts.append(len(north.list_entries()))
+    assert 2 < counts[-5] == counts[-1]
 
 
 @pytest.mark.parametrize(("terms", "expected"), [({}, THIRDS), ({"endorsement": None}, DORN)])
