@@ -13,7 +13,8 @@ from node.views.schemas.tallies import OurShare
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.voting.ballot import Ballot
-from protocol.light_client.instruction import Instruction
+from protocol.light_client.epoch_link import EpochLink
+from protocol.light_client.instruction import Instruction, compute_standpoint_id
 from protocol.light_client.tally import Tally, apply_tally
 
 
@@ -70,10 +71,18 @@ def find_counted_tally(service: CouncilSource, home: Council, ballot: Ballot) ->
         if middle is None or tally.number > middle.head.number:
             is_known = False
             continue
-        for link in middle.branch.links[tally.number].seats.values():
+        for link in _list_tallied_seats(middle.branch.links[tally.number], ballot.id):
             if (part := ballot.standpoints.read_tally(link.tallies.get((id, ballot.id)))) is not None:
                 pending.append((link.council, part))
     return None, is_known
+
+
+def _list_tallied_seats(epoch: BranchEpoch, question: bytes) -> list[EpochLink]:
+    """List the member councils whose tallies are in one that `epoch` records. That of a suspended seat is not."""
+    tallies = (one for key, one in epoch.tallies.items() if key[1] == question and one.number == epoch.number)
+    counted = {id for one in tallies for id in one.counted}
+    links = epoch.seats.values()
+    return [link for link in links if compute_standpoint_id(link.council, link.digest, is_tally=True) in counted]
 
 
 def _list_councils_above(service: CouncilSource, home: Council) -> set[bytes]:

@@ -30,7 +30,7 @@ from protocol.ids import format_operation_id
 from tests.attacks.councils import leave
 from tests.support.councils.real_charters import HOUR
 from tests.support.federations.federations import decide
-from tests.support.federations.tallies import Tree, found_commune, found_federation
+from tests.support.federations.tallies import DELEGATE, Tree, found_commune, found_federation
 from tests.support.replication.log_writing import enrol_device, revoke_device
 
 ROOFERS = {"rule": "approval/1", "options": ["Adler", "Birk", "Cato", "Dorn"]}
@@ -353,6 +353,23 @@ def test_an_answer_is_only_called_counted_once_the_result_has_its_tally(store, t
         assert build_progress(laptop, home, first).answer.words == "Your answer was received."
         words = describe_our_share(find_our_share(laptop, home, scene.ballot, None), PeopleNames(laptop, home).language)
     assert words == "Our vote was to be shared among 3 answers. This computer cannot see whether that was counted."
+
+
+def test_the_tally_of_a_commune_that_is_suspended_afterwards_is_not_called_counted(store):
+    scene = Scene(store, others="AB", district={"endorsement": None})
+    mill = scene.mill
+    scene.answer(mill, 1, 2, 3)
+    for option, commune in enumerate(scene.others):
+        commune.answer_above(scene.ballot, [option])
+    scene.tree.close()
+    world = scene.district.world
+    motion = world.move(mill.people[0], {"kind": "suspend", "seat": mill.seat, "suspended": True}, device=DELEGATE)
+    for commune in scene.others:
+        world.assent(commune.people[0], motion, device=DELEGATE)
+    world.epoch()
+    scene.tree.count()
+    assert scene.tree.find_shares(scene.district) == [(Fraction(1, 2), [0]), (Fraction(1, 2), [1])]
+    assert find_item_fate(scene.service, scene.read(mill), scene.ballot, scene.find_member(mill, 1)).fate == "omitted"
 
 
 def test_an_answer_that_led_is_not_called_uncounted_when_the_tally_is_lost(store):
