@@ -71,7 +71,8 @@ def describe_decision(answer: DecidedAnswer, reader: Reader) -> StatusText:
     if answer.our_share is not None:
         words = f"{words} {describe_our_share(answer.our_share, reader.language)}"
     elif answer.was_advice:
-        words = f"{words} {reader.language.gettext(ADVICE_NOTE)}"
+        note = reader.language.gettext(ADVICE_NOTE)
+        words = f"{words} {note}"
     return status._replace(words=words)
 
 

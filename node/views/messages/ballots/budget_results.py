@@ -25,9 +25,8 @@ def describe_wishing_shares(
     """Do as `describe_wishing_voters` in percent, for votes that are shared. votes: each choice after its weight."""
     whole = sum(weight for weight, _ in votes)
     percents = (max(1, round(100 * one / whole)) if one else 0 for one in _add_wishes(question, votes))
-    return [
-        language.gettext("%(share)s of the votes want it", share=f"{one}\u00a0%") if one else "" for one in percents
-    ]
+    shares = (f"{one}\u00a0%" if one else "" for one in percents)
+    return [share and language.gettext("%(share)s of the votes want it", share=share) for share in shares]
 
 
 def _add_wishes(question: QuestionAnswer, votes: Sequence[tuple[Fraction | int, Any]]) -> list[Fraction]:

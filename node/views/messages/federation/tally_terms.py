@@ -40,7 +40,7 @@ NOT_PASSED_ON: Final = gettext_noop(
     "%(council)s did not pass our answers on, because too few of its communes answered."
 )
 _NOT_PASSED_YET: Final = gettext_noop(
-    "Too few communes in %(council)s have answered. It only passes our answers on if more do, so ask their delegates."
+    "Too few communes in %(council)s have answered. It only passes our answers on if more do, so ask the other delegates."
 )
 _OVERRULED: Final = gettext_noop(
     "The delegates in %(council)s have decided its vote, so it does not pass our answers on."
@@ -180,10 +180,12 @@ def _describe_recorded(standing: TallyStanding, terms: TallyTerms, language: Lan
     else:
         recorded = _describe_closed(standing.lists, language)
     if terms.is_overruled and not standing.is_over:  # Afterwards, only the result shows what came in time.
-        return f"{language.gettext(_OVERRULED, council=terms.council)} {recorded}"
+        overruled = language.gettext(_OVERRULED, council=terms.council)
+        return f"{overruled} {recorded}"
     if terms.short is None:
         return recorded
-    return f"{language.gettext(NOT_PASSED_ON if standing.is_over else _NOT_PASSED_YET, council=terms.short)} {recorded}"
+    withheld = language.gettext(NOT_PASSED_ON if standing.is_over else _NOT_PASSED_YET, council=terms.short)
+    return f"{withheld} {recorded}"
 
 
 def _describe_closed(lists: int, language: Language) -> str:
@@ -195,7 +197,8 @@ def _describe_closed(lists: int, language: Language) -> str:
 
 def describe_recorded_part(lists: int, own: OwnPart, language: Language) -> str:
     """Say how many lists a commune has recorded, and whether a member's is one of them."""
-    return f"{_describe_closed(lists, language)} {language.gettext(_OWN_PARTS[own])}"
+    own_part = language.gettext(_OWN_PARTS[own])
+    return f"{_describe_closed(lists, language)} {own_part}"
 
 
 def describe_own_part(standing: TallyStanding, language: Language) -> str:

@@ -146,6 +146,7 @@ class SampleFederation:
             {"kind": "instruct", **Instruct(self.elsewhere, self.vote, YES).data()},
             {"kind": "lead", **question}, {"kind": "lead", **question, "choice": "yes", "assents": [bytes(32)] * 3},
             {"kind": "lead", **question, "choice": "yes", "record": bytes(32)},
+            {"kind": "tally", **question}, {"kind": "tally", **question, "parts": [[3, [0]]], "of": 3, "counted": bytes(32)},
             {"kind": "decision", "ballot": self.vote}, {"kind": "decision", "ballot": self.vote, "committee": "Roads"},
             {"kind": "lapse", "ballot": self.vote, "why": "the council is full"}, {"kind": "lapse", "reason": version, "why": "too old"},
             {"kind": "form", "committee": "Roads", "remit": bytes(32), "members": [me]}, {"kind": "dissolve", "committee": "Roads"},
