@@ -93,7 +93,10 @@ def _list_valid() -> list[tuple[str, bytes, list[Any]]]:
 def _list_refused() -> dict[str, bytes]:
     question = {"ballot": seed("bridge")}
     as_lead = {"kind": "lead", "choice": [0]}
-    with_ballot = lambda file: _change_leg(2, ballot=file["legs"][0]["ballot"])(file)  # noqa: E731
+
+    def with_ballot(file: Any) -> Any:
+        return _change_leg(2, ballot=file["legs"][0]["ballot"])(file)
+
     return {
         "a tally that has ended": _build_trace(effects=_follow(parts=[])),
         "a tally that an ill-formed `instruct` removed": _build_trace(effects=_follow(kind="instruct")),
