@@ -4,13 +4,17 @@ One node has all three logs, another one lacks the highest council's, and one da
 """
 
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 from typing import NamedTuple
 from xml.etree import ElementTree
 
 import pytest
 
+from node.engine.councils.council_service import CouncilService
+from node.engine.home.config import Config
 from node.engine.home.keystore import Keystore
+from node.engine.storage.store import Store
 from node.views.queries.federation import traces
 from node.views.schemas import Outcome
 from protocol.codec import decode, encode
@@ -198,11 +202,12 @@ def test_a_member_proves_that_her_list_is_in_the_tally(tmp_path: Path) -> None:
     traced_tallies.bring_down(tmp_path / "tellers", vote.tree.top, vote.valley, vote.mill)
     ballot = format_operation_id(vote.tree.ballot.id)
     file = tmp_path / "roof.trace"
+    (tmp_path / "member").mkdir(mode=0o700)
+    with closing(Store(Config(tmp_path / "member").database_path)) as store:  # The API would refuse the late answer.
+        logs = [*vote.mill.world.said, *vote.valley.world.said, *vote.tree.top.world.said]
+        CouncilService(store, lambda: 0, bytes(32)).submit_at_once(logs)
     with run_in_thread(tmp_path / "member") as node:
         home = node.home
-        submit_logs(
-            home, vote.mill, vote.valley, vote.tree.top
-        )  # A node that knew the vote would refuse a late answer.
         for name, place in (("twin", traced_tallies.TWIN), ("late", traced_tallies.LATE)):
             store_key(home, name, vote.mill.people[place])
         twin = home.moot("trace", ballot, "--as", "twin", "--file", str(file)).out
