@@ -25,7 +25,7 @@ def find_list_item(client: Client, council: str, query: str) -> AskedItem | None
     titles = {one.id: one.title for one in matches if one.open and one.council != council}
     if not titles:
         lines = client.get(f"/v1/councils/{council}/asked", list[AskedLine], what=query)
-        titles = {one.id: one.title for one in lines if one.open and one.lists}
+        titles = {one.id: one.title for one in lines if one.open and one.takes_lists}
     meant = [id for id, title in titles.items() if is_whole_title(title or "", query)] or list(titles)
     return fetch_list_item(client, council, meant[0]) if len(meant) == 1 else None
 

@@ -82,7 +82,7 @@ class AskedLine(_Heading, frozen=True):
 
     passed: bool = False
     """True for a yes-or-no vote that tellers pass down to this council."""
-    lists: bool = False
+    takes_lists: bool = False
     """True for an uncounted vote whose item has a `route`."""
 
 

@@ -43,7 +43,7 @@ class TallyStanding(Answer, frozen=True):
     """By when to answer (ms): `closing`, or later while there are too few; null once no answer is taken."""
     minimum: int
     """How many members have to give a list."""
-    lists: int
+    answers: int
     """How many members give one, or have one in the recorded tally."""
     is_over: bool
     """True once the ballot takes no more votes."""

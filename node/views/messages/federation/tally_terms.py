@@ -148,7 +148,7 @@ def _describe_whole(terms: TallyTerms, language: Language) -> str:
 
 def describe_tally(standing: TallyStanding, terms: TallyTerms, language: Language) -> str:
     """Return `TallyStanding.summary`."""
-    values = {"number": language.number(standing.lists), "needed": language.number(standing.minimum)}
+    values = {"number": language.number(standing.answers), "needed": language.number(standing.minimum)}
     if standing.state == "decided":
         return ""
     if standing.state == "none":
@@ -160,7 +160,7 @@ def describe_tally(standing: TallyStanding, terms: TallyTerms, language: Languag
     if standing.minimum > terms.voters:
         return language.gettext("We are too few to share our vote. That takes %(needed)s members.", **values)
     counted = language.gettext("Answers so far: %(number)s. At least %(needed)s are needed.", **values)
-    if standing.state == "open" and standing.lists >= standing.minimum:
+    if standing.state == "open" and standing.answers >= standing.minimum:
         return language.gettext("Answers so far: %(number)s. That is enough to share our vote.", **values)
     if standing.state == "open":
         return counted
@@ -174,11 +174,11 @@ def describe_tally(standing: TallyStanding, terms: TallyTerms, language: Languag
 
 
 def _describe_recorded(standing: TallyStanding, terms: TallyTerms, language: Language) -> str:
-    number = language.number(standing.lists)
+    number = language.number(standing.answers)
     if standing.is_over:
         recorded = language.gettext("%(number)s answers were recorded to share our vote.", number=number)
     else:
-        recorded = _describe_closed(standing.lists, language)
+        recorded = _describe_closed(standing.answers, language)
     if terms.is_overruled and not standing.is_over:  # Afterwards, only the result shows what came in time.
         overruled = language.gettext(_OVERRULED, council=terms.council)
         return f"{overruled} {recorded}"

@@ -76,7 +76,7 @@ def _add_lead(totals: AnswerTotals, standing: AnswerStanding | None) -> AnswerTo
     if (tally := standing.tally) is not None and standing.lead is None:
         if tally.state in ("short", "none"):
             return totals  # Too few lists are advice for the delegate, as under older rules.
-        is_shared = tally.state == "recorded" or tally.lists >= tally.minimum
+        is_shared = tally.state == "recorded" or tally.answers >= tally.minimum
         # A middle tier's own answers are its delegates', which only stand in for communes that send none.
         options = [] if is_shared and totals.of_delegates else totals.options
         return _allow_lead(replace(totals, bound=is_shared, options=options))

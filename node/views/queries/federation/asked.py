@@ -152,7 +152,7 @@ async def fetch_reported_lists(service: CouncilSource, ask: AskTeller | None, ho
     if home.head.seats or not sends_tallies(home) or has_logs_above(service, home):
         return []
     report = await _fetch_report(ask, home, None, list[AskedLine])
-    ids = [parse_operation_id(one.id) for one in (report[1] if report else ()) if one.open and one.lists]
+    ids = [parse_operation_id(one.id) for one in (report[1] if report else ()) if one.open and one.takes_lists]
     missing = [id for id in ids if find_question_route(service, home, id) is None][:_MAX_REPORTED]
     items = [await fetch_asked(service, ask, home, id) for id in missing]
     return [one for one in items if one is not None and one.route is not None]
@@ -401,7 +401,7 @@ def _list_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
             found[about] = council, ballot.id, is_open
     lines = [_build_line(service, *entry) for entry in reversed(found.values())]
     routed = {format_operation_id(one.ballot.id) for one in routes}
-    lines = [replace(one, lists=one.id in routed) for one in lines]
+    lines = [replace(one, takes_lists=one.id in routed) for one in lines]
     passed = [_build_passed_line(one) for one in reversed(list_passed_questions(service, home, ended=True))]
     ids = {one.id for one in passed}
     return [*passed, *(one for one in lines if one.id not in ids)]
@@ -444,7 +444,7 @@ async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> Ask
     instruction = own_instruction(home, council.id, item.id) if route is None else own_instruction(home, *route.key)
     aliases = {home.anchors.said[id].body.on for id in tiers[0].list_anchors()} - {about.on}
     return AskedItem(
-        **{name: value for name, value in asdict(line).items() if name not in ("passed", "lists")},
+        **{name: value for name, value in asdict(line).items() if name not in ("passed", "takes_lists")},
         **build_relay_notes(service, ballot)._asdict(),
         on=format_operation_id(about.on),
         text=text,

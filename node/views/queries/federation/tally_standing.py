@@ -62,7 +62,7 @@ def build_tally_standing(service: CouncilSource, route: ListRoute, member: bytes
         closing=route.closing,
         deadline=compute_tally_deadline(service, route, state),
         minimum=count_fewest_parts(home.coming()),
-        lists=len(map_parts(route)) if tally is None else len(tally.counted),
+        answers=len(map_parts(route)) if tally is None else len(tally.counted),
         is_over=not find_standing(service, route.origin, route.ballot).takes_votes,
         of_seats=bool(home.head.seats),
         own=None if member is None else _find_own_part(service, route, tally, member),

@@ -100,7 +100,7 @@ def test_a_tally_is_told_truly_from_the_question_to_its_record(store):
     mill = scene.mill
     scene.answer(mill, 1, 2)
     tally = scene.find_tally(mill)
-    assert (tally.state, tally.lists, tally.minimum, tally.own) == ("open", 2, 3, "given")
+    assert (tally.state, tally.answers, tally.minimum, tally.own) == ("open", 2, 3, "given")
     assert tally.deadline == scene.find_window(mill).end == scene.tree.closing
     assert tally.terms.startswith("If at least 3 of us answer by ")
     assert ", our vote in District is shared equally among our answers. Otherwise " in tally.terms
@@ -123,7 +123,7 @@ def test_a_tally_is_told_truly_from_the_question_to_its_record(store):
     mill.answer(2, scene.ballot, [3])
     assert [scene.find_tally(mill, place).own for place in (1, 2, 4, 5)] == ["counted", "earlier", "left out", "none"]
     tally = scene.find_tally(mill)
-    assert (tally.state, tally.lists, tally.deadline, tally.terms) == ("recorded", 3, None, "")
+    assert (tally.state, tally.answers, tally.deadline, tally.terms) == ("recorded", 3, None, "")
     assert scene.find_window(mill) is None
 
     scene.tree.count()
