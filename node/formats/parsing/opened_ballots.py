@@ -44,6 +44,15 @@ def wins_only_by_chosen_weights(body: OpenBallot, record: Mapping[str, Any]) -> 
     return bool(weighted and (weighted != equal if is_ordered else set(weighted) != set(equal)))
 
 
+def opens_election_without_effect(body: OpenBallot) -> bool:
+    """Return whether a ballot without an effect has the question of an election, by ticks or ranked, as for a post."""
+    question = body.question
+    if body.effect is not None or question.rule != ELECTION_RULE or len(question.options) < 2:
+        return False
+    last = len(question.options) - 1
+    return question.options[last] in (NO_ONE, NONE_OF_THEM) and question.settings == {"status_quo": last}
+
+
 def opens_election(body: OpenBallot) -> bool:
     """Return whether a ballot fills an office, or chooses delegates or a committee's representatives, by ticks."""
     if body.question.rule != ELECTION_RULE or len(body.question.options) < 2:
