@@ -1,7 +1,7 @@
 """Tell when to notify members of an unanswered item again.
 
 A change that needs most of the roll to sign is mentioned after three days, after ten, and then monthly. A question from
-above is mentioned once more when an answer begins to lead.
+above is mentioned once more when an answer begins to lead, and an endorsement every week.
 """
 
 from collections.abc import Collection, Iterable
@@ -20,6 +20,9 @@ def format_reminder(service: CouncilSource, item: TurnAnswer) -> str:
 
     It is empty before the first one, for other kinds of items, and for the removal of someone who takes part.
     """
+    if item.kind == "endorse":
+        weeks = _count_weeks_asked(service, item)
+        return f" {weeks}" if weeks > 0 else ""
     days = (service.clock() - item.time) // DAY_MS
     if item.kind not in ("join", "motion") or days < 3:
         return ""
@@ -31,6 +34,15 @@ def format_reminder(service: CouncilSource, item: TurnAnswer) -> str:
         if isinstance(effect, Remove) and effect.membership not in list_quiet_members(council, service.clock()):
             return ""
     return f" {1 if days < 10 else 2 + (days - 10) // 30}"
+
+
+def _count_weeks_asked(service: CouncilSource, item: TurnAnswer) -> int:
+    """Return for how many whole weeks a parent's endorsement has been open."""
+    assert item.until is not None
+    parents = service.councils[parse_operation_id(item.council)].head.parents & service.councils.keys()
+    opened = max(service.councils[parent].time_of(parse_operation_id(item.id)) for parent in parents)
+    now = min(service.clock(), item.until - 2 * DAY_MS)  # The last day has a reminder of its own.
+    return (now - opened) // (7 * DAY_MS)
 
 
 def format_lead_key(item: TurnAnswer) -> str:

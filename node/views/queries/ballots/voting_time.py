@@ -11,6 +11,7 @@ from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
 from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD, has_every_answer, may_end_early
 from protocol.council.teller_tasks.proposed_closes import get_overtime
+from protocol.council.teller_tasks.settled_endorsements import find_usual_end, list_settling_reports
 from protocol.council.voting.ballot import Ballot
 from protocol.time_units import DAY_MS
 
@@ -115,18 +116,32 @@ def find_answer_limit(service: CouncilSource, ballot: Ballot) -> VotingEnd | Non
     now = service.earliest_clock()
     if not chain or any(map(has_stopped, chain)):
         return None
-    limit = combine_ends(get_voting_end(one, now) for one in chain)
+    limit = combine_ends(_find_expected_end(service.councils[one.council], one, now) for one in chain)
     return limit if now < limit.latest_end else None
 
 
-def is_ending_early(council: Council, ballot: Ballot) -> bool:
-    """Return whether everyone has answered, so that the tellers will close before the deadline.
+def _find_expected_end(council: Council, ballot: Ballot, now: int) -> VotingEnd:
+    """Do as `get_voting_end`, but a settled endorsement is due at its usual end, unless that has passed."""
+    voting = get_voting_end(ballot, now)
+    usual_end = find_usual_end(council, ballot)
+    if usual_end is not None and now < usual_end and is_settled(council, ballot):
+        return voting._replace(deadline=usual_end)
+    return voting
+
+
+def is_settled(council: Council, ballot: Ballot) -> bool:
+    """Return whether a ballot is a long endorsement whose result the silent councils can no longer change."""
+    return find_usual_end(council, ballot) is not None and list_settling_reports(council, ballot) is not None
+
+
+def is_ending_early(council: Council, ballot: Ballot, now: int) -> bool:
+    """Return whether the tellers wait for no further answer, and will close before the deadline.
 
     The log cannot tell when: each teller counts ten minutes from the last vote's arrival, and only while it is on.
     """
     votes = ballot.list_votes() if may_end_early(ballot) else ()
-    if len(votes) < max(1, len(ballot.roll)):
+    if len(votes) < max(1, 0 if ballot.endorsing else len(ballot.roll)):
         return False
-    if not has_every_answer(council, ballot, list_revoked_devices(council, ballot).keys()):
+    if not has_every_answer(council, ballot, list_revoked_devices(council, ballot).keys(), now):
         return False
     return max(map(council.time_of, votes)) + VOTE_CHANGE_PERIOD < ballot.current.deadline

@@ -13,11 +13,16 @@ from node.engine.federation.endorsement_ballots import EndorsementBallots, find_
 from node.engine.federation.teller_messages import compute_turn
 from node.engine.storage.store import Store
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from node.views.pending.inbox import list_inbox_items
 from node.views.queries.federation.endorsements import build_endorsements
+from node.web.notifications.email_digests import format_item_key
+from node.web.notifications.reminders import format_reminder
 from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
 from protocol.council.rules import NEWEST_RULES
 from protocol.council.teller_tasks.next_action import TellerTasks
 from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_operation_id
+from protocol.time_units import DAY_MS
 from tests.support.councils.small_councils import Person, Teller, World, wire
 from tests.support.federations import leads
 from tests.support.federations.delegate_federations import DelegateFederation
@@ -184,15 +189,41 @@ async def test_parent_ballot_that_ends_too_soon_is_not_passed_down(tmp_path: Pat
         assert only.id == short
 
 
-@pytest.mark.parametrize("least", [1, 6], ids=["formed", "forming"])
-async def test_an_effect_is_put_to_the_councils_for_a_week_if_the_charter_sets_no_period(tmp_path, least):
-    valley = found_federation(found_commune("mill"), least=least)
+@pytest.mark.parametrize(
+    ("terms", "days"),
+    [
+        ({}, 28),
+        ({"least": 6}, 28),
+        ({"endorsement": ENDORSEMENT | {"notice": 5 * WEEK}}, 35),
+        ({"rules": ["folkmoot/8"]}, 7),
+        ({"check": {"council": format_operation_id(b"r" * 32), "stay": 60, "questions": 2}}, 7),
+    ],
+    ids=["formed", "forming", "longer notice", "older rules", "reviewer"],
+)
+async def test_an_admission_is_put_to_the_councils_for_four_weeks_if_it_can_end_sooner(tmp_path, terms, days):
+    valley = found_federation(found_commune("mill"), **terms)
     world = valley.world
     request = world.request(world.invite(VALLEY[0]), Person("Eve"))
     subject = valley.decide({"kind": "admit", "request": request}, request)["subject"]
     with open_service(tmp_path, world.teller, world) as service:
         (ballot,) = await open_endorsement_ballots(service, world.teller, world)
-        assert (ballot.body.endorses, (ballot.body.deadline - world.clock) // 86_400_000) == (subject, 7)
+        assert (ballot.body.endorses, (ballot.body.deadline - world.clock) // 86_400_000) == (subject, days)
+
+
+async def test_silent_members_are_reminded_of_a_long_question_every_week(tmp_path):
+    valley = found_federation(mill := found_commune("mill"), found_commune("barn"))
+    world = valley.world
+    valley.decide(JOIN)
+    valley.ask(next(iter(world.council.head.pending)), deadline=world.clock + 28 * DAY_MS)
+    with open_service(tmp_path, world.teller, world, mill.world) as service:
+        await open_endorsement_ballots(service, world.teller, world, mill.world)
+        home = service.get_council(mill.id)
+        days_by_key = {}
+        for day in range(28):
+            (item,) = list_inbox_items(service, home, next(iter(home.head.members)), only=["endorse"])
+            days_by_key.setdefault(format_item_key(item, world.clock) + format_reminder(service, item), day)
+            world.clock += DAY_MS
+        assert list(days_by_key.values()) == [0, 7, 14, 21, 27]
 
 
 @pytest.mark.parametrize(("rules", "count"), [("folkmoot/6", 0), ("folkmoot/7", 1)])
