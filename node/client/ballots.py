@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from node.client.signer import AttachmentList, MemberSigner
 from node.errors import Refused
-from node.views.schemas.ballot_drafts import MOVED_DEADLINE, STANDARD_WORDS, BallotAsked, BallotDraft
+from node.views.schemas.ballot_drafts import LASTING_NAMES, MOVED_DEADLINE, STANDARD_WORDS, BallotAsked, BallotDraft
 from node.views.schemas.ballots import SettledAnswer
 from protocol.errors import Malformed
 
@@ -40,7 +40,7 @@ def open_ballot(signer: MemberSigner, asked: BallotAsked) -> str:
         if not wait_until_settled(signer, read_draft(draft)[0].committee):
             raise Refused("ballot-epoch", UNSETTLED)
         draft = draft_ballot(signer, asked)
-    for warning in (one for one in draft.warnings if one.startswith((MOVED_DEADLINE, STANDARD_WORDS))):
+    for warning in (one for one in draft.warnings if one.startswith((MOVED_DEADLINE, STANDARD_WORDS, LASTING_NAMES))):
         logging.getLogger("folkmoot.program").warning("%s", warning)
     return sign_ballot(signer, draft)
 
@@ -63,13 +63,15 @@ def wait_until_settled(signer: MemberSigner, committee: str | None) -> bool:
 
 
 def read_draft(draft: BallotDraft) -> "tuple[OpenBallot, AttachmentList]":
-    """Return the body and the attachments of a planned ballot."""
+    """Return the body and the contents of a planned ballot."""
     from protocol.codec import decode
     from protocol.council.operations.ballots import OpenBallot
+    from protocol.log.operation import Content
 
     attached = AttachmentList.empty()
     for text in draft.texts:
         attached.add(text)
+    attached.contents.extend(Content(b"", part) for part in draft.parts)
     return msgspec.convert(decode(draft.body, len(draft.body)), OpenBallot, builtin_types=(bytes,)), attached
 
 

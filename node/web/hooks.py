@@ -133,11 +133,16 @@ class CommuneQuestion(NamedTuple):
 
 
 class ElectionDefaults(NamedTuple):
-    """The initial values of an election in the form for a new ballot. candidates: the names to tick."""
+    """The initial values of an election in the form for a new ballot.
+
+    candidates: the names to tick.
+    people: for a post, each candidate's name and the id of her commune.
+    """
 
     role: str
     candidates: list[str]
     seats: int
+    people: tuple[tuple[str, str], ...] = ()
 
 
 class FormDefaults(NamedTuple):

@@ -15,6 +15,7 @@ from node.engine.serialization.effect_code import format_effect_code
 from node.formats.i18n.english import TERMINAL_LANGUAGE
 from node.formats.parsing.ballot_question import describe_terms, get_rule
 from node.formats.parsing.opened_ballots import classify_question, opens_election
+from node.formats.parsing.post_marks import parse_post_mark
 from node.views.messages.motions.effect_sentences import word_rows
 from node.views.schemas import MotionAnswer, OperationAnswer
 from node.views.schemas.news import EffectAsked, EffectWords
@@ -57,6 +58,8 @@ def summarize_decision(signer: MemberSigner, kind: str, body: Body, contents: Se
             del fields["settings"]
             fields["rule"] = "; ".join(describe_terms(classify_question(body, is_weighted=False)))
             fields["options"] = fields["options"][:-1]
+        if election := parse_post_mark(body, tuple(one.data for one in contents if not one.salt)):
+            fields["post"] = election.post
         pins = fields.pop("pins", [])
         # The effect has its own row for the version that it adopts.
         effect_version = (body.effect or {}).get("version")

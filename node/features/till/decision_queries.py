@@ -12,7 +12,7 @@ from node.features.till.contributions_queries import group_charges, moves_money
 from node.features.till.schemas import DecisionEntry, DecisionMoney, DecisionSums, SpendingAnswer, UnitSum
 from node.features.till.spending_queries import Part, find_decision, get_spending
 from node.formats.parsing.ballot_question import get_rule
-from node.formats.parsing.opened_ballots import opens_election
+from node.formats.parsing.opened_ballots import elects_people
 from node.views.messages.discussion.attachments import attachment_text, format_version_title
 from node.views.messages.people import PeopleNames
 from node.views.queries import hooks
@@ -199,7 +199,7 @@ def _allows_spending(service: CouncilSource, council: Council, names: PeopleName
     ballot = council.box.ballots.get(decision or b"")
     if ballot is None:
         return True
-    if ballot.drawn or opens_election(ballot.body):
+    if ballot.drawn or elects_people(ballot.body):
         return False
     return hooks.find_assessment.find(service.faults, service, council, names, ballot) is None
 

@@ -53,26 +53,33 @@ def opens_election_without_effect(body: OpenBallot) -> bool:
     return question.options[last] in (NO_ONE, NONE_OF_THEM) and question.settings == {"status_quo": last}
 
 
+def elects_people(body: OpenBallot) -> bool:
+    """Return whether a ballot's options are candidates: for an office, a mandate, a post or a role in a committee."""
+    return bool(list_candidates(body)) or opens_election_without_effect(body)
+
+
+def list_no_one_options(body: OpenBallot) -> list[int]:
+    """List the options of an election that stand for no one."""
+    if opens_election_without_effect(body):
+        return [len(body.question.options) - 1]
+    return [option for option, candidate in enumerate(list_candidates(body)) if candidate is None]
+
+
 def opens_election(body: OpenBallot) -> bool:
-    """Return whether a ballot fills an office, or chooses delegates or a committee's representatives, by ticks."""
+    """Return whether a ballot is an election in which voters tick candidates."""
     if body.question.rule != ELECTION_RULE or len(body.question.options) < 2:
         return False
     is_ticked = isinstance(body, OpenItem) or body.question.options[-1] == NO_ONE
-    candidates = list_candidates(body)
     last = len(body.question.options) - 1
-    no_one = [option for option, candidate in enumerate(candidates) if candidate is None]
-    if body.committee is not None:  # Its ballots have no effect, so only the options name the candidates.
-        no_one = [last]
-    return is_ticked and no_one == [last] and body.question.settings == {"status_quo": last}
+    return is_ticked and list_no_one_options(body) == [last] and body.question.settings == {"status_quo": last}
 
 
 def opens_ranked_election(body: OpenBallot) -> bool:
     """Return whether a ballot is a ranked election as pages and commands offer it, with an option for no one."""
     question = body.question
     last = len(question.options) - 1
-    no_one = [option for option, candidate in enumerate(list_candidates(body)) if candidate is None]
-    is_ranked = question.rule == ELECTION_RULE and question.settings == {"status_quo": last}
-    return is_ranked and no_one == [last] and question.options[last] == NONE_OF_THEM
+    is_ranked = question.rule == ELECTION_RULE and question.settings == {"status_quo": last} and body.committee is None
+    return is_ranked and list_no_one_options(body) == [last] and question.options[last] == NONE_OF_THEM
 
 
 def get_ballot_question(body: OpenBallot, charter: Charter) -> BallotQuestion:

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from node.engine.councils.visitor_view import CouncilSource
-from node.formats.parsing.opened_ballots import get_ballot_question
+from node.formats.parsing.opened_ballots import elects_people, get_ballot_question
 from node.formats.parsing.pledges import read_pledge_question
 from node.views.messages.federation.referrals import find_referral
 from node.views.messages.people import PeopleNames
@@ -28,15 +28,15 @@ _IMPERSONAL_EFFECTS: Final = frozenset({"adopt", "charter"})
 def is_impersonal_ballot(council: Council, names: PeopleNames, ballot: Ballot) -> bool:
     """Return whether a ballot is impersonal, meaning that it is not about individual members.
 
-    A ballot is about individuals if it gives someone an office or a seat, draws lots among members, asks for pledges,
-    or has a member's name among its options.
+    A ballot is about individuals if it gives someone an office, a post or a seat, draws lots among members, asks for
+    pledges, or has a member's name among its options.
     """
     body = ballot.body
     question = get_ballot_question(body, ballot.charter)
     referral = find_referral(council, body.endorses) if ballot.endorsing else None
     effect = body.effect if referral is None else referral.effect
     is_personal_change = effect is not None and effect["kind"] not in _IMPERSONAL_EFFECTS
-    if ballot.drawn or is_personal_change or read_pledge_question(question) is not None:
+    if ballot.drawn or is_personal_change or elects_people(body) or read_pledge_question(question) is not None:
         return False
     people = {name.casefold() for member in ballot.roll for name in _list_names(names, member)}
     return people.isdisjoint(option.casefold() for option in question.options)

@@ -12,6 +12,8 @@ MOVED_DEADLINE: Final = "All votes here on this question from above have to end 
 """The first sentence of the warning that a draft has another deadline than was asked for."""
 STANDARD_WORDS: Final = "The communes' answers count in this vote, so it gets the standard title, and no text of your own. To give reasons, write a comment."
 """The warning that a draft has other words than were asked for."""
+LASTING_NAMES: Final = "The names of the candidates can never be erased. Ask each of them before you start this vote."
+"""The warning about an election to a post."""
 
 
 class BallotAsked(Answer, frozen=True, forbid_unknown_fields=True):
@@ -56,7 +58,10 @@ class BallotAsked(Answer, frozen=True, forbid_unknown_fields=True):
     committee: str | None = None
     """The name of one of the member's committees, which then votes alone."""
     elect: str | None = None
-    """An office that the winners get. Each option is then a member's exact name, `did:key` or membership."""
+    """An office that the winners get. Each option is then a member's exact name, `did:key` or membership.
+
+    In a federation, options of the form `NAME (COMMUNE)` elect those people to a post, which gives no rights.
+    """
 
 
 class BallotDraft(Answer, frozen=True):
@@ -74,6 +79,8 @@ class BallotDraft(Answer, frozen=True):
     """The ballot in which the member councils are being asked already. There is nothing to sign then."""
     warnings: list[str] = msgspec.field(default_factory=list)
     """What to tell the member before signing, such as that the ballot may not reach enough tellers in time."""
+    parts: list[bytes] = msgspec.field(default_factory=list)
+    """Its parts, which follow the attachments. Only an election to a post has one."""
 
 
 class AnswerVotesAsked(Answer, frozen=True, forbid_unknown_fields=True):

@@ -99,7 +99,7 @@ from node.views.schemas.ballots import BallotAnswer
 @click.option(
     "--elect",
     metavar="OFFICE",
-    help="Elect someone to a role, such as Treasurer. Add each candidate with --option. Unless you use --rule or --setting, a candidate needs more yes than no. In a federation with more candidates than places, a terminal first offers a ranking. The winners replace everyone who has the role now.",
+    help="Elect someone to a role, such as Treasurer. Add each candidate with --option. Unless you use --rule or --setting, a candidate needs more yes than no. In a federation, write each candidate as 'NAME (COMMUNE)' to elect people to a post, which gives no rights. If it has more candidates than places, a terminal first offers a ranking. The winners replace everyone who has the role now.",
 )
 @click.option("--everybody", is_flag=True, help="Make every member a candidate, for example to choose one by lot.")
 @click.option("--committee", metavar="NAME", help="Restrict voting to the members of the committee called NAME.")
@@ -194,7 +194,8 @@ def open_(
             f"{members if answer.committee is None else f'{members} of the committee {quoted_title(answer.committee)}'} can vote until {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}):"
         )
         print_lines(make_pasteable(f"  {suggest_vote(answer, label)}"))
-    for note in [] if answer.drawn else [*answer.warnings, *answer.secrecy, *answer.needs]:
+    post_notes = answer.notes if params["elect"] is not None and answer.effect is None else []
+    for note in [] if answer.drawn else [*answer.warnings, *answer.secrecy, *answer.needs, *post_notes]:
         if not note.startswith(SHORT_NOTICE):  # That one was shown before signing.
             print_lines(clean_text(note))
     if answer.secret and needs_all_tellers(answer.profile):
@@ -203,7 +204,13 @@ def open_(
         )
     if is_election(answer.question):
         print_lines("Members name everyone they want. A candidate needs more yes than no.")
-    elif params["rule"] is None and answer.question.options and not answer.drawn and not answer.question.round:
+    elif (
+        params["rule"] is None
+        and params["elect"] is None
+        and answer.question.options
+        and not answer.drawn
+        and not answer.question.round
+    ):
         print_lines(
             "Members choose all the options that they find acceptable. To let them rank the options instead, use --rule schulze-winning."
         )

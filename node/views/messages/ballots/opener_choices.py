@@ -3,9 +3,10 @@
 from collections.abc import Iterable, Iterator
 from fractions import Fraction
 
+from node.engine.councils.post_elections import read_post_election
 from node.formats.i18n.languages import Language
 from node.formats.parsing.elections import is_election
-from node.formats.parsing.opened_ballots import has_chosen_weights, list_candidates
+from node.formats.parsing.opened_ballots import elects_people, has_chosen_weights, list_candidates, list_no_one_options
 from node.support.white_space import collapse_spaces
 from node.views.messages.ballots.count_rounds import describe_needed_majority, describe_needed_turnout, format_share
 from node.views.messages.ballots.shown_question import build_shown_question
@@ -20,18 +21,28 @@ _HALF = ("more_than", 1, 2)
 
 
 def describe_people_choices(names: PeopleNames, ballot: Ballot) -> list[str]:
-    """Say how classes count, and whom the opener gave a weight, put into a quota, or listed under a
-    misleading label.
+    """Say which post a ballot fills, how classes count, and whom the opener gave a weight, put into a quota, or listed
+    under a misleading label.
     """
     if ballot.endorsing:
         return []
     question = build_shown_question(names, ballot)
+    election = read_post_election(names.service, ballot)
     return [
+        *([describe_post_election(election.post, names.language)] if election else ()),
         *_describe_labels(names, ballot, question),
         *_describe_classes(names, ballot),
         *(_describe_weights(names, ballot) if has_chosen_weights(ballot.body) else ()),
         *(_describe_quotas(question, names.language) if ballot.drawn else ()),
     ]
+
+
+def describe_post_election(post: str, language: Language) -> str:
+    """Say what an election to a post decides, before and after its result."""
+    return language.gettext(
+        "This is an election of people to the post “%(post)s”. Its result replaces any earlier one, even if no one is elected.",
+        post=post,
+    )
 
 
 def describe_counting_choices(names: PeopleNames, ballot: Ballot) -> list[str]:
@@ -133,7 +144,7 @@ def _describe_winning(ballot: Ballot, question: BallotQuestion, language: Langua
     status_quo = question.settings.get("status_quo")
     takes = COUNTING_RULES[question.rule].takes
     # Grades with a place for every option are an assessment, which chooses nothing.
-    has_winners = candidates or question.seats < len(question.options) or takes is not ScoreElection
+    has_winners = elects_people(ballot.body) or question.seats < len(question.options) or takes is not ScoreElection
     if question.seats > 1 and has_winners and takes is not BudgetElection:
         yield language.gettext("Number of winners: %(number)s.", number=min(question.seats, len(question.options)))
     if status_quo is not None:
@@ -143,7 +154,7 @@ def _describe_winning(ballot: Ballot, question: BallotQuestion, language: Langua
             yield language.gettext(
                 "“%(option)s” wins unless at least %(share)s prefer one other answer to it.", **values
             )
-        elif candidates and candidates[status_quo] is None:
+        elif status_quo in list_no_one_options(ballot.body):
             yield language.gettext(
                 "No one is elected unless more than %(share)s prefer the same candidate to “%(option)s”.", **values
             )

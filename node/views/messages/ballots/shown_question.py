@@ -2,9 +2,11 @@
 
 from msgspec.structs import replace
 
+from node.engine.councils.post_elections import read_post_election
 from node.formats.parsing.elections import is_election
 from node.formats.parsing.opened_ballots import get_ballot_question, list_candidates, opens_ranked_election
 from node.formats.parsing.pledges import PledgeRound
+from node.formats.parsing.post_marks import format_candidate
 from node.views.messages.people import PeopleNames, normalize_appearance, short_key
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_did_key
@@ -24,6 +26,9 @@ def build_shown_question(names: PeopleNames, ballot: Ballot) -> BallotQuestion:
         _name_no_one(names, ballot, question, option) if one is None else _name_candidate(names, ballot, one)
         for option, one in enumerate(list_candidates(ballot.body))
     ] or question.options
+    if election := read_post_election(names.service, ballot):
+        people = (format_candidate(one.name, names.council(one.commune)) for one in election.candidates)
+        options = [*people, names.language.gettext("None of them")]
     if len(set(map(normalize_appearance, options))) < len(options):
         options = [f"{name} (#{number})" for number, name in enumerate(options, 1)]
     return replace(question, options=options)

@@ -25,9 +25,10 @@ from node.formats.documents.shown_figures import divide_stages
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.formats.parsing.elections import count_ticks, is_election
 from node.formats.parsing.opened_ballots import (
+    elects_people,
     get_ballot_question,
     list_candidates,
-    opens_election,
+    list_no_one_options,
     wins_only_by_chosen_weights,
 )
 from node.formats.parsing.pledges import PledgeTotal, list_gaps_without_largest, subtract_votes, sum_pledges
@@ -394,9 +395,9 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
     data = _remove_winners(fields.get("result") or {}, dropped)
     epoch_effect = find_epoch_effect(council, ballot)
     elected = list_winners(question, data) if data and not _is_voided_by_weights(ballot, fields) else []
-    if elected and (candidates := list_candidates(ballot.body)):
+    if elected and (no_one := list_no_one_options(ballot.body)):
         # The option for no one can win one of several seats, which then stays free.
-        elected = [question.options[one] for one in data["elected"] if candidates[one] is not None] or elected
+        elected = [question.options[one] for one in data["elected"] if one not in no_one] or elected
     is_final = ballot.id in council.head.decided
     ties = list_ties(question, data)
     totals = sum_pledges(question, data)
@@ -595,7 +596,7 @@ def _elects_people(names: PeopleNames, ballot: Ballot, elected: list[str]) -> bo
 
     elected: the names of the winning options.
     """
-    if isinstance(read_effect(ballot.body.effect), Elect | ElectDelegates) or opens_election(ballot.body):
+    if elects_people(ballot.body):
         return True
     voter_names = {names.person(member).name.casefold() for member in ballot.roll} if elected else set()
     return bool(elected) and all(option.casefold() in voter_names for option in elected)

@@ -3,8 +3,10 @@
 from collections.abc import Iterator
 from typing import Any, Final
 
+from node.engine.councils.post_elections import read_post_election
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language
+from node.formats.parsing.post_marks import PostElection, format_candidate
 from node.views.messages.motions.skipped_delegates import predict_skipped
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.acceptance_time import find_acceptance_time
@@ -41,6 +43,8 @@ def list_ballot_warnings(service: CouncilSource, council: Council, ballot: Ballo
         warnings.append(describe_late_vote(service, council, ballot))
     if isinstance(effect, Elect):
         warnings.append(_describe_departed(service, council, effect, language))
+    if election := read_post_election(service, ballot):
+        warnings += _list_departed_communes(service, council, election, language)
     if isinstance(effect, Mandated | ElectDelegates):
         warnings += [
             language.gettext(
@@ -87,6 +91,22 @@ def _describe_departed(service: CouncilSource, council: Council, effect: Elect, 
         len(departed),
         people=language.format_list([names.person(one).name for one in departed]),
     )
+
+
+def _list_departed_communes(
+    service: CouncilSource, council: Council, election: PostElection, language: Language
+) -> list[str]:
+    """Name the candidates for a post whose communes are no longer members."""
+    names = PeopleNames(service, council)
+    present = {link.council for link in council.head.seats.values()}
+    departed = (one for one in election.candidates if one.commune not in present)
+    return [
+        language.gettext(
+            "%(name)s can still be elected, although that commune has left.",
+            name=format_candidate(one.name, names.council(one.commune)),
+        )
+        for one in departed
+    ]
 
 
 def describe_reversal(council: Council, ballot: Ballot, language: Language) -> str:

@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.parsing.opened_ballots import list_candidates, opens_election
+from node.formats.parsing.post_marks import PostElection, parse_post_mark
 from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
 from node.views.queries.federation.list_routes import ListRoute
 from node.views.schemas.asked import AnswerRoute, AskedItem
@@ -47,18 +48,21 @@ def check_reported_list(home: Council, item: AskedItem) -> AskedItem | None:
         return None
     if format_operation_id(envelope.operation.id) != item.id or not isinstance(body, OpenBallot):
         return None
-    if not _is_same_question(route.question, body):
+    if not _is_same_question(route.question, body, parse_post_mark(body, envelope.parts())):
         return None
     title = _read_text(envelope, body.title)
     return replace(item, title=title, options=route.question.options, route=replace(route, opening=None))
 
 
-def _is_same_question(shown: QuestionAnswer, body: OpenBallot) -> bool:
-    """Compare all but the names of candidates, which only the roll of the council that asks has."""
+def _is_same_question(shown: QuestionAnswer, body: OpenBallot, election: PostElection | None) -> bool:
+    """Compare all but the names of members and communes, which only the roll of the council that asks has."""
     signed = body.question
     terms = (signed.rule, signed.seats, signed.settings, len(signed.options), opens_election(body), False)
     if (shown.rule, shown.seats, shown.settings, len(shown.options), shown.election, shown.round) != terms:
         return False
+    if election is not None:
+        pairs = zip(shown.options, election.candidates, strict=False)
+        return all(option.startswith(f"{one.name} (") for option, one in pairs)
     numbered = [f"{name} (#{number})" for number, name in enumerate(signed.options, 1)]
     return bool(list_candidates(body)) or shown.options in (signed.options, numbered)
 

@@ -9,7 +9,7 @@ from node.engine.councils.history_index import list_entries
 from node.engine.councils.passed_questions import REPORT_MARGIN_MS
 from node.engine.councils.representation import find_acting_person
 from node.engine.councils.visitor_view import CouncilSource
-from node.formats.parsing.opened_ballots import list_candidates
+from node.formats.parsing.opened_ballots import elects_people
 from node.views.messages.federation.tally_terms import TallyTerms, describe_own_part, describe_tally, describe_terms
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
@@ -234,5 +234,5 @@ def _build_terms(service: CouncilSource, route: ListRoute) -> TallyTerms:
         short=None if short is None else names.council(short.id),
         is_overruled=not route.is_direct and has_overruled(parent, route.ballot),
         is_home_public=home.charter.visibility == "public",
-        is_election=bool(list_candidates(route.ballot.body)),
+        is_election=elects_people(route.ballot.body),
     )

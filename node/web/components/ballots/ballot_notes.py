@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from node.formats.parsing.opened_ballots import list_candidates, opens_election
+from node.formats.parsing.opened_ballots import elects_people, list_no_one_options, opens_election
 from node.views.messages.ballots.door_needs import NEEDS_BACKING, list_ballot_needs
 from node.views.messages.ballots.opener_choices import describe_counting_choices, describe_people_choices
 from node.views.messages.ballots.shown_question import build_shown_question
@@ -35,13 +35,14 @@ def build_ranking_help(names: PeopleNames, ballot: Ballot) -> RankingHelp | None
     """Return the help for an election in which voters rank the candidates, or None for any other ballot."""
     language = names.language
     question = ballot.body.question
-    candidates = list_candidates(ballot.body)
-    if not candidates or opens_election(ballot.body) or COUNTING_RULES[question.rule].takes is not RankedElection:
+    if not elects_people(ballot.body) or opens_election(ballot.body):
+        return None
+    if COUNTING_RULES[question.rule].takes is not RankedElection:
         return None
     instruction = language.gettext("Put the candidates in order, your favourite first.")
     details = [language.gettext(NEEDS_BACKING)]
-    if None in candidates:
-        no_one = candidates.index(None)
+    if empty_options := list_no_one_options(ballot.body):
+        no_one = empty_options[0]
         option = build_shown_question(names, ballot).options[no_one]
         instruction += " " + language.gettext("Put “%(option)s” before anyone you do not want.", option=option)
         if question.seats == 1 and question.settings == {"status_quo": no_one}:

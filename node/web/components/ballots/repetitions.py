@@ -3,9 +3,12 @@
 from typing import Final, NamedTuple
 from urllib.parse import urlencode
 
+from node.engine.councils.passed_questions import can_count
+from node.engine.councils.post_elections import list_post_elections, read_post_election
 from node.formats.parsing.elections import NO_ONE, count_ticks
 from node.formats.parsing.ignored_settings import drop_ignored_settings
 from node.formats.parsing.opened_ballots import opens_ranked_election
+from node.support.name_matching import normalized_name
 from node.views.messages.discussion.attachments import (
     attachment_text,
     list_attached_files,
@@ -64,6 +67,8 @@ def find_ballot_repetition(visit: Visit, ballot: Ballot, answer: BallotAnswer) -
     question = answer.question
     if body.effect is not None or body.committee is not None or body.endorses is not None or question.round:
         return None
+    if read_post_election(visit.service, ballot):  # `find_second_round` offers that.
+        return None
     if question.rule not in _FORM_RULES or question.seats > 1 or not answer.title:
         return None
     return (
@@ -85,6 +90,8 @@ def find_second_round(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> str
     if committee is not None:
         standing = find_election(visit.service, council, visit.names, committee, role)
         is_offered = is_in_committee(visit, committee) and (standing is None or len(standing.winners) < seats)
+    elif effect is None:
+        is_offered = visit.me in list_allowed_openers(council) and not _has_later_election(visit, ballot, role)
     else:
         holders = council.coming().offices.get(effect.office, ()) if isinstance(effect, Elect) else ()
         is_offered = visit.me in list_allowed_openers(council) and len(holders) < seats
@@ -93,12 +100,24 @@ def find_second_round(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> str
     return f"{visit.path}/new?" + urlencode({"again": answer.ballot, "committee": committee or ""})
 
 
+def _has_later_election(visit: Visit, ballot: Ballot, post: str) -> bool:
+    """Return whether an election to this post ends after `ballot`, and has a result or can still get one."""
+    return any(
+        normalized_name(election.post) == normalized_name(post)
+        and other.body.deadline > ballot.body.deadline
+        and can_count(visit.council, other)
+        for other, election in list_post_elections(visit.service, visit.council)
+    )
+
+
 def _find_role(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> str | None:
     """Return the role that an election fills, or None unless the form for a new vote can open such an election."""
     if not (answer.question.election or opens_ranked_election(ballot.body)) or isinstance(ballot, ItemBallot):
         return None
     if ballot.body.committee is not None:
         return read_subject(answer.title)
+    if election := read_post_election(visit.service, ballot):
+        return election.post
     effect = read_effect(ballot.body.effect)
     return format_task(effect.office, visit.names.language) if isinstance(effect, Elect) else None
 
@@ -172,6 +191,10 @@ def prefill_again(visit: Visit, id: str) -> FormDefaults:
     if (role := _find_role(visit, ballot, answer)) is not None:
         seats = _count_seats(visit, ballot, role)
         election = ElectionDefaults(role, _list_leaders(answer, seats), seats)
+        if post := read_post_election(visit.service, ballot):
+            leaders = (one for one, name in zip(post.candidates, options, strict=False) if name in election.candidates)
+            people = tuple((one.name, format_operation_id(one.commune)) for one in leaders)
+            election = ElectionDefaults(role, [], seats, people)
         return FormDefaults(answer.title or "", answer.text or "", sees=visibility, election=election)
     return FormDefaults(
         answer.title or "", answer.text or "", "\n".join(lines), answer.question.rule, str(budget), visibility

@@ -16,8 +16,8 @@ export async function settled(path, committee) {
 // Open a ballot again with the same question. The hall provides the draft and a new deadline.
 export async function reopen({ path, say }, { ballot }) {
   await settled(path);
-  const { body, texts, needs, deadline } = await call(`${path}/b/${ballot}/anew`, {});
-  const opened = await say("ballot.open", (at) => ({ ...decode(unhex(body)), deadline, epoch: unhex(at.epoch_digest) }), { needs, texts });
+  const { body, texts, needs, deadline, parts } = await call(`${path}/b/${ballot}/anew`, {});
+  const opened = await say("ballot.open", (at) => ({ ...decode(unhex(body)), deadline, epoch: unhex(at.epoch_digest) }), { needs, texts, parts: parts.map(unhex) });
   return { go: `${path}/b/${opened}` };
 }
 

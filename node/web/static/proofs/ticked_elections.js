@@ -2,10 +2,10 @@
 import { isSame } from "./proof_signatures.js";
 
 // Return whether the opening of a ballot has the question in which a candidate needs more yes than no.
-export function isTickedElection({ question: { rule, settings, options }, effect, committee }) {
-  if (rule !== "schulze-winning/1" || !(committee || effect?.candidates)) return false;
-  const last = (committee ? options : effect.candidates).length - 1;
-  return (committee ? options[last] === "No one" : effect.candidates.indexOf(null) === last) && isSame(settings, { status_quo: last });
+export function isTickedElection({ question: { rule, settings, options }, effect }) {
+  if (rule !== "schulze-winning/1" || (effect && !effect.candidates)) return false;
+  const last = (effect ? effect.candidates : options).length - 1;
+  return (effect ? effect.candidates.indexOf(null) === last : options[last] === "No one") && isSame(settings, { status_quo: last });
 }
 
 // Return whether a ranking abstains, or only says yes or no to each candidate. noOne: the number of the last option.
