@@ -68,7 +68,7 @@ SETUP = {
 CONTINUED_IN = {
     "ballots.md": ["elections.md", "committees.md"],
     "accounts.md": ["yearly-accounts.md"],
-    "delegates.md": ["mandates.md"],
+    "delegates.md": ["mandates.md", "federation-accounts.md"],
     "backup.md": ["troubleshooting.md", "recover.md"],
     "first-council.md": ["amend.md", "check-a-proof.md"],
 }

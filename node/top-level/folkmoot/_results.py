@@ -120,6 +120,9 @@ from node.views.schemas.period_report import DelegateStep as DelegateStep
 from node.views.schemas.period_report import OwnPart as OwnPart
 from node.views.schemas.period_report import PeriodReport as PeriodReport
 from node.views.schemas.period_report import ReportEntry as ReportEntry
+from node.views.schemas.posts import PostAnswer as PostAnswer
+from node.views.schemas.posts import PostHolder as PostHolder
+from node.views.schemas.posts import PostResult as PostResult
 from node.views.schemas.proposals import AdoptedAnswer as AdoptedAnswer
 from node.views.schemas.proposals import AlternativeAnswer as AlternativeAnswer
 from node.views.schemas.proposals import AmendmentAnswer as AmendmentAnswer

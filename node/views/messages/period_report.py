@@ -1,6 +1,6 @@
 """Put the report on a period into words, with whole dates in the reader's zone, so that it stays true on paper."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from datetime import date, timedelta
 from typing import Final, NamedTuple
 
@@ -13,12 +13,14 @@ from node.views.messages.ballots.elections import describe_candidates
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS
 from node.views.messages.federation.answer_totals import describe_later_answer, describe_option_totals
 from node.views.messages.federation.head_counts import OWN_FIGURES, describe_councils, describe_heads, list_row_lines
+from node.views.messages.federation.post_holders import describe_post_result, describe_post_rights, format_post
 from node.views.messages.motions.effect_lines import list_decided_lines
 from node.views.messages.overview import describe_decision
 from node.views.messages.reader_context import Reader, capitalize
 from node.views.schemas.ballots import ResultLine
 from node.views.schemas.news import DecidedAnswer
 from node.views.schemas.period_report import DelegateStep, OwnPart, PeriodReport, ReportEntry
+from node.views.schemas.posts import PostAnswer
 from protocol.time_units import DAY_MS
 
 FIRST_DAY: Final = date(1971, 1, 1)
@@ -72,10 +74,17 @@ def word_report(report: PeriodReport, period: Period, language: Language) -> Rep
         council=report.council_name,
         title=_format_title(report, period, language),
         notes=notes,
-        entries=[word_entry(entry, language) for entry in report.entries],
+        entries=[*(word_entry(entry, language) for entry in report.entries), *word_posts(report.posts, language)],
         language=language.code,
         direction=language.direction,
     )
+
+
+def word_posts(posts: Sequence[PostAnswer], language: Language) -> list[SheetEntry]:
+    """Return the entry that ends a report with the holders of posts. Empty if there are none."""
+    lines = [ReportLine(format_post(post, language)) for post in posts]
+    note = ReportLine(describe_post_rights(language), "note")
+    return [SheetEntry(language.gettext("Posts at the end of this period"), [*lines, note])] if posts else []
 
 
 def _format_title(report: PeriodReport, period: Period, language: Language) -> str:
@@ -99,6 +108,8 @@ def word_entry(entry: ReportEntry, language: Language) -> SheetEntry:
     date = _format_date(decision.time, language)
     outcome = describe_final_outcome(decision, language)
     lines = [ReportLine(outcome, "outcome"), *_list_wording(entry, language), *_list_heads(entry, outcome, language)]
+    if entry.post_result is not None:
+        lines.insert(1, ReportLine(describe_post_result(entry.post_result, language)))
     if decision.brief is not None and entry.heads is None and not decision.is_from_above:
         lines += map(ReportLine, _list_counts(decision.brief, language))
     lines += map(ReportLine, describe_late_end(entry.late_end, language))

@@ -16,6 +16,7 @@ from node.views.messages.federation.referrals import find_waiting
 from node.views.messages.people import PeopleNames
 from node.views.messages.readers import describe_other_readers
 from node.views.queries.federation.deciding_delegates import name_deciding_federation
+from node.views.queries.federation.post_holders import list_posts
 from node.views.queries.federation.vote_time import suggest_vote_days
 from node.views.queries.members.repeated_requests import find_shown_request, group_open_requests
 from node.views.queries.motions.twins import group_twins
@@ -151,6 +152,7 @@ def build_council_answer(
         tellers=list_tellers(service, council, names, head.tellers, connected, silence_reason, clock_problems),
         tellers_digest=council.coming().tellers_digest().hex(),
         offices=list_offices(service, council),
+        posts=list_posts(service, council),
         rivals=service.count_new_rivals(council.id),
         baseless=_describe_baseless_epoch(service, council),
         outdated=_describe_unknown_rules(service, council),

@@ -21,6 +21,7 @@ from node.views.queries.federation.federation_questions import FederationQuestio
 from node.views.queries.federation.head_counts import build_head_counts
 from node.views.queries.federation.own_part import build_own_part, list_delegate_steps
 from node.views.queries.federation.passed_questions import find_passed_question
+from node.views.queries.federation.post_holders import build_post_result, list_posts
 from node.views.queries.federation.result_reports import MAX_RESULTS
 from node.views.queries.federation.seat_changes import list_seat_changes
 from node.views.queries.federation.wordings import list_ballot_wording, read_version_text
@@ -61,6 +62,7 @@ def build_period_report(service: CouncilSource, home: Council, start: int = 0, e
         entries=entries,
         max_reported=None if has_logs_above(service, home) else MAX_RESULTS,
         unreadable=service.faults.counts.total() - faults,
+        posts=list_posts(service, home, end),
     )
 
 
@@ -167,6 +169,7 @@ def _add_ballot(service: CouncilSource, council: Council, ballot: Ballot, entry:
         asked=council.time_of(ballot.id),
         seal=compute_ballot_seal(council, ballot),
         late_end=entry.late_end or find_late_end(ballot),
+        post_result=build_post_result(service, council, ballot),
     )
     if get_rule(question).takes is not BudgetElection:
         return entry

@@ -6,6 +6,7 @@ import msgspec
 
 from node.views.schemas.base import Answer
 from node.views.schemas.people import PersonAnswer
+from node.views.schemas.posts import PostAnswer
 
 
 class TellerAnswer(Answer, frozen=True):
@@ -158,6 +159,8 @@ class CouncilAnswer(Answer, frozen=True):
     """Whether honest tellers put nothing into effect until then, because such a result would change who decides."""
     can_lower_minimum: bool = False
     """True if the council is forming, and its rules let a motion lower `smallest` meanwhile."""
+    posts: list[PostAnswer] = msgspec.field(default_factory=list)
+    """The filled posts of this federation, and then of the federations above it whose logs are on this node."""
 
 
 class EffectAnswer(Answer, frozen=True):

@@ -9,6 +9,7 @@ from node.views.schemas.base import Answer
 from node.views.schemas.head_counts import HeadCounts
 from node.views.schemas.leads import SupportedAnswer
 from node.views.schemas.news import DecidedAnswer
+from node.views.schemas.posts import PostAnswer, PostResult
 
 
 class DelegateStep(Answer, frozen=True):
@@ -84,6 +85,8 @@ class ReportEntry(Answer, frozen=True):
     """The seal with which to check the decision; null if the deciding council's log is not here."""
     late_end: int | None = None
     """As in `ResultLine`, for the ballot that decided."""
+    post_result: PostResult | None = None
+    """For an election to a federation's post, what it did to that post; otherwise null."""
 
 
 class PeriodReport(Answer, frozen=True):
@@ -99,3 +102,5 @@ class PeriodReport(Answer, frozen=True):
     """If the log of a council above is not here, how many of its latest results can be known; otherwise null."""
     unreadable: int
     """The number of decisions that could not be read, and are missing."""
+    posts: list[PostAnswer] = msgspec.field(default_factory=list)
+    """As in `CouncilAnswer`, but at the end of the period."""

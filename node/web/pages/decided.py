@@ -19,6 +19,7 @@ from node.views.queries.ballots.ballot_results import build_result_line
 from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.endings import is_ending
 from node.views.queries.federation.mandates import list_mandates
+from node.views.queries.federation.post_holders import list_posts
 from node.views.queries.federation.texts_above import list_texts_above
 from node.views.queries.motions.assignments import build_assignment_answer
 from node.views.queries.motions.decisions import list_decisions
@@ -107,7 +108,7 @@ def open_all_decisions(visit: VisitDependency, q: FromQuery[str] = "", after: Fr
 
 
 def _build_present(visit: Visit) -> dict[str, Sequence[Any]]:
-    """Return the lists of what holds today: `rules`, `above` (names with their texts), `tasks` and `roles`."""
+    """Return the lists of what holds today: `rules`, `above` (names with their texts), `tasks`, `roles`, `posts`."""
     faults = visit.service.faults
     in_force = [id for id in list_rules(visit.council) if not is_ending(visit.service, visit.council, id)]
     rules = faults.build_each("features", "a rule", in_force, lambda decision: _build_decision(visit, decision))
@@ -119,6 +120,7 @@ def _build_present(visit: Visit) -> dict[str, Sequence[Any]]:
         "above": _list_rules_above(visit),
         "tasks": _split_rows(sorted(tasks, key=_get_task_rank), _MAX_TASKS),
         "roles": _list_roles(visit),
+        "posts": list_posts(visit.service, visit.council),
     }
 
 

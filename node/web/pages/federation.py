@@ -21,6 +21,7 @@ from node.views.queries.federation.federation_questions import (
 from node.views.queries.federation.federation_warnings import describe_shortage, list_risks
 from node.views.queries.federation.passed_progress import describe_weak_way
 from node.views.queries.federation.passed_questions import list_passed_questions
+from node.views.queries.federation.post_holders import list_posts_in
 from node.views.queries.federation.seats import find_seat, is_common_council
 from node.views.schemas.asked import AskedLine
 from node.web import hooks
@@ -102,6 +103,7 @@ async def show_federation(visit: VisitDependency, parent: FromPath[str], skip: F
         if council is not None and is_seated
         else None,
         tiers=tiers,
+        posts=[] if council is None else list_posts_in(visit.service, council, visit.council),
         picture=draw_federation(name, communes, language, shown, tier_above) if seats else None,
         counting=None if council is None else describe_counting(visit, council),
         trusts_all_three=council is not None and council.charter.tellers == "3-absence",

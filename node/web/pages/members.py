@@ -13,6 +13,7 @@ from node.views.messages.reader_context import capitalize
 from node.views.queries import councils
 from node.views.queries.federation.departures import has_lost_seat
 from node.views.queries.federation.mandates import list_mandates
+from node.views.queries.federation.post_holders import list_posts
 from node.views.queries.federation.reviews import list_reviews, only_reviews
 from node.views.queries.federation.seats import is_common_council, list_parents
 from node.views.queries.federation.unheard_seats import list_unbelieving_parents
@@ -120,6 +121,7 @@ def _render_roles(visit: Visit) -> Response[str]:
         "roles.html",
         "us",
         roles=_list_roles(visit),
+        posts=list_posts(visit.service, visit.council),
         forming=visit.council.head.forming,
         committees=committees,
         committee_members={

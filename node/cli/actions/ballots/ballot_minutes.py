@@ -22,6 +22,7 @@ from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.views.messages.ballots.ballot_outcomes import describe_result
 from node.views.messages.ballots.strongly_affected import describe_affected_votes
 from node.views.messages.federation.delegate_wording import adapt_language
+from node.views.messages.federation.post_holders import describe_post_result
 from node.views.messages.federation.shared_votes import PARTS_NOTE
 from node.views.messages.motions.effect_lines import format_row
 from node.views.messages.reader_context import Reader, capitalize
@@ -194,6 +195,8 @@ def _format_rounds(result: ResultAnswer, has_bars: bool) -> tuple[str, ...]:
 
 def _describe_effect(answer: BallotAnswer, result: ResultAnswer) -> str | None:
 
+    if answer.post_result is not None:
+        return describe_post_result(answer.post_result, PRINTED_LANGUAGE)
     if result.effect is not None:
         return f"{capitalize(result.effect)}."
     if result.lapsed is not None:

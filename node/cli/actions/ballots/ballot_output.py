@@ -39,6 +39,7 @@ from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.reader_language import table_reader, terminal_language
 from node.client import Client
 from node.formats.parsing.pledges import restore_question
+from node.support.manual import locate_pages
 from node.support.system.shell import quote_argument
 from node.support.text_width import measure_width, pad_text
 from node.views.messages.ballots.assembly_declines import ASSEMBLY_DECLINES
@@ -51,9 +52,11 @@ from node.views.messages.ballots.ballot_status import (
 )
 from node.views.messages.ballots.elections import describe_dropped_winners
 from node.views.messages.federation.delegate_wording import name_voter
+from node.views.messages.federation.post_holders import describe_post_result
 from node.views.messages.reader_context import Reader, capitalize
 from node.views.schemas import CommentAnswer
 from node.views.schemas.ballots import BallotAnswer, BallotLine, BallotTeller, PinnedText, ResultAnswer, VoterAnswer
+from node.views.schemas.posts import PostResult
 from protocol.ids import format_operation_id
 
 _COLUMN_WIDTH = 30
@@ -304,6 +307,8 @@ def _show_result(result: ResultAnswer, answer: BallotAnswer) -> None:
         print_lines(f"  {clean_text(describe_dropped_winners(result.dropped, terminal_language()))}")
     if result.equal_words and not (result.heads and result.heads.total.answer):  # The headline has these figures.
         print_lines(f"  {clean_text(result.equal_words)}")
+    if answer.post_result is not None:
+        _show_post_result(answer.post_result)
     if result.effect:
         print_lines(f"  {capitalize(use_page_terms(clean_text(result.effect)))}.")
         if result.endorses is not None:
@@ -316,6 +321,13 @@ def _show_result(result: ResultAnswer, answer: BallotAnswer) -> None:
         print_lines(f"  {describe_no_effect(result)}")
     elif answer.effect_words and result.adopted and not result.beyond_recall:
         print_lines(f"  If the counting computer confirms it: {clean_text(answer.effect_words)}.")
+
+
+def _show_post_result(result: PostResult) -> None:
+    """Print what an election did to its post, and where the winners find their next steps."""
+    print_lines(f"  {clean_text(describe_post_result(result, terminal_language()))}")
+    if result.is_held:
+        print_lines(locate_pages("  For a treasurer, the next steps are in docs/guides/federation-accounts.md."))
 
 
 def _format_confirming_command(answer: BallotAnswer, result: ResultAnswer) -> str:

@@ -25,12 +25,13 @@ from node.formats.documents.proof_limits import NO_SEAL, SEAL_MATCHES, WRONG_SEA
 from node.formats.documents.report_sheet import list_entry_lines
 from node.formats.i18n.english import PRINTED_LANGUAGE
 from node.support.name_matching import find_by_title
-from node.views.messages.period_report import Period, describe_final_outcome, word_entry, word_report
+from node.views.messages.period_report import Period, describe_final_outcome, word_entry, word_posts, word_report
 from node.views.messages.reader_context import capitalize
 from node.views.queries.period_report import build_period_report
 from node.views.queries.tellers.seals import compute_council_seal, list_earlier_seals
 from node.views.schemas.news import DecidedAnswer
 from node.views.schemas.period_report import PeriodReport, ReportEntry
+from node.views.schemas.posts import PostHolder, PostResult
 from protocol.council.charter import TELLER_PROFILES
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
@@ -129,7 +130,26 @@ def report_log(checked: LogCheck, seals: Set[str], wanted: str | Period | None) 
 def _describe_period(report: PeriodReport, period: Period) -> list[str]:
     sheet = word_report(msgspec.structs.replace(report, max_reported=None), period, PRINTED_LANGUAGE)
     notes = [] if report.max_reported is None else [_ABOVE_MISSING]
-    return [f"{sheet.title}.", *sheet.notes, *notes, *_describe_entries(report.entries)]
+    posts = [
+        msgspec.structs.replace(
+            post, post=quote_name(post.post), council_name=quote_name(post.council_name), holders=_quote(post.holders)
+        )
+        for post in report.posts
+    ]
+    holders = [line for entry in word_posts(posts, PRINTED_LANGUAGE) for line in list_entry_lines(entry)]
+    return [f"{sheet.title}.", *sheet.notes, *notes, *_describe_entries(report.entries), *holders]
+
+
+def _quote(holders: Sequence[PostHolder]) -> list[PostHolder]:
+    return [
+        msgspec.structs.replace(one, name=quote_name(one.name), commune_name=quote_name(one.commune_name))
+        for one in holders
+    ]
+
+
+def _quote_post_result(result: PostResult) -> PostResult:
+    post = quote_name(result.post)[1:-1]  # The report adds the quotation marks.
+    return msgspec.structs.replace(result, post=post, winners=_quote(result.winners))
 
 
 def _describe_entries(entries: Sequence[ReportEntry]) -> list[str]:
@@ -140,10 +160,14 @@ def _describe_entries(entries: Sequence[ReportEntry]) -> list[str]:
         title = _quote_title(decision)
         options = [quote_name(option)[1:-1] for option in entry.options]  # The report adds the quotation marks.
         quoted = msgspec.structs.replace(
-            entry, decision=msgspec.structs.replace(decision, title=title), options=options
+            entry,
+            decision=msgspec.structs.replace(decision, title=title),
+            options=options,
+            post_result=None if entry.post_result is None else _quote_post_result(entry.post_result),
         )
         lines += list_entry_lines(word_entry(quoted, PRINTED_LANGUAGE))
-        lines += ["  It still stands at the end of this file."] if _is_standing(decision) else []
+        is_last_word = entry.post_result is None or entry.post_result.state == "current"
+        lines += ["  It still stands at the end of this file."] if is_last_word and _is_standing(decision) else []
     return lines
 
 
