@@ -213,7 +213,7 @@ def prepare_recall(us: Stage) -> Scene:
         form="[data-act=recall]",
         typed={},
         change=lambda: appoint(CLEO),
-        kind="motion.move",
+        kind="motion.move ballot.open",
         read=lambda body: body["effect"]["person"],
         before=BEN.key,
         after=CLEO.key,

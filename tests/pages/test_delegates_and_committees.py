@@ -53,7 +53,7 @@ def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: Ru
     pia.goto(parent_url)
     pia.get_by_text("Propose to recall Quin").click()
     assert find_barriers(pia) == []
-    pia.get_by_role("button", name="Ask the others").click()
+    pia.locator("[data-act=recall] [value=motion]").click()
     expect(pia.get_by_text(MINE)).to_be_visible()
     pia.get_by_role("button", name="Withdraw my agreement").click()
     pia.get_by_role("button", name="I agree", exact=True).click()

@@ -11,7 +11,7 @@ from node.web.components.federation.federation_picture import PictureCommune, Up
 from node.web.rendering import _build_environment
 from node.web.static_files import get_static_path
 from protocol.ids import format_operation_id
-from tests.pages.halls import Phones, RunningHall, expect_update, find_barriers, run_hall, wait_until_idle
+from tests.pages.halls import Phones, RunningHall, find_barriers, run_hall, wait_until_idle
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.federations import build_mandate
@@ -127,24 +127,21 @@ def test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall(bro
             delegate.get_by_role("button", name=button).click()
             expect(delegate.get_by_role("heading", name=outcome)).to_be_visible()
 
-        # Her own page and that of a motion both offer a vote on her recall, and lead to the same one.
+        # Her page is older than the member's vote, and her press goes to that vote instead of opening a second one.
         delegate.goto(f"{address}/delegate")
         delegate.get_by_text("Step down", exact=True).click()
         member.goto(f"{address}/delegate")
         member.get_by_text("Propose to recall Cedar 1").click()
-        member.get_by_role("button", name="Ask the others").click()
-        member.wait_for_url("**/m/*")
-        with expect_update(delegate, "[data-act=recall]", "We are voting on this now."):
-            member.get_by_role("button", name="Put it to a vote").click()
-        # There is no vote left for her to open, so her button gives way to a link.
-        form = delegate.locator("[data-act=recall]")
-        form.get_by_role("button", name="Put it to a vote").click()
-        expect(form.get_by_role("status")).to_contain_text("Nothing was sent, because something has changed.")
-        form.get_by_role("link", name="We are voting on this now.").click()
+        member.get_by_role("button", name="Start a vote").click()
+        member.wait_for_url("**/b/*")
+        delegate.locator("[data-act=recall] [value=vote]").click()
         for phone in (member, delegate):
             phone.wait_for_url("**/b/*")
             expect(phone.get_by_role("heading", name="Recall Cedar 1 from The valley?")).to_be_visible()
         assert member.url == delegate.url
+        for phone in (member, delegate):
+            phone.goto(f"{address}/delegate")
+            expect(phone.locator("[data-act=recall]")).to_contain_text("You have voted yes.")
 
 
 def test_margin_page_signs_a_pause_and_more_time(browser: Browser, site: Site) -> None:

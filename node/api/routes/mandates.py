@@ -5,11 +5,13 @@ from litestar.params import FromPath, FromQuery, JSONBody
 
 from node.api.routes.dependencies import NodeDependency
 from node.engine.councils.representation import limit_mandate_end
+from node.engine.councils.visitor_view import VisitorView
 from node.errors import Refused
 from node.views.queries.federation import mandates
 from node.views.queries.federation.answer_totals import get_answer_totals
 from node.views.queries.federation.delegate_assents import list_delegate_assents
 from node.views.queries.federation.question_standing import find_question_standing
+from node.views.queries.federation.recall_drafts import plan_recall
 from node.views.queries.federation.requested_instructions import list_requested_instructions
 from node.views.queries.federation.seat_status import list_part_standings, list_seat_standings
 from node.views.queries.federation.tier_drafts import plan_tier_votes
@@ -24,6 +26,8 @@ from node.views.schemas.mandates import (
     VoiceAnswer,
     WordAnswer,
 )
+from node.views.schemas.recalls import RecallAsked, RecallPlan
+from protocol.council.operations.seats import Recall
 from protocol.ids import parse_did_key, parse_operation_id
 
 _BASE = "/v1/councils/{council:str}"
@@ -134,7 +138,17 @@ def draft_tier_votes(
     return plan_tier_votes(local, local.get_council(council), parse_operation_id(ballot), data)
 
 
+@post(f"{_BASE}/recalls/draft", status_code=200, sync_to_thread=False)
+def draft_recall(local: NodeDependency, council: FromPath[str], data: JSONBody[RecallAsked]) -> RecallPlan:
+    """Return whether a member supports the recall of a delegate by a vote or by a motion. Nothing is stored."""
+    home = local.get_council(council)
+    recall = Recall(parse_operation_id(data.parent), parse_did_key(data.person))
+    me = parse_operation_id(data.membership)
+    return plan_recall(local, VisitorView(local.service, home=home.id), home, me, recall, data.reason)
+
+
 ROUTES = [
+    draft_recall,
     draft_tier_votes,
     show_standing,
     show_totals,

@@ -10,7 +10,6 @@ from litestar.response import Redirect
 from node.engine.councils.representation import limit_mandate_end
 from node.errors import Refused
 from node.support.reading_pass import MAX_PASS_BYTES, parse_pass
-from node.views.queries.ballots.ballot_drafts import build_ballot_draft
 from node.views.queries.councils import count_voters
 from node.views.queries.federation.federation_questions import list_delegate_record
 from node.views.queries.federation.lost_delegate_keys import is_delegate_key_lost
@@ -20,7 +19,7 @@ from node.views.queries.federation.mandate_renewal import (
     find_mandate_ballot,
     find_reappointment,
     find_waiting_mandate,
-    get_voting_time,
+    map_recall_warnings,
     offer_mandate_ballot,
     plan_renewal,
     plan_term,
@@ -28,11 +27,12 @@ from node.views.queries.federation.mandate_renewal import (
 )
 from node.views.queries.federation.mandates import MANDATE_WARNING_MS, can_keep_dates, list_delegates, list_retired_keys
 from node.views.queries.federation.reading_passes import list_readings
+from node.views.queries.federation.recall_drafts import draft_mandate_ballot, plan_recall, word_recall_title
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.motions.motion_drafts import build_motion_plan
 from node.views.schemas import AgreeingAnswer
-from node.views.schemas.ballot_drafts import BallotAsked
 from node.views.schemas.mandates import MandateAnswer
+from node.views.schemas.recalls import RecallPlan
 from node.web.components.federation.federation_overview import find_upper_tier
 from node.web.components.federation.parent_council import (
     describe_missing_vote,
@@ -103,6 +103,10 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
     substitutes = select_substitutes(visit.council, visit.person, substitutes, now)
     readings = () if visit.is_for_download else list_readings(visit.service, visit.person, visit.council.id)
     reading = next((one for one in readings if one.council == mandate.parent), None)
+    recall = None
+    if consents:
+        recall = plan_recall(visit.hall.local, visit.service, visit.council, visit.me, Recall(id, consents[0].person))
+    recall_warnings = map_recall_warnings(visit.service, visit.council, id, visit.names.language)
     return render_page(
         visit,
         "our_delegate.html",
@@ -128,6 +132,7 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
         higher_mandates=describe_dependent_mandates(visit.service, visit.council, id, visit.names.language),
         rests=me in mandate.resting,
         others=encode_delegates(substitutes),
+        substitutes=[format_did_key(one.person) for one in substitutes],
         staying=encode_delegates(staying),
         keeps_dates=can_keep_dates(visit.council, id, [one.person for one in staying]),
         beside=encode_delegates(consents) if _can_step_in(visit, council, mandate) else None,
@@ -136,10 +141,23 @@ def show_delegate(visit: VisitDependency, parent: FromPath[str], skip: FromQuery
         reappointment=None if reappointment is None else format_operation_id(reappointment),
         renewed=encode_delegates(renewal.delegates) if renewal else None,
         renewal_ballot=offer_mandate_ballot(visit.service, visit.council, renewal) if renewal else None,
-        recall_ballot=offer_mandate_ballot(visit.service, visit.council, Recall(id, consents[0].person))
-        if consents
-        else None,
+        recall=recall,
+        replacements=_map_replacements(visit, recall),
+        recall_warnings={format_did_key(person): words for person, words in recall_warnings.items()},
     )
+
+
+def _map_replacements(visit: Visit, recall: RecallPlan | None) -> dict[str, str]:
+    """Map the motions for a successor to their effects, in hex CBOR."""
+    ids = [one.motion for one in recall.successors] if recall else []
+    return {id: encode(_get_proposed_mandate(visit, id).data()).hex() for id in ids}
+
+
+def _get_proposed_mandate(visit: Visit, motion: str) -> Mandated:
+    found = visit.council.pending().motions.get(parse_operation_id(motion))
+    if found is None or not isinstance(found.effect, Mandated):
+        raise Refused("mandate-changed", "That is no open motion for a delegate.")
+    return found.effect
 
 
 def _can_step_in(visit: Visit, parent: Council | None, mandate: MandateAnswer) -> bool:
@@ -180,18 +198,24 @@ def draft_recall(visit: VisitDependency, parent: FromPath[str], person: FromPath
 
 @post("/c/{council:str}/recall/{parent:str}/{person:str}/vote", status_code=200, sync_to_thread=False)
 def draft_recall_ballot(visit: VisitDependency, parent: FromPath[str], person: FromPath[str]) -> BallotPlan:
-    """Return what a member has to sign in order to start a vote on that recall."""
-    mandate = get_mandate(visit, parent)
-    name = next((one.name for one in mandate.delegates if one.person == person), None)
-    if name is None:
+    """Return the vote on that recall in which a member says yes, or what she has to sign in order to start it."""
+    if all(one.person != person for one in get_mandate(visit, parent).delegates):
         raise Refused("mandate-changed", "That person is not a delegate.")
-    language = visit.names.language
-    council = mandate.parent_name
-    if parse_did_key(person) == visit.person:
-        title = language.gettext("Let %(name)s step down in %(council)s?", name=name, council=council)
-    else:
-        title = language.gettext("Recall %(name)s from %(council)s?", name=name, council=council)
-    return _plan_ballot(visit, Recall(parse_operation_id(parent), parse_did_key(person)), title)
+    recall = Recall(parse_operation_id(parent), parse_did_key(person))
+    return _plan_ballot(visit, recall, word_recall_title(visit.service, visit.council, visit.me, recall))
+
+
+@post("/c/{council:str}/successor/{motion:str}/vote", status_code=200, sync_to_thread=False)
+def draft_successor_ballot(visit: VisitDependency, motion: FromPath[str]) -> BallotPlan:
+    """Do what `draft_recall_ballot` does, for a motion that would make someone else our delegate."""
+    effect = _get_proposed_mandate(visit, motion)
+    names = visit.names
+    title = names.language.gettext(
+        "Should %(name)s represent us in %(council)s?",
+        name=names.key_holder(effect.delegates[0].person),
+        council=names.council(effect.parent),
+    )
+    return _plan_ballot(visit, effect, title)
 
 
 @post("/c/{council:str}/renewal/{parent:str}", status_code=200, sync_to_thread=False)
@@ -225,11 +249,16 @@ def _get_renewal(visit: Visit, parent: str) -> Mandated:
 def _plan_ballot(visit: Visit, effect: Mandated | Recall, title: str) -> BallotPlan:
     if (running := find_mandate_ballot(visit.service, visit.council, effect)) is not None:
         return BallotPlan(running=format_operation_id(running))
-    lasts = get_voting_time(visit.council, effect)
-    terms = encode({"effect": effect.data()})
-    asked = BallotAsked(membership=format_operation_id(visit.me), title=title, lasts=lasts, terms=terms)
-    draft = build_ballot_draft(visit.hall.local, visit.council, asked)
+    draft = draft_mandate_ballot(visit.hall.local, visit.council, visit.me, effect, title)
     return BallotPlan(body=draft.body.hex(), texts=draft.texts, needs=draft.needs)
 
 
-ROUTES = [show_delegate, add_reading_pass, draft_recall, draft_recall_ballot, draft_renewal, draft_renewal_ballot]
+ROUTES = [
+    show_delegate,
+    add_reading_pass,
+    draft_recall,
+    draft_recall_ballot,
+    draft_successor_ballot,
+    draft_renewal,
+    draft_renewal_ballot,
+]

@@ -10,7 +10,7 @@ from node.formats.i18n.languages import Language
 from node.formats.parsing.ballot_question import parse_question
 from node.formats.parsing.durations import DEFAULT_TERM_SECONDS
 from node.views.messages.people import PeopleNames
-from node.views.queries.ballots.ballot_states import list_running, takes_votes
+from node.views.queries.ballots.ballot_states import find_standing, list_running, takes_votes
 from node.views.queries.federation.mandates import (
     MANDATE_WARNING_MS,
     get_delegate_name,
@@ -19,10 +19,13 @@ from node.views.queries.federation.mandates import (
     list_retired_keys,
     list_used_delegate_keys,
 )
+from protocol.council import lapse_reasons
 from protocol.council.council import Council
+from protocol.council.epoch.effect_subjects import list_subjects
 from protocol.council.operations.ballot_effects import read_effect
 from protocol.council.operations.ballots import MAX_SUPPORTERS
 from protocol.council.operations.seats import Mandated, Part, Recall
+from protocol.council.voting.ballot import Ballot
 from protocol.council.voting.ballot_terms import get_petition_threshold
 from protocol.ids import format_did_key, format_operation_id
 from protocol.light_client.mandate import Delegate
@@ -80,20 +83,52 @@ def plan_renewal(service: CouncilSource, council: Council, parent: bytes, person
 
 
 def find_mandate_ballot(service: CouncilSource, council: Council, effect: Mandated | Recall) -> bytes | None:
-    """Return the id of a running ballot on the same recall, or on a term for the same delegates."""
+    """Return the id of a running ballot on the same recall, or on a term for the same delegates.
+
+    Members can open several while apart. All are then led to the first to end that the tellers have accepted.
+    """
     plain = parse_question(None, (), 1, [], len(council.head.members), for_command=False)
-    for ballot, standing in list_running(service, council):
+    for ballot, standing in sorted(list_running(service, council), key=lambda one: one[1].phase != "open"):
         other = read_effect(ballot.body.effect)
         if isinstance(other, Mandated) and isinstance(effect, Mandated):
             is_same = (other.parent, other.delegates) == (effect.parent, effect.delegates)
         else:
-            is_same = other == effect
+            is_same = other == effect and not _is_overtaken(council, ballot, effect)
         # Otherwise a delegate could put off her recall with a ballot that ends in a year.
         is_soon = standing.end <= service.clock() + 1000 * get_voting_time(council, effect) + DAY_MS
         is_plain = ballot.body.question == plain and ballot.body.committee is None
-        if is_same and is_soon and is_plain:
+        is_equal = not ballot.body.weights and ballot.body.classes is None
+        if is_same and is_soon and is_plain and is_equal:
             return ballot.id
     return None
+
+
+def _is_overtaken(council: Council, ballot: Ballot, effect: Mandated | Recall) -> bool:
+    """Return whether a ballot is older than the last decision on its subject. A quorum is then not enough for it."""
+    dag = council.dag
+    decisions = filter(None, map(council.coming().history.settled.get, list_subjects(effect)))
+    return any(one.by in dag and dag.depth[dag.rows[one.by]] >= dag.depth[dag.rows[ballot.id]] for one in decisions)
+
+
+def map_recall_warnings(
+    service: CouncilSource, council: Council, parent: bytes, language: Language
+) -> dict[bytes, str]:
+    """Map the people whose recall from `parent` is being voted on to a warning for those who would choose them."""
+    # A vote on someone who was recalled meanwhile counts as failed, but would come back to life with her mandate.
+    effects = (
+        read_effect(ballot.body.effect)
+        for ballot in council.box.running.values()
+        if takes_votes(service, council, ballot)
+        or find_standing(service, council, ballot).void == lapse_reasons.NO_MANDATE
+    )
+    return {
+        effect.person: language.gettext(
+            "A vote on recalling %(name)s has not ended yet. If it passes, it can also end this new mandate.",
+            name=get_delegate_name(service, council, council.id, effect.person),
+        )
+        for effect in effects
+        if isinstance(effect, Recall) and effect.parent == parent
+    }
 
 
 def offer_mandate_ballot(

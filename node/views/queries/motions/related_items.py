@@ -12,7 +12,7 @@ from node.views.messages.motions.motions import describe_motion
 from node.views.messages.people import PeopleNames
 from node.views.messages.reader_context import capitalize
 from node.views.queries.ballots.ballot_states import find_standing
-from node.views.queries.federation.mandate_renewal import list_recall_warnings
+from node.views.queries.federation.mandate_renewal import list_recall_warnings, map_recall_warnings
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from node.views.queries.motions.overtaken_rules import find_overtaken_change
 from node.views.queries.motions.twins import group_twins
@@ -65,10 +65,20 @@ def list_related_items(
         # Members often agree to one version after another, which needs no warning.
         if by_vote or not (is_same_effect(data, wanted) or subject[0] == "adopt"):
             warnings += _describe_rival(service, council, names, motion)
-    for parent, mandate in council.head.mandates.items():
-        if effect_data((recall := Recall(parent, mandate.delegates[0][0])).data()) == wanted:
+    for parent in sorted(council.head.parents):
+        mandate = council.head.mandates.get(parent)
+        if mandate and effect_data((recall := Recall(parent, mandate.delegates[0][0])).data()) == wanted:
             warnings += list_recall_warnings(service, council, recall, language)
+        for person, warning in map_recall_warnings(service, council, parent, language).items():
+            if wanted.get("parent") == parent.hex() and person.hex() in _list_proposed_people(wanted):
+                warnings.append(warning)
     return [ConsequenceAnswer(kind="beside", words=text) for text in warnings]
+
+
+def _list_proposed_people(wanted: Mapping[str, Any]) -> list[object]:
+    """List the keys, in hex, of those whom a change could make delegates or substitutes."""
+    offers = wanted.get("delegates") or wanted.get("candidates")
+    return [one.get("person") for one in offers if isinstance(one, Mapping)] if isinstance(offers, list) else []
 
 
 def _describe_rival(service: CouncilSource, council: Council, names: PeopleNames, motion: Motion) -> list[str]:

@@ -239,7 +239,8 @@ async def test_ballot_renews_or_recalls_and_the_seat_keeps_a_voice(tmp_path: Pat
     world, who = barn.world, barn.people[recalls]
     path = f"/recall/{parent}/{format_did_key(barn.people[0].key)}/vote" if recalls else f"/renewal/{parent}/vote"
     async with open_first_commune(tmp_path, valley) as hall:
-        assert (await hall.page(who, get_path(valley, "/delegate"))).count("Put it to a vote") == (1 if recalls else 2)
+        page = await hall.page(who, get_path(valley, "/delegate"))
+        assert ("Start a vote" in page, "Put it to a vote" in page) == (True, not recalls)
         _, plan = await hall.press(who, path, {})
         body = decode(bytes.fromhex(plan["body"]), MAX_ENVELOPE)
         assert body["deadline"] == world.clock + 5 * DAY
@@ -311,7 +312,7 @@ async def test_renewal_gets_no_ballot_where_members_could_not_start_one_on_a_rec
     async with open_first_commune(tmp_path, valley) as hall:
         page = await hall.page(valley.below[0].people[0], get_path(valley, "/delegate"))
     assert "renewMandate" in page
-    assert "Put it to a vote" not in page
+    assert 'value="vote"' not in page
 
 
 async def test_ballots_are_planned_under_a_stricter_charter(tmp_path: Path) -> None:

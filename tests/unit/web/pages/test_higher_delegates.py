@@ -108,7 +108,7 @@ async def test_only_the_delegate_acts_above_until_she_is_recalled_at_home(tmp_pa
         for address in (get_delegate_path(home, district), f"/m/{format_operation_id(motion)}"):
             assert "would also stop representing District in Region." in await pages.page(other, address)
         assert "representing Province in Union." in await pages.page(she, get_delegate_path(home, district))
-        assert "Put it to a vote" in await pages.page(other, f"/m/{format_operation_id(motion)}")
+        assert "Start a vote" in await pages.page(other, f"/m/{format_operation_id(motion)}")
         ballot = open_ballot(home.world, home.tellers, {"rule": "majority-simple/1"}, effect=recall)
         await pages.hears()
         assert "representing District in Region." in await pages.page(other, f"/b/{format_operation_id(ballot)}")
