@@ -101,6 +101,8 @@ class AnswerVotes(Answer, frozen=True):
     """The ballot to open and to vote in; null if none is needed or possible."""
     ballots: list[str]
     """The open ballots for a yes in which the member's vote is missing, or differs from the answer."""
+    spare_weeks: int = 0
+    """By how many weeks `opening` ends sooner than it has to, so that it does not delay a question that lasts weeks."""
 
 
 class TierAnswerAsked(Answer, frozen=True, forbid_unknown_fields=True):

@@ -8,6 +8,8 @@ from node.views.messages.federation.answer_title import ANSWER_TITLE, compute_an
 from node.views.messages.tellers.key_checks import check_ballot_keys
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft
 from node.views.queries.federation.answer_ballots import (
+    WEEK_MS,
+    count_spare_weeks,
     list_answer_ballots,
     map_choices,
     map_crossed_voters,
@@ -36,14 +38,16 @@ def plan_answer_votes(local: NodeContext, council: Council, question: bytes, ask
     check_ballot_keys(service, service.councils[above.council], above).refuse_yes(asked.answer)
     skipped = set(map(parse_operation_id, asked.skipped))
     opening = None
+    weeks = count_spare_weeks(service, council, above)
     running = [one for one in list_answer_ballots(service, council, above) if one.id not in skipped]
     if asked.answer != "abstain" and needs_answer_ballot(service, council, above, running):
         terms = encode({"effect": Instruct(above.council, above.id, [(1, 1, "yes")]).data()})
-        request = BallotAsked(asked.membership, ANSWER_TITLE, deadline=compute_answer_deadline(above), terms=terms)
+        deadline = compute_answer_deadline(above) - weeks * WEEK_MS
+        request = BallotAsked(asked.membership, ANSWER_TITLE, deadline=deadline, terms=terms)
         with suppress(Refused):  # A member who cannot open a ballot still agrees to the answer.
             opening = build_ballot_draft(local, council, request)
     due = [one for one in running if me in one.roll and map_choices(council, one).get(me, "abstain") != asked.answer]
     if has_several_devices(council, me):  # She may have voted otherwise on another one.
         due += [one for one in running if one not in due and me in map_choices(council, one)]
     due += [one for one in running if one not in due and me in map_crossed_voters(service, council, [one])]
-    return AnswerVotes(opening, [format_operation_id(one.id) for one in due])
+    return AnswerVotes(opening, [format_operation_id(one.id) for one in due], 0 if opening is None else weeks)

@@ -1,5 +1,6 @@
-// The votes that go with an answer to a question from above. The hall only says whether to open a ballot, and names the
-// open ones. The phone writes the new ballot itself, and checks the others against signed records.
+// The votes that go with an answer to a question from above. The hall only says whether to open a ballot and in which
+// week it ends, and names the open ones. The phone writes the new ballot itself, and checks the others against signed
+// records.
 import { cast, ready } from "../voting/cast_vote.js";
 import { labelAnswer } from "../words/operation_words.js";
 import { findForeign } from "../copy/foreign_records.js";
@@ -15,6 +16,7 @@ import { Away, call } from "../sending/submit_operation.js";
 const TITLE = "Do we say yes to the common council's question?";
 const QUESTION = { rule: "majority-simple/1" };
 export const MARGIN_MS = 36 * 3600000;
+const WEEK_MS = 7 * 24 * 3600000;
 
 // A body may spell out its defaults.
 const isDefault = ([name, value]) => (name === "seats" ? [1] : [null, false, [], {}]).some((empty) => isSame(value, empty));
@@ -44,9 +46,11 @@ export async function planVotes({ path, council, device }, question, choice) {
     if (approveBallot(await findRecord(council, parseOperation(ballot)), effect, choice)) votes.push(await ready(device, council, ballot));
     else skipped.push(ballot);
   }
-  const { opening } = skipped.length ? await fetchPlan(skipped) : plan;
+  const { opening, spare_weeks: weeks = 0 } = skipped.length ? await fetchPlan(skipped) : plan;
   insistMatches(choice !== "abstain" || (!opening && votes.every(({ draft }) => draft.replaces)));  // it must not fill a quorum
-  return { votes, opening: opening && { question: QUESTION, title: 0, effect, deadline: above.body.deadline - MARGIN_MS } };
+  insistMatches(Number.isInteger(weeks) && weeks >= 0);
+  const deadline = above.body.deadline - MARGIN_MS - weeks * WEEK_MS;
+  return { votes, opening: opening && { question: QUESTION, title: 0, effect, deadline } };
 }
 
 export async function castOrThrow(device, voteData, choice) {

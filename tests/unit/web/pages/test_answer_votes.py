@@ -8,7 +8,7 @@ from node.views.messages.federation.answer_title import ANSWER_TITLE
 from node.views.queries.federation.instructions import own_instruction
 from protocol.codec import decode
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.support.councils.real_charters import HOUR
+from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.federations.busy_communes import AskedCommunes
 from tests.support.federations.delegate_federations import read_part
 from tests.support.federations.leads import LEAD_RULES
@@ -17,7 +17,7 @@ from tests.unit.web.pages.test_asked import open_hall
 from tests.vectors.council_histories import cast_in_ballot
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
-NOTHING = {"opening": None, "ballots": []}
+NOTHING = {"opening": None, "ballots": [], "spare_weeks": 0}
 
 
 async def post(hall, who, path, **fields):
@@ -113,6 +113,20 @@ async def test_a_press_opens_a_ballot_only_where_no_lead_counts(tmp_path, above,
     async with open_hall(tmp_path, asked.home, asked.valley) as hall:
         assert (await plan(hall, asked) != NOTHING) == opens
         assert ("also starts a vote" in await read_cards(hall, asked.home.people[0])) == opens
+
+
+async def test_a_long_question_gets_weekly_ballots_until_one_has_a_result(tmp_path):
+    asked = AskedCommunes(12, 3, above=LEAD_RULES, is_long=True)
+    people = asked.home.people
+    ballots = asked.home.world.council.box.ballots
+    async with open_hall(tmp_path, asked.home, asked.valley) as hall:
+        await press(hall, asked, people[:1])
+        asked.run_until(6 * 24)  # It has missed its quorum.
+        assert (await plan(hall, asked))["spare_weeks"] == 2
+        await press(hall, asked, people[1:5], "no")
+        assert [asked.deadline - one.body.deadline for one in ballots.values()] == [21 * DAY, 14 * DAY]
+        asked.run_until(13 * 24)
+        assert await plan(hall, asked) == NOTHING
 
 
 async def test_one_press_settles_votes_that_crossed(tmp_path):
