@@ -20,6 +20,22 @@ pytestmark = [pytest.mark.long, pytest.mark.slow]
 TITLE = "Election: Cook"
 
 
+def open_post_election(phone, council):
+    phone.goto(f"{council}/new?what=vote&role=Chair")
+    press_button(phone, "Add a candidate")
+    rows = phone.locator(".post-candidate")
+    for place, name in enumerate(("Ana", "Ben", "Cleo")):
+        rows.nth(place).locator("input").fill(name)
+    press_button(phone, "Ask everyone")
+    expect(phone.locator("form[data-act=ask] [role=status]")).to_contain_text("Choose a commune")
+    for place, commune in enumerate(("Barn", "District", "Barn")):
+        rows.nth(place).locator("select").select_option(label=commune)
+    assert find_barriers(phone) == []
+    press_button(phone, "Ask everyone")
+    phone.wait_for_url("**/b/*")
+    expect(phone.locator("main")).to_contain_text("election of people to the post “Chair”")
+
+
 def test_a_ranking_from_two_tiers_up_is_signed_whole_for_the_own_federation(browser, tmp_path, real_time_moot):
     region = Region()
     region.tree.go_to(time.time_ns() // 1_000_000 - 60_000)
@@ -31,6 +47,7 @@ def test_a_ranking_from_two_tiers_up_is_signed_whole_for_the_own_federation(brow
         delegate = region.barn.people[0]
         phone = sign_in_phone(hall.phones, delegate)
         phone.evaluate(KEEP, [f"above {top}", list(delegate.device_seed(DELEGATE))])
+        open_post_election(phone, f"{hall.phones.url}/c/{top}")
         phone.goto(f"{hall.phones.url}/c/{top}/new?what=vote&role=Cook")
         ranking = phone.locator("#election-way").get_by_label("Rank them")
         phone.locator(".chips").get_by_text("Barn").click()

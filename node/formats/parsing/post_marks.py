@@ -1,7 +1,7 @@
 """Write and read the mark that makes a federation's ballot an election of named people to a post.
 
 The ballot has no effect, so a post gives no rights. The mark is a part of the operation, and not an attachment: it
-always arrives with the ballot, and an opener who dislikes the result cannot erase it (docs/protocol.md, 15.6).
+always arrives with the ballot, and an opener who dislikes the result cannot erase it (docs/protocol.md, 15.4).
 """
 
 from collections.abc import Iterable

@@ -273,6 +273,7 @@ class World:
         needs: tuple[bytes, ...] = (),
         *,
         texts: tuple[str | bytes, ...] = (),
+        parts: tuple[bytes, ...] = (),
         deps: tuple[bytes, ...] | None = None,
         device: int = 0,
     ) -> bytes:
@@ -281,7 +282,7 @@ class World:
         needs: the operations to which it refers. texts: its attachments. deps: the operations that it builds on, by
         default the latest. device: the number of the person's device.
         """
-        contents = tuple(attachment(text) for text in texts)
+        contents = (*map(attachment, texts), *(Content(b"", part) for part in parts))
         envelope = self.draft(who.device_seed(device), kind, body, needs, contents=contents, deps=deps)
         outcome = self.insert(envelope)
         assert isinstance(outcome, InsertedOperation), outcome

@@ -117,12 +117,12 @@ class Tree:
         self.ballot = None
         self.work()
 
-    def ask(self, question, lasts=7 * DAY, **more):
+    def ask(self, question, lasts=7 * DAY, parts=(), **more):
         """Let a delegate at the top open a vote, and the tellers accept it. Return its id."""
         top = self.top
         body = {"title": 0, "epoch": top.council.head.digest, "question": question, "deadline": self.now + lasts}
         opener = next(one for one in top.below if not one.below).people[0]
-        id = top.world.say(opener, "ballot.open", body | more, texts=("?",), device=DELEGATE)
+        id = top.world.say(opener, "ballot.open", body | more, texts=("?",), parts=parts, device=DELEGATE)
         run_tellers(top.world, self.tasks, 60)
         self.ballot = top.council.box.ballots[id]
         assert self.ballot.accepted(), self.ballot.declines

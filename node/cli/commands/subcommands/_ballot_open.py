@@ -194,8 +194,7 @@ def open_(
             f"{members if answer.committee is None else f'{members} of the committee {quoted_title(answer.committee)}'} can vote until {format_deadline(answer.deadline)} ({format_time_left(answer.deadline)}):"
         )
         print_lines(make_pasteable(f"  {suggest_vote(answer, label)}"))
-    post_notes = answer.notes if params["elect"] is not None and answer.effect is None else []
-    for note in [] if answer.drawn else [*answer.warnings, *answer.secrecy, *answer.needs, *post_notes]:
+    for note in [] if answer.drawn else [*answer.warnings, *answer.secrecy, *answer.needs]:
         if not note.startswith(SHORT_NOTICE):  # That one was shown before signing.
             print_lines(clean_text(note))
     if answer.secret and needs_all_tellers(answer.profile):

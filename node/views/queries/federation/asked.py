@@ -11,9 +11,12 @@ from msgspec.structs import asdict, replace
 from node.engine.councils.foreign_subjects import can_pass, find_subject
 from node.engine.councils.history_index import list_instructing_ballots
 from node.engine.councils.passed_questions import shares_debate
+from node.engine.councils.post_elections import read_post_election
 from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.engine.federation.questions_above import sends_tallies
 from node.formats.documents.instruction_text import describe_instruction
+from node.formats.i18n.languages import TERMINAL_LANGUAGE
+from node.views.messages.ballots.opener_choices import describe_post_election
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.federation.answer_force import describe_answer_force
 from node.views.messages.federation.passed_words import read_whole_answer
@@ -476,6 +479,8 @@ async def _read_text(service: CouncilSource, item: ItemAbove) -> tuple[str | Non
         answer = build_ballot_answer(service, council, ballot, voter=NO_VOTER)
         texts = answer.texts
         words = [answer.effect_words, answer.text]
+        if election := read_post_election(service, ballot):
+            words = [describe_post_election(election.post, TERMINAL_LANGUAGE), answer.text]
         if ballot.endorsing:
             words = [] if texts else [get_endorsement(service, item.council, item.id).text]
     changes = [] if ballot is None else list_voted_rules(service, council, ballot)

@@ -7,8 +7,10 @@ answer names, so the teller cannot change the title, the options or their order.
 from msgspec.structs import replace
 
 from node.engine.councils.visitor_view import CouncilSource
+from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.formats.parsing.opened_ballots import list_candidates, opens_election
 from node.formats.parsing.post_marks import PostElection, parse_post_mark
+from node.views.messages.ballots.opener_choices import describe_post_election
 from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
 from node.views.queries.federation.list_routes import ListRoute
 from node.views.schemas.asked import AnswerRoute, AskedItem
@@ -48,8 +50,11 @@ def check_reported_list(home: Council, item: AskedItem) -> AskedItem | None:
         return None
     if format_operation_id(envelope.operation.id) != item.id or not isinstance(body, OpenBallot):
         return None
-    if not _is_same_question(route.question, body, parse_post_mark(body, envelope.parts())):
+    election = parse_post_mark(body, envelope.parts())
+    if not _is_same_question(route.question, body, election):
         return None
+    if election is not None and describe_post_election(election.post, TERMINAL_LANGUAGE) not in (item.text or ""):
+        return None  # The member would not learn what she decides.
     title = _read_text(envelope, body.title)
     return replace(item, title=title, options=route.question.options, route=replace(route, opening=None))
 
