@@ -273,7 +273,7 @@ def test_four_tellers_again_within_eight_days(browser, tmp_path, warm_moot, vill
         wait_for_yeses(3, 3)
         assert not list_entries("believe")
         # The tellers have to be connected again when the first ballot ends.
-        village_clock.reach(min(one["deadline"] for one in witness.get(valley, "ballots")) - 120_000)
+        village_clock.reach(min(one["limit"] or one["deadline"] for one in witness.get(valley, "ballots")) - 120_000)
         witness.wait(lambda: list_entries("believe"))
 
         bridge = put_question(others, valley, "A bridge")

@@ -85,6 +85,6 @@ def choose_reviewer(co_op: CoOp) -> None:
     path = f"/v1/councils/{co_op.find_council('Valley')}/charter"
     expect(co_op.open(LEA, address).get_by_text("2 communes say yes.")).to_be_visible()
     _check_page(lea, "It has no vote.")
-    co_op.clock.reach(max(one.deadline or 0 for one in co_op.hill.asked("Valley")))
+    co_op.clock.reach(max(one.end or 0 for one in co_op.hill.asked("Valley")))
     co_op.clock.wait_for(lambda: co_op.hill.hall.ask("GET", path)["charter"].get("check"))
     _check_page(co_op.open(LEA, "/rules", "Valley"), "“Dock” reviews our texts")
