@@ -27,7 +27,7 @@ def describe_people_choices(names: PeopleNames, ballot: Ballot) -> list[str]:
     if ballot.endorsing:
         return []
     question = build_shown_question(names, ballot)
-    election = read_post_election(names.service, ballot)
+    election = None if ballot.is_recorded else read_post_election(names.service, ballot)
     return [
         *([describe_post_election(election.post, names.language)] if election else ()),
         *_describe_labels(names, ballot, question),
@@ -38,9 +38,9 @@ def describe_people_choices(names: PeopleNames, ballot: Ballot) -> list[str]:
 
 
 def describe_post_election(post: str, language: Language) -> str:
-    """Say what an election to a post decides, before and after its result."""
+    """Say what an election to a post decides. Once its result is final, `describe_post_result` takes over."""
     return language.gettext(
-        "This is an election of people to the post “%(post)s”. Its result replaces any earlier one, even if no one is elected.",
+        "This is an election of people to the post “%(post)s”. The winners replace everyone who holds it. If most voters reject every candidate, it becomes empty.",
         post=post,
     )
 

@@ -7,6 +7,7 @@ from node.engine.councils.post_elections import read_post_election
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.i18n.languages import Language
 from node.formats.parsing.post_marks import PostElection, format_candidate
+from node.views.messages.federation.post_holders import format_holders
 from node.views.messages.motions.skipped_delegates import predict_skipped
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.acceptance_time import find_acceptance_time
@@ -16,6 +17,7 @@ from node.views.queries.ballots.withdrawn_subjects import find_withdrawn_subject
 from node.views.queries.federation.home_votes import describe_late_vote
 from node.views.queries.federation.mandate_renewal import list_former_keys, list_lost_mandates
 from node.views.queries.federation.mandates import MANDATE_WARNING_MS, get_delegate_name
+from node.views.queries.federation.post_holders import find_post
 from protocol.codec import decode
 from protocol.council.council import Council
 from protocol.council.epoch.effect_subjects import EffectSubject, list_subjects
@@ -45,6 +47,7 @@ def list_ballot_warnings(service: CouncilSource, council: Council, ballot: Ballo
         warnings.append(_describe_departed(service, council, effect, language))
     if election := read_post_election(service, ballot):
         warnings += _list_departed_communes(service, council, election, language)
+        warnings.append(_describe_post_holders(service, council, election, language))
     if isinstance(effect, Mandated | ElectDelegates):
         warnings += [
             language.gettext(
@@ -90,6 +93,17 @@ def _describe_departed(service: CouncilSource, council: Council, effect: Elect, 
         "%(people)s have left, and cannot get the role.",
         len(departed),
         people=language.format_list([names.person(one).name for one in departed]),
+    )
+
+
+def _describe_post_holders(service: CouncilSource, council: Council, election: PostElection, language: Language) -> str:
+    """Name the people whom an election to a post would replace. Empty if no one holds it."""
+    post = find_post(service, council, election.post)
+    if post is None:
+        return ""
+    return language.gettext(
+        "Elected so far: %(people)s. In a new election, anyone who does not win again loses their seat.",
+        people=format_holders(post.holders, language),
     )
 
 

@@ -113,6 +113,7 @@ async def test_an_election_that_decides_nothing_leaves_the_holders(tmp_path):
         weighted = valley.elect(*["ben"] * 4, weights=[[opener, 9, 1]])
         assert await valley.list_posts(valley.top) == ["Chair in Valley: gita (Barn)"]
         assert {valley.get_answer(one).post_result.state for one in (too_few, tied, cancelled)} == {"unchanged"}
+        assert valley.get_answer(tied).notes == []
         assert valley.get_answer(weighted).post_result is None
 
 
@@ -122,7 +123,11 @@ async def test_of_two_overlapping_elections_the_one_that_ends_later_stands(tmp_p
         valley.vote(longer, *["ben"] * 4)
         valley.elect(*["gita"] * 4)
         assert await valley.list_posts(valley.top) == ["Chair in Valley: gita (Barn)"]
-        assert valley.get_answer(longer).post_result is None
+        running = valley.get_answer(longer)
+        assert running.post_result is None
+        assert "Elected so far: gita (Barn)." in running.warnings[0]
+        page = await valley.pages.page(valley.mill.people[1], f"/question/{running.ballot}")
+        assert "to the post “Chair”" in page, "voters read the post, whatever the title says"
         valley.top.world.clock += DAY - 1_400_000
         valley.top.count(longer)
         assert await valley.list_posts(valley.top) == ["Chair in Valley: ben (Mill)"]
