@@ -16,7 +16,7 @@ from node.views.queries.federation.requested_instructions import list_requested_
 from node.views.queries.federation.seat_status import list_part_standings, list_seat_standings
 from node.views.queries.federation.tier_drafts import plan_tier_votes
 from node.views.schemas.answer_totals import AnswerTotals
-from node.views.schemas.ballot_drafts import TierAnswerAsked, TierVotes
+from node.views.schemas.ballot_drafts import RecallAsked, RecallPlan, TierAnswerAsked, TierVotes
 from node.views.schemas.leads import AnswerStanding
 from node.views.schemas.mandates import (
     DelegateAssentAnswer,
@@ -26,7 +26,6 @@ from node.views.schemas.mandates import (
     VoiceAnswer,
     WordAnswer,
 )
-from node.views.schemas.recalls import RecallAsked, RecallPlan
 from protocol.council.operations.seats import Recall
 from protocol.ids import parse_did_key, parse_operation_id
 

@@ -31,8 +31,8 @@ from node.views.queries.federation.recall_drafts import draft_mandate_ballot, pl
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.motions.motion_drafts import build_motion_plan
 from node.views.schemas import AgreeingAnswer
+from node.views.schemas.ballot_drafts import RecallPlan
 from node.views.schemas.mandates import MandateAnswer
-from node.views.schemas.recalls import RecallPlan
 from node.web.components.federation.federation_overview import find_upper_tier
 from node.web.components.federation.parent_council import (
     describe_missing_vote,

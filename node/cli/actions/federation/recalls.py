@@ -4,8 +4,8 @@ from node.cli.terminal.advice import name_council, print_advice, quote_at_termin
 from node.cli.terminal.formatting import clean_text, print_notes, short_id
 from node.client import Client
 from node.views.schemas import MotionAnswer
+from node.views.schemas.ballot_drafts import RecallAsked, RecallPlan
 from node.views.schemas.mandates import MandateAnswer
-from node.views.schemas.recalls import RecallAsked, RecallPlan
 from protocol.ids import format_did_key, format_operation_id
 
 

@@ -35,8 +35,7 @@ from node.client.answer_votes import sign_votes
 from node.client.parent_motions import build_recall
 from node.errors import Refused
 from node.views.messages.json_data import effect_data
-from node.views.schemas.ballot_drafts import AnswerVotes
-from node.views.schemas.recalls import RecallAsked, RecallPlan
+from node.views.schemas.ballot_drafts import AnswerVotes, RecallAsked, RecallPlan
 
 
 @click.command("recall", short_help="Propose dismissing (recalling) your delegate or a substitute.")

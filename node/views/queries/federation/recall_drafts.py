@@ -17,8 +17,7 @@ from node.views.queries.federation.mandates import get_delegate_name
 from node.views.queries.last_answers import list_last_votes
 from node.views.queries.motions.obsolete_motions import find_superseded_reason
 from node.views.queries.motions.twins import group_twins, list_covered_motions
-from node.views.schemas.ballot_drafts import BallotAsked, BallotDraft
-from node.views.schemas.recalls import RecallPlan, Successor
+from node.views.schemas.ballot_drafts import BallotAsked, BallotDraft, RecallPlan, Successor
 from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.operations.seats import Mandated, Recall

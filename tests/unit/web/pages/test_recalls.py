@@ -10,7 +10,7 @@ from node.views.messages.json_data import effect_data
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.recall_drafts import plan_recall
 from node.views.queries.motions.related_items import list_related_items
-from node.views.schemas.recalls import RecallPlan
+from node.views.schemas.ballot_drafts import RecallPlan
 from protocol.codec import decode
 from protocol.council.operations.seats import Recall
 from protocol.ids import format_did_key, format_operation_id
