@@ -4,7 +4,9 @@ A seat is a council's place in another council, its parent.
 """
 
 from collections.abc import Callable
-from typing import Final, NamedTuple
+from typing import Annotated, Final, Literal, NamedTuple
+
+import msgspec
 
 from protocol.council.council import Council
 from protocol.council.federation.carried_epochs import CarriedEpochPool
@@ -13,6 +15,8 @@ from protocol.light_client.epoch_link import EpochLink
 
 _MAX_APPLICATIONS: Final = 32
 """The highest number of applications for a seat in one council that are kept. The oldest ones are dropped."""
+_LATEST_TIME: Final = 1 << 44
+"""A time in ms, about the year 2500, up to which every system can show dates."""
 
 
 class ReceivedApplication(NamedTuple):
@@ -35,6 +39,26 @@ class ReceivedApplication(NamedTuple):
 
     `node.engine.federation.teller_offers.list_offers` decides whether it counts.
     """
+
+
+class ApplicationReport(msgspec.Struct, frozen=True):
+    """What a parent's node tells an applicant about its application.
+
+    stage: `delegates` if they have it, `asked` if the member councils are asked, or its outcome.
+    epoch: the number of the parent's latest epoch on that node.
+    until: the member councils' deadline, ms. None unless they can answer.
+    """
+
+    stage: Literal["delegates", "asked", "admitted", "refused", "lapsed"]
+    epoch: Annotated[int, msgspec.Meta(ge=0)]
+    until: Annotated[int, msgspec.Meta(ge=0, le=_LATEST_TIME)] | None = None
+
+
+class DatedReport(NamedTuple):
+    """A report, and when this node first got one with its stage and deadline (ms)."""
+
+    report: ApplicationReport
+    time: int
 
 
 def has_left(parent: Council, child: bytes, since: int = 0) -> bool:
@@ -79,6 +103,21 @@ class SeatApplications:
         """Wakes the task that enters rescues in the log of the given parent council."""
         self.delivered: set[tuple[bytes, bytes]] = set()
         """`(parent, child)` for this node's applications that another node has accepted since the start."""
+        self.reports: dict[tuple[bytes, bytes], DatedReport] = {}
+        """(parent, child) -> how the application of one of this node's councils stands."""
+
+    def note_report(self, parent: bytes, child: bytes, report: ApplicationReport | None, time: int) -> bool:
+        """Record how the application of `child` stands, or with None forget it. Return whether that is new."""
+        known = self.reports.get((parent, child))
+        if report is None:
+            if self.reports.pop((parent, child), None) is None:
+                return False
+        elif known is not None and (known.report.stage, known.report.until) == (report.stage, report.until):
+            return False
+        else:
+            self.reports[parent, child] = DatedReport(report, time)
+        self._on_change()
+        return True
 
     def note_delivery(self, parent: bytes, child: bytes) -> None:
         """Record that a node of `parent` has accepted the application of `child`."""

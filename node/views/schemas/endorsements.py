@@ -39,6 +39,8 @@ class EndorserAnswer(Answer, frozen=True):
     """True if the council has shown that it has member councils itself."""
     is_lead: bool = False
     """True if `state` is no decision of the council, but the leading answer of its members (`folkmoot/9`)."""
+    too_few_answered: bool = False
+    """True if `state` is `silent`, and this node knows that members answered, but too few gave the same answer."""
 
     @property
     def shown_state(self) -> str:

@@ -74,6 +74,8 @@ class HeadRow(Answer, frozen=True):
     """A federation's own member councils, if its log is on this node and it shares its debate with the reader."""
     shared: SharedVote | None = None
     """If `source` is `shared`, among how many answers, and their totals; otherwise null."""
+    too_few_answered: bool = False
+    """True if `source` is `none`, and this node knows that members answered, but too few gave the same answer."""
 
 
 class HeadCounts(Answer, frozen=True):

@@ -216,6 +216,13 @@ class ParentAnswer(Answer, frozen=True):
     """Until this council has a seat, the code by which the parent's founder tells its application
     from an impostor's.
     """
+    application: str | None = None
+    """How this council's application stands, in words, as the parent's nodes last reported it.
+
+    Null if they have not, and once the parent's log on this node shows the seat.
+    """
+    is_admitted: bool = False
+    """True if this council has a seat there, by the parent's log or by such a report."""
 
 
 class RepairStep(Answer, frozen=True):
@@ -268,6 +275,8 @@ class SeatsAnswer(Answer, frozen=True):
     """
     arrived: list[ArrivedAnswer] = msgspec.field(default_factory=list)
     """Councils that apply to become members, and whose applications are not in the log yet."""
+    admission_terms: list[str] = msgspec.field(default_factory=list)
+    """While a council applies, what the member councils' approval of its seat takes, in words."""
 
 
 class BranchLine(Answer, frozen=True):

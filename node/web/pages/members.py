@@ -7,6 +7,7 @@ from litestar.params import FromQuery
 from msgspec.structs import replace
 
 from node.engine.home.backup_reminder import find_last_copy_time
+from node.views.messages.federation.application_status import describe_application
 from node.views.messages.federation.parent_council import describe_delegate
 from node.views.messages.phrases import format_task
 from node.views.messages.reader_context import capitalize
@@ -47,6 +48,7 @@ class _Parent(NamedTuple):
     delegate: a sentence on who represents us there.
     is_unbelieving: whether it has yet to accept our new tellers.
     is_delegate: whether the reader represents us there.
+    application: how our application stands there, if its nodes have reported that.
     """
 
     id: str
@@ -57,6 +59,7 @@ class _Parent(NamedTuple):
     is_unbelieving: bool
     is_delegate: bool
     parting: Parting
+    application: str | None
 
 
 @get("/c/{council:str}/us", sync_to_thread=False)
@@ -239,6 +242,7 @@ def _list_parents(visit: Visit) -> list[_Parent]:
             is_unbelieving=mandate.parent in unbelieving,
             is_delegate=mandate.parent in entered,
             parting=build_parting(visit, parse_operation_id(mandate.parent)),
+            application=describe_application(visit.names, council.id, parse_operation_id(mandate.parent)),
         )
         for mandate in list_mandates(service, council)
     ]

@@ -17,6 +17,7 @@ from node.engine.federation.seat_applications import keep_application, verify_ap
 from node.engine.serialization.seat_application import read_application
 from node.support.peer_addresses import is_local_only
 from node.support.white_space import collapse_spaces
+from node.views.messages.federation.admission_terms import list_admission_terms
 from node.views.messages.federation.applicant_codes import compute_pool_code, find_application_code
 from node.views.messages.federation.majorities import describe_newcomer
 from node.views.messages.reach import has_failed_check
@@ -112,6 +113,7 @@ async def show_seat_applications(visit: VisitDependency, out: FromQuery[str] = "
         letter=invitation,
         has_texts=quotes_texts(visit),
         describe_newcomer=partial(describe_newcomer, visit.council, visit.names),
+        admission_terms=list_admission_terms(visit.council, visit.names),
         indoors=is_local_only(text for key, addresses in way.nodes if key != failed for text in addresses),
         ours=_list_own_councils(visit, invitation),
         done=can_leave_to_communes(visit),

@@ -34,7 +34,9 @@ OUR_ANSWER: Final = re.compile(rf"(We answered|Our answer): {_CHOICE}")
 COUNCIL_ANSWER: Final = re.compile(
     rf"(?<!in )(?<!of ){_COUNCIL}:? (Its answer: |Instruction: )?{_CHOICE}(?P<source>, (by )?[\w’ ]+)?"
 )
-SILENT_COUNCIL: Final = re.compile(rf"{_COUNCIL}:? (No vote|no answer counted|No answer arrived)")
+SILENT_COUNCIL: Final = re.compile(
+    rf"{_COUNCIL}:? (No answer was counted\.|Too few of its members|no answer counted|No answer arrived)"
+)
 DELEGATE_VOTE: Final = re.compile(
     rf"(?P<name>\w+ 0)(, our delegate,| was free to choose, and)? voted( on [\w ]+)?:? {_CHOICE}"
 )

@@ -122,6 +122,7 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
         print_lines(["", one_line(answer.binds, 2000)] if answer.binds else [])
     elif is_asked:
         print_lines(["", f"Our answer: {one_line(answer.instruction or 'not decided', 400)}"])
+        print_lines([one_line(answer.binds, 2000)] if answer.binds and not answer.instruction else [])
     is_shared = answer.route is not None and answer.route.is_shared
     is_by_vote = answer.passed is not None and answer.passed.by_vote
     print_lines([HEAD_NOTICE] if answer.binds and not (is_shared or is_by_vote) else [])

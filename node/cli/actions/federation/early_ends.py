@@ -1,4 +1,4 @@
-"""Say that every commune has answered a federation's question, and when it ends. Pipes get none of this."""
+"""Say that the communes' answers have settled a federation's question, and when it ends. Pipes get none of this."""
 
 import time
 from collections.abc import Iterable
@@ -17,13 +17,13 @@ _POLL_SECONDS: Final = 0.2
 
 
 def format_early_end(endorsement: EndorsementAnswer) -> str:
-    """Return the sentences for a question that every commune has answered, and otherwise an empty text."""
+    """Return the sentences for a question that the communes have settled, and otherwise an empty text."""
     is_shown = endorsement.all_answered and is_read_at_terminal()
     return describe_early_end(terminal_language(), endorsing=True) if is_shown else ""
 
 
 def show_early_ends(client: Client, councils: Iterable[str]) -> None:
-    """Print each question of or to these councils (ids) that every commune has answered, and that has not ended yet."""
+    """Print each question of or to these councils (ids) that the communes have settled, and that has not ended yet."""
     if not is_read_at_terminal():
         return
     questions: list[EndorsementAnswer] = []

@@ -286,7 +286,9 @@ def _show_parent(name: str, council: str, own: str, parent: ParentAnswer) -> Non
     print_lines(f"{clean_text(name)} belongs to {clean_text(parent.name)}  {short_id(parent.council)}")
     if parent.split:
         print_lines(f"  Its decisions do not count there. To repair this: moot seat resume -c {own}")
-    if parent.lost:
+    if parent.application is not None:
+        print_lines(f"  {clean_text(parent.application)}")
+    elif parent.lost:
         print_lines("  It was removed from that council, and no longer has a seat.")
         print_advice("  To ask for a seat again: moot seat apply FILE. To stop belonging to it: moot federation leave")
     elif parent.seat is None and parent.here:

@@ -33,10 +33,10 @@ def describe_deadline(deadline: int, language: Language, now: int) -> str:
 
 
 def describe_early_end(language: Language, *, endorsing: bool = False) -> str:
-    """Say that everyone has answered, and what the end now depends on."""
+    """Say that no more answers are awaited, and what the end now depends on."""
     if endorsing:
         return language.gettext(
-            "Every commune has answered. It ends ten minutes after the last answer, once the counting computers are on."
+            "The communes’ answers have settled this. It ends ten minutes after the last answer, once the counting computers are on."
         )
     return language.gettext(
         "Everyone has voted. It ends ten minutes after the last vote, once the counting computers are on."

@@ -39,6 +39,7 @@ class AnswerForce(NamedTuple):
     threshold: for a lead, the share of those who take a side that it needs.
     is_consent: whether a lead's question offers a block.
     terms: for the kind `tally`, all its sentences.
+    progress: for an approval, the sentences of `describe_approval_progress`.
     """
 
     kind: ForceKind
@@ -51,6 +52,7 @@ class AnswerForce(NamedTuple):
     threshold: Threshold | None = None
     is_consent: bool = False
     terms: str = ""
+    progress: str = ""
 
 
 _SENTENCES: Final[dict[ForceKind, str]] = {
@@ -113,7 +115,27 @@ def describe_answer_force(force: AnswerForce, language: Language) -> str:
         name=force.delegate,
         until=force.until,
     )
-    return f"{words} {force.caution}".rstrip()
+    return " ".join(filter(None, [words, force.progress, force.caution]))
+
+
+def describe_approval_progress(agreed: int, until: str, language: Language, *, ends_once_settled: bool) -> str:
+    """Say how many members have said yes to a question that needs a majority of them all, and how long they have.
+
+    until: words such as `until 2 pm on Thursday`.
+    """
+    count = language.ngettext(
+        "So far, %(number)s of us has said yes.",
+        "So far, %(number)s of us have said yes.",
+        agreed,
+        number=language.number(agreed),
+    )
+    if ends_once_settled:
+        time = language.gettext(
+            "We have %(until)s, but it can end earlier once the communes’ answers have settled it.", until=until
+        )
+    else:
+        time = language.gettext("We have %(until)s.", until=until)
+    return f"{count} {time}"
 
 
 def _list_lead_sentences(force: AnswerForce, language: Language) -> list[str]:

@@ -16,6 +16,7 @@ _SIDE_TEXTS = {
     "yes": gettext_noop("For: %(councils)s."),
     "abstain": gettext_noop("Left it to the others: %(councils)s."),
     "too few": gettext_noop("Not enough communes agreed in %(councils)s."),
+    "few answers": gettext_noop("Too few members gave the same answer in time in %(councils)s."),
     "silent": gettext_noop("No answer was counted from: %(councils)s."),
 }
 _OUTCOME_TEXTS = {
@@ -164,19 +165,23 @@ def _choose_sides(answer: BindingAnswer) -> tuple[str, ...]:
     if answer.sent_back or answer.state == "answered":
         return ()
     if answer.state == "refused":
-        return "no", "too few", "abstain", "silent"
+        return "no", "too few", "abstain", "few answers", "silent"
     if answer.state == "lapsed":  # No one is to blame, and an answer may not have got through.
         return "yes", "no", "too few", "abstain"
-    return "yes", "no", "too few", "abstain", "silent"
+    return "yes", "no", "too few", "abstain", "few answers", "silent"
 
 
 def _list_sides(councils: Sequence[EndorserAnswer], language: Language, shown: tuple[str, ...]) -> tuple[str, ...]:
     """Return a sentence for each of the answers `shown`, which names the councils that gave it, with their reasons."""
     sentences = []
     for side in shown:
-        if names := [_name_with_reason(one, language) for one in councils if one.shown_state == side]:
+        if names := [_name_with_reason(one, language) for one in councils if _get_side(one) == side]:
             sentences.append(language.gettext(_SIDE_TEXTS[side], councils=language.format_list(names)))
     return tuple(sentences)
+
+
+def _get_side(council: EndorserAnswer) -> str:
+    return "few answers" if council.too_few_answered else council.shown_state
 
 
 def _name_with_reason(council: EndorserAnswer, language: Language) -> str:

@@ -12,7 +12,13 @@ from node.views.schemas.head_counts import HeadLine, HeadRow
 OWN_FIGURES: Final = gettext_noop("Each commune supplies its own figures. They are minimums.")
 HEAD_NOTICE: Final = gettext_noop("The federation is told how many of us gave the answer that counts, without names.")
 WEIGHTS_NOTE: Final = gettext_noop("The figures of this count are the communes’ weights, not numbers of votes.")
+TOO_FEW_ANSWERS: Final = gettext_noop("Too few of its members gave the same answer in time.")
 
+_NO_ANSWER_TEXTS: Final = {
+    False: gettext_noop("No answer was counted. Perhaps too few of its members answered."),
+    True: gettext_noop("No answer was counted. Perhaps too few of its communes answered."),
+}
+"""Whether the council is a federation -> the words if this node does not know why it has no vote."""
 _BEHIND_TEXTS: Final = {
     "yes": gettext_noop("At least %(behind)s of the %(people)s members said yes themselves."),
     "no": gettext_noop("At least %(behind)s of the %(people)s members said no themselves."),
@@ -133,8 +139,10 @@ def _describe_unknown(people: int, language: Language) -> str:
 
 def describe_row(row: HeadRow, language: Language) -> str:
     """Return what follows a council's name, such as `Yes, its decision. At least 6 of 10.`"""
+    if row.too_few_answered:
+        return language.gettext(TOO_FEW_ANSWERS)
     if row.source == "none":
-        return language.gettext("No vote.")
+        return language.gettext(_NO_ANSWER_TEXTS[row.is_federation])
     if row.source == "secret":
         return language.gettext("A secret vote.")
     if row.shared is not None:

@@ -2,6 +2,7 @@
 
 from node.formats.i18n.languages import Language
 from node.views.messages.ballots.assembly_rules import describe_share_risk
+from node.views.messages.federation.admission_terms import list_admission_terms
 from node.views.messages.federation.head_counts import HEAD_NOTICE
 from node.views.messages.federation.majorities import describe_applicant_share
 from node.views.messages.federation.matters import list_matter_consequences
@@ -50,7 +51,8 @@ def list_motion_consequences(council: Council, names: PeopleNames, effect: objec
             return list_parting_warnings(council, names, parent)
         case SeatChild(application):
             warnings = list_rival_warnings(council, names, application)
-            return warnings + describe_applicant_share(council, names, application)
+            terms = [] if application in council.branch.people else list_admission_terms(council, names)
+            return [*warnings, *describe_applicant_share(council, names, application), *terms]
         case HandUp():
             return list_matter_consequences(council, names.council(effect.parent), effect, language)
         case TellersChange(profile, tellers) if len(tellers) > 1:

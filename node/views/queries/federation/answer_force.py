@@ -4,14 +4,15 @@ from node.engine.councils.representation import find_acting_person
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.lead_conditions import find_lead_ballot
 from node.formats.parsing.ballot_question import get_rule
-from node.views.messages.federation.answer_force import AnswerForce, ForceKind
+from node.views.messages.ballots.ballot_ends import describe_until
+from node.views.messages.federation.answer_force import AnswerForce, ForceKind, describe_approval_progress
 from node.views.messages.federation.answer_prospect import describe_prospect
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.federation.answer_ballots import list_answer_ballots, needs_answer_ballot
 from node.views.queries.federation.answer_prospect import find_prospect
 from node.views.queries.federation.answer_windows import AnswerWindow, find_voting_seat
-from node.views.queries.federation.instructions import count_needed_answers, own_instruction
+from node.views.queries.federation.instructions import count_needed_answers, list_proposed_instructions, own_instruction
 from node.views.queries.federation.leads import count_enough_answers, find_lead_standing
 from node.views.queries.federation.list_routes import ListRoute
 from node.views.queries.federation.seat_votes import build_seat_vote
@@ -45,7 +46,21 @@ def build_answer_force(
         return force if tier.middle is home else _add_prospect(force, tier, home, choice)
     delegate = None if above.endorsing else find_voting_delegate(service, home, above)
     kind = _choose_direct_kind(service, home, above, has_delegate=delegate is not None)
-    return AnswerForce(kind, origin, origin, count_needed_answers(home, above.council, above.id), delegate)
+    force = AnswerForce(kind, origin, origin, count_needed_answers(home, above.council, above.id), delegate)
+    if kind in ("approval", "approval or vote"):
+        return force._replace(progress=_describe_progress(service, home, window))
+    return force
+
+
+def _describe_progress(service: CouncilSource, home: Council, window: AnswerWindow) -> str:
+    above = window.ballot
+    language = PeopleNames(service, home).language
+    proposed = list_proposed_instructions(home, above.id, above.council)
+    agreed = max((len(one.yes) for one in proposed if one.effect.split == [(1, 1, "yes")]), default=0)
+    standing = find_standing(service, service.councils[above.council], above)
+    until = describe_until(window, language, service.clock())
+    may_end = standing.earliest_end is not None and not window.all_answered
+    return describe_approval_progress(agreed, until, language, ends_once_settled=may_end)
 
 
 def _build_list_force(service: CouncilSource, route: ListRoute) -> AnswerForce:

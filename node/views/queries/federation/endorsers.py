@@ -14,6 +14,7 @@ from node.views.messages.federation.delegate_wording import name_those_asked
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_counted_votes
 from node.views.queries.ballots.ballot_states import is_undecided
+from node.views.queries.federation.answer_shortfall import has_too_few_answers
 from node.views.queries.federation.deciding_delegates import name_deciding_federation
 from node.views.queries.federation.instructions import find_latest_answer
 from node.views.queries.federation.question_standing import find_question_standing
@@ -118,6 +119,7 @@ def _build_endorser_answer(
     is_federation = has_seats(service, council, seat)
     is_lead = instruction is not None and instruction.is_lead
     too_few_agreed = state == "no" and (child_ballot is not None or is_federation)
+    too_few_answered = state == "silent" and has_too_few_answers(service, ballot, seat)
     if too_few_agreed:
         status = "did not get enough agreement from its councils"
     elif is_idle:
@@ -135,6 +137,10 @@ def _build_endorser_answer(
         child_council is not None and child_ballot is not None and has_idle_result(service, child_council, child_ballot)
     ):
         status = "did not get enough decisions from its councils, and leading answers are not enough for this"
+    elif too_few_answered:
+        status = "had too few members give the same answer in time"
+    elif state == "silent" and context.counting is not None:
+        status = "has no recorded answer, perhaps because too few answered there"
     elif state == "silent":
         status = "has no recorded answer"  # It may have given one that has not reached this node.
     elif child_council is None:
@@ -154,6 +160,7 @@ def _build_endorser_answer(
         here=child_council is not None,
         councils=councils,
         too_few_agreed=too_few_agreed,
+        too_few_answered=too_few_answered,
         is_lead=is_lead,
         is_federation=is_federation,
     )

@@ -27,6 +27,7 @@ from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.ballots.vote_counts import format_choice
 from node.views.messages.federation.shared_votes import describe_sharing
 from node.views.messages.people import PeopleNames
+from node.views.queries.federation.answer_shortfall import has_too_few_answers
 from node.views.queries.federation.helper_ballots import describe_vote_above, format_helper_choice
 from node.views.queries.federation.shared_votes import build_shared_vote
 from node.views.queries.federation.tier_parts import TierPart, list_tier_parts
@@ -242,7 +243,9 @@ class _RowBuilder:
             people=count_seat_people(ballot, seat),
             is_federation=has_seats(service, council, seat),
         )
-        if cast is None or ballot.secret:
+        if cast is None:
+            return replace(row, too_few_answered=has_too_few_answers(service, ballot, seat))
+        if ballot.secret:
             return row
         point = find_standpoint(ballot, cast)
         if point is not None and point.instruction is not None and point.is_tally:

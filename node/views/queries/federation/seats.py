@@ -7,6 +7,8 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.parent_councils import list_parent_addresses
 from node.engine.p2p.peer_connections import KnownPeer
 from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.federation.admission_terms import list_admission_terms
+from node.views.messages.federation.application_status import describe_application
 from node.views.messages.federation.referrals import find_waiting
 from node.views.messages.federation.rival_histories import index_rival_warnings
 from node.views.messages.people import PeopleNames
@@ -52,13 +54,15 @@ def build_seats(service: CouncilSource, council: Council, network: Network | Non
     names = PeopleNames(service, council)
     head = council.head
     warnings = index_rival_warnings(council, names)
+    applications = list_applications(service, council, names, network)
+    arrived = service.seat_applications.list_waiting(council)
     return SeatsAnswer(
         council=format_operation_id(council.id),
         seats=sorted(
             [_build_seat(service, council, names, seat, warnings.get(seat)) for seat in head.seats],
             key=lambda answer: (answer.since, answer.name.casefold(), answer.seat),
         ),
-        applications=list_applications(service, council, names, network),
+        applications=applications,
         parents=list_parents(service, council, names),
         people=sum(1 for member in head.members.values() if member.seat is None),
         arrived=[
@@ -69,8 +73,9 @@ def build_seats(service: CouncilSource, council: Council, network: Network | Non
                 time=application.time,
                 lacks=None if network is None else list_missing_rules(service, council, application.link, network),
             )
-            for application in service.seat_applications.list_waiting(council)
+            for application in arrived
         ],
+        admission_terms=list_admission_terms(council, names) if applications or arrived else [],
     )
 
 
@@ -274,6 +279,7 @@ def list_parents(service: CouncilSource, council: Council, names: PeopleNames) -
         parent = service.councils.get(id)
         seat = None if parent is None else find_seat(parent, council.id)
         member = None if parent is None or seat is None else parent.head.members[Membership(seat)]
+        reported = service.seat_applications.reports.get((id, council.id))
         answers.append(
             ParentAnswer(
                 council=format_operation_id(id),
@@ -288,6 +294,8 @@ def list_parents(service: CouncilSource, council: Council, names: PeopleNames) -
                 codes=unbelieving.get(id),
                 unreported=id in unbelieving and not is_reported(service, council, id),
                 code=find_own_code(council, id) if seat is None else None,
+                is_admitted=seat is not None or (reported is not None and reported.report.stage == "admitted"),
+                application=describe_application(names, council.id, id) if seat is None else None,
                 suspended=member is not None and member.seat is not None and member.seat.suspended,
                 reviews=is_reviewer(parent, council.id),
             )

@@ -93,6 +93,10 @@ class QuestionOutcomes:
             return self._follow_endorsement(ballot) if ballot.endorsing else self._follow_vote(ballot)
         return self._follow_motion(id) if id in council.motions else QuestionOutcome()
 
+    def find_referred(self, referral: Referral) -> QuestionOutcome:
+        """Return the outcome of a decision that needs an endorsement, whether a motion or a ballot made it."""
+        return self._follow_entry(self._council.settled[referral.reason][1], None)
+
     def _follow_version(self, proposal: Proposal, id: bytes) -> QuestionOutcome:
         council = self._council
         statuses = self.statuses
@@ -162,7 +166,7 @@ class QuestionOutcomes:
             stage = TERMS[find_outcome(self._service, council, subject, asking, None)].stage
             return QuestionOutcome(stage, asking=asking, subject=subject)
         if (referral := find_referral(council, subject, ballot.epoch)) is not None:
-            return self._follow_entry(council.settled[referral.reason][1], None)
+            return self.find_referred(referral)
         return self.find(subject) if subject in council.talk.proposal_of else QuestionOutcome()
 
     def _follow_entry(self, entry: EpochEntry, vote: Ballot | None) -> QuestionOutcome:

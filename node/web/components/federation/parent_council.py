@@ -1,5 +1,6 @@
 """A parent council as the members of a member council see it: whether they belong to it, and their delegate."""
 
+from node.views.messages.federation.application_status import describe_application
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.councils_above import list_questions
 from node.views.queries.federation.departures import has_lost_seat
@@ -29,11 +30,13 @@ def describe_missing_vote(visit: Visit, id: bytes, parent: Council | None, name:
         return language.gettext(
             "%(words)s has to accept our new counting computers. Tell the delegates there.", words=name
         )
+    seat = None if parent is None else find_seat(parent, visit.council.id)
+    if seat is None and (application := describe_application(visit.names, visit.council.id, id)):
+        return application
     if parent is None:
         return language.gettext(
             "We want to join %(council)s. This computer does not know yet whether we have been let in.", council=name
         )
-    seat = find_seat(parent, visit.council.id)
     if seat is not None and (is_reviewer(parent, visit.council.id) or is_suspended(parent, seat)):
         return language.gettext("We can ask questions about what they decide, but have no vote there.")
     if seat is not None:

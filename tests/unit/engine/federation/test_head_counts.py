@@ -148,9 +148,9 @@ def check_words(text, notes):
     """Assert that a page or a command has the notes' figures and no others, and no weight as a number of votes."""
     rows = [(one.behind, one.people) for one in notes if one.behind]
     assert set(list_shares(text)) == {(sum(behind for behind, _ in rows), PEOPLE), *rows}, text
-    labels = re.findall(r"(its leading answer|its decision|by its delegate alone|No vote)\.", text)
+    labels = re.findall(r"(its leading answer|its decision|by its delegate alone|No answer was counted)\.", text)
     words = {"lead": "its leading answer", "decision": "its decision", "delegate": "by its delegate alone"}
-    assert labels == [words.get(one.source, "No vote") for one in notes], text
+    assert labels == [words.get(one.source, "No answer was counted") for one in notes], text
     assert set(re.findall(r"(\d+) of (\d+) communes (?:said|voted)", text)) <= {(str(count_voting(notes)), "3")}, text
     assert not re.search(r"Approved, \d|\d\d for, \d|\d\d of \d\d did|\d\d votes cast|\d members can vote", text), text
 

@@ -448,6 +448,7 @@ TURNS: list[tuple[TurnAnswer, str, tuple[str, ...]]] = [
     (make_pending_item("resume"), "Some of our decisions were lost. Do you agree to repair this?", ("look",)),
     (make_pending_item("seat-split"), "The two councils have different records of what was decided.", ("look",)),
     (make_pending_item("false-rescue", words="Decide anything."), "Decide anything.", ("look",)),
+    (make_pending_item("application", words="Valley has let us in."), "Valley has let us in.", ("look",)),
     (make_pending_item("seat-rivals", words="Compare the code."), "Compare the code.", ("look",)),
     (make_pending_item("believe", words="Glen"), "Glen has new counting computers. Do you accept them?", ("look",)),
     (make_pending_item("unbelieved", words="Valley"), "Valley has to accept our new counting computers. Tell the delegates there.", ("look",)),

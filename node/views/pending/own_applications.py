@@ -1,0 +1,27 @@
+"""News for the members of a council that has applied for a seat, whenever its application gets further."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from node.views.messages.federation.application_status import describe_application
+from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
+from protocol.ids import format_operation_id
+
+
+def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    council = snapshot.council
+    for parent in sorted(council.head.parents):
+        found = snapshot.service.seat_applications.reports.get((parent, council.id))
+        if found is None or found.report.stage == "delegates":
+            continue
+        if found.report.until is not None:
+            snapshot.has_passed(found.report.until)  # The words change then.
+        words = describe_application(snapshot.names, council.id, parent) or ""
+        request = ActionRequest("application", snapshot.members, found.time, words=words, fresh=True)
+        yield PendingItem(format_operation_id(parent), (request,), is_optional=True)
+
+
+FEATURE: Final = Feature(
+    list_items=_list_items,
+    item_kinds={"application": ItemKind(6, "%(words)s", ("look",), "together/{id}", "moot seat list")},
+)
