@@ -5,6 +5,7 @@ from fractions import Fraction
 from typing import Any, Final, NamedTuple
 from urllib.parse import urlencode
 
+from node.engine.councils.post_elections import read_post_election
 from node.engine.federation.head_counts import list_counted_casts
 from node.formats.documents.result_explanation import get_median_marks, list_winners
 from node.formats.i18n.languages import Language
@@ -161,6 +162,8 @@ def _list_next_steps(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> list
             return [NextStep("", language.gettext("Change the text"), f"{visit.path}/{page}")]
     if summary.outcome != "decided" or summary.lapsed in (lapse_reasons.TOO_FEW_ASKED, lapse_reasons.TOO_FEW_AGREED):
         return _list_repetitions(visit, ballot, answer)
+    if read_post_election(visit.service, ballot) is not None:
+        return []  # Its winners hold the post without a further decision.
     steps = []
     if ballot.adopts is not None and summary.is_decision:
         steps.append(NextStep("", language.gettext("Read what we decided"), f"{visit.path}/{answer.texts[0].page}"))

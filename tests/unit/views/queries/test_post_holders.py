@@ -187,6 +187,7 @@ async def test_pages_reports_and_the_terminal_name_the_holders(tmp_path, capsys)
             text = plain_page_text(page)
             assert "gita (Barn) and hugo (Barn)" in text, path
             assert NO_RIGHTS in text, path
+            assert "Make it official" not in text, path
             assert (title.replace("'", "’") in page) == path.endswith(id), path
         show_ballot(valley.get_answer(ballot), Reader(valley.top.world.clock), BallotHints())
         printed = " ".join(capsys.readouterr().out.split())
