@@ -185,3 +185,9 @@ def _read_addresses(text: bytes) -> Iterator[CouncilAddress]:
                 yield CouncilAddress.parse(word)
             except Malformed:
                 continue  # The address is mistyped. Its author will notice that nothing happens.
+
+
+def list_parent_nodes(service: CouncilSource, council: Council, parent: bytes) -> set[bytes]:
+    """Return the keys of the nodes in the address that a council has announced for its parent."""
+    address = list_parent_addresses(service, council).get(parent)
+    return set() if address is None else {node for node, _ in address.nodes}

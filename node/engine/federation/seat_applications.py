@@ -16,7 +16,7 @@ import trio
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.event_feed import EventSubject
 from node.engine.councils.seat_applications import ReceivedApplication, has_left, was_rescued
-from node.engine.federation.parent_councils import list_parent_addresses
+from node.engine.federation.parent_councils import list_parent_nodes
 from node.engine.federation.teller_offers import TellerOfferExchange
 from node.engine.federation.unreported_replacements import read_rescue
 from node.engine.serialization.seat_application import (
@@ -269,8 +269,7 @@ class SeatApplicationExchange:
 
     async def _send_application(self, child: Council, parent: bytes) -> None:
         parent_council = self._service.councils.get(parent)
-        address = list_parent_addresses(self._service, child).get(parent)
-        nodes = {node for node, _ in address.nodes} if address is not None else set()
+        nodes = list_parent_nodes(self._service, child, parent)
         connected = self._list_connected_peers()
         if parent_council is not None:
             nodes |= {teller.node for teller in parent_council.head.tellers}

@@ -4,7 +4,7 @@ An applicant cannot read the federation's log until it has its seat, so it would
 """
 
 import logging
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from typing import Final
 
 import msgspec
@@ -12,7 +12,6 @@ import trio
 
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.seat_applications import ApplicationReport
-from node.engine.serialization.key_offers import CouncilAddress
 from node.engine.transport import Host, HostError, Stream
 from protocol.codec import decode, encode
 from protocol.council.council import Council
@@ -58,7 +57,7 @@ def decode_report(data: bytes) -> ApplicationReport:
 class ApplicationReports:
     """Keeps `SeatApplications.reports` up to date for this node's councils, and answers other applicants.
 
-    list_addresses: returns a council's parents with their addresses.
+    list_nodes: (council, id of its parent) -> the keys of the parent's nodes.
     every: seconds between checks.
     contact: connects to a peer.
     """
@@ -68,14 +67,14 @@ class ApplicationReports:
         service: CouncilService,
         host: Host,
         build: BuildReport,
-        list_addresses: Callable[[Council], Mapping[bytes, CouncilAddress]],
+        list_nodes: Callable[[Council, bytes], set[bytes]],
         every: float,
         contact: Callable[[bytes], object],
     ) -> None:
         self._service = service
         self._host = host
         self._build = build
-        self._list_addresses = list_addresses
+        self._list_nodes = list_nodes
         self._interval = every
         self._contact = contact
         self._contacted: dict[bytes, float] = {}
@@ -132,8 +131,7 @@ class ApplicationReports:
 
     async def _fetch(self, parent: bytes, child: Council) -> ApplicationReport | None:
         """Return the report from the latest epoch among the nodes that can be reached, including this one."""
-        address = self._list_addresses(child).get(parent)
-        nodes = set() if address is None else {node for node, _ in address.nodes} - {self._service.node}
+        nodes = self._list_nodes(child, parent) - {self._service.node}
         connected = self._host.list_connected_peers()
         for node in nodes - connected:
             if trio.current_time() - self._contacted.setdefault(node, trio.current_time()) > _CONTACT_SECONDS:

@@ -5,7 +5,7 @@ from functools import partial
 
 import pytest
 
-from node.engine.federation.parent_councils import list_parent_addresses
+from node.engine.federation.parent_councils import list_parent_nodes
 from node.engine.p2p.application_reports import APPLIED_PROTOCOL, ApplicationReports, encode_request
 from node.engine.serialization.key_offers import CouncilAddress
 from node.views.queries.federation.application_report import build_application_report
@@ -107,7 +107,7 @@ async def test_the_applicant_learns_each_stage_and_a_stranger_nothing(tmp_path, 
         await connect_pairs((below, above), (stranger, above))
         build = partial(build_application_report, below.service)
         reports = ApplicationReports(
-            below.service, below.host, build, partial(list_parent_addresses, below.service), 60, lambda _: None
+            below.service, below.host, build, partial(list_parent_nodes, below.service), 60, lambda _: None
         )
 
         async def read_stage():
