@@ -12,7 +12,7 @@ from node.engine.councils.visitor_view import VisitorView
 from node.engine.federation import head_count_delivery
 from node.engine.federation.head_count_delivery import HeadCountCarrier
 from node.engine.federation.head_counts import HeadCount, compute_report_subject, read_head_count
-from node.views.messages.federation.head_counts import HEAD_NOTICE
+from node.views.messages.federation.head_counts import HEAD_NOTICE, TOO_FEW_ANSWERS
 from node.views.messages.reader_context import Reader
 from node.views.queries.ballots.ballots import build_ballot_answer
 from node.views.queries.federation import head_counts as head_queries
@@ -148,6 +148,7 @@ def check_words(text, notes):
     """Assert that a page or a command has the notes' figures and no others, and no weight as a number of votes."""
     rows = [(one.behind, one.people) for one in notes if one.behind]
     assert set(list_shares(text)) == {(sum(behind for behind, _ in rows), PEOPLE), *rows}, text
+    text = text.replace(TOO_FEW_ANSWERS, "No answer was counted.")  # A node with the commune's log knows why.
     labels = re.findall(r"(its leading answer|its decision|by its delegate alone|No answer was counted)\.", text)
     words = {"lead": "its leading answer", "decision": "its decision", "delegate": "by its delegate alone"}
     assert labels == [words.get(one.source, "No answer was counted") for one in notes], text
