@@ -3,7 +3,6 @@
 from collections.abc import Iterable
 
 from node.formats.i18n.languages import Language
-from node.formats.parsing.post_marks import format_candidate
 from node.views.schemas.posts import PostAnswer, PostHolder, PostResult
 
 
@@ -13,6 +12,8 @@ def format_holders(holders: Iterable[PostHolder], language: Language) -> str:
 
 
 def _format_holder(holder: PostHolder, language: Language) -> str:
+    from node.formats.parsing.post_marks import format_candidate  # Commands load this module when they start.
+
     if holder.has_left:
         return language.gettext("%(name)s (%(commune)s, which has left)", name=holder.name, commune=holder.commune_name)
     return format_candidate(holder.name, holder.commune_name)

@@ -166,7 +166,7 @@ def _add_reported_list(home: Council, answer: AskedItem, reported: AskedItem | N
     checked = None if reported is None or reported.id != answer.id else check_reported_list(home, reported)
     if checked is None or checked.route is None:
         return answer
-    answer = replace(answer, title=checked.title, options=checked.options, route=checked.route)
+    answer = replace(answer, title=checked.title, text=checked.text, options=checked.options, route=checked.route)
     is_recorded = (parse_operation_id(checked.route.parent), parse_operation_id(answer.id)) in home.coming().tallies
     return answer if is_recorded else replace(answer, binds=checked.binds, answer_time=checked.answer_time)
 

@@ -53,10 +53,17 @@ def check_reported_list(home: Council, item: AskedItem) -> AskedItem | None:
     election = parse_post_mark(body, envelope.parts())
     if not _is_same_question(route.question, body, election):
         return None
-    if election is not None and describe_post_election(election.post, TERMINAL_LANGUAGE) not in (item.text or ""):
-        return None  # The member would not learn what she decides.
+    if election is not None:
+        item = _name_post(item, election.post)
     title = _read_text(envelope, body.title)
     return replace(item, title=title, options=route.question.options, route=replace(route, opening=None))
+
+
+def _name_post(item: AskedItem, post: str) -> AskedItem:
+    """Return an item whose text begins by naming the signed post, whatever the teller has reported."""
+    sentence = describe_post_election(post, TERMINAL_LANGUAGE)
+    reported = (item.text or "").removeprefix(sentence).strip()
+    return replace(item, text=f"{sentence}\n\n{reported}".strip())
 
 
 def _is_same_question(shown: QuestionAnswer, body: OpenBallot, election: PostElection | None) -> bool:

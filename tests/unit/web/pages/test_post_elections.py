@@ -47,8 +47,9 @@ async def test_members_two_tiers_down_read_the_post_and_the_true_communes_and_el
         service = region.hall.hall.local.service
         top = service.councils[region.top.id]
         assert not is_impersonal_ballot(top, PeopleNames(service, top), top.box.ballots[ballot])
-        assert ["to the post 'Chair'" in item.text for item in await read_on_laptop(tmp_path, region, {})] == [True]
-        assert await read_on_laptop(tmp_path, region, {"text": "Only a poll."}) == []
+        for lie in ({}, {"text": "Only a poll."}):
+            (item,) = await read_on_laptop(tmp_path, region, lie)
+            assert item.text.count("to the post 'Chair'") == 1
 
         for commune in (region.mill, region.barn):
             for place in range(3):
