@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.delegate_names import is_about_name
 from node.formats.texts.paragraphs import list_paragraphs, list_sentence_spans
 from node.support.white_space import collapse_spaces
 from node.views.messages.discussion.attachments import attachment_text
@@ -113,7 +114,7 @@ def _find_ballot_of_vote(council: Council, id: bytes) -> Ballot | None:
 
 
 def read_text(service: CouncilSource, council: Council, key: TextKey, loaded: str | None = None) -> str | None:
-    """Return a text from `list_texts`, or None if it was erased or has not arrived.
+    """Return a text from `list_texts`, or None if it was erased, has not arrived, or gives a delegate's name.
 
     Of a suggestion, only what it changes is returned, and nothing of that once its base is erased. Imported
     texts are converted to plain text.
@@ -125,7 +126,7 @@ def read_text(service: CouncilSource, council: Council, key: TextKey, loaded: st
         body = find_body(council, id)
         return None if body is None or council.erased(id) else "\n".join(_list_choices(body))
     text = attachment_text(service, council, id, index) if loaded is None else loaded
-    if text is None:
+    if text is None or is_about_name(service, council, id):
         return None
     suggestion = council.beside.suggestion(id)
     if suggestion is not None and index in (suggestion.text, suggestion.title):

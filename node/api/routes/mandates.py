@@ -10,6 +10,7 @@ from node.errors import Refused
 from node.views.queries.federation import mandates
 from node.views.queries.federation.answer_totals import get_answer_totals
 from node.views.queries.federation.delegate_assents import list_delegate_assents
+from node.views.queries.federation.delegate_names import build_name_answer, plan_delegate_name
 from node.views.queries.federation.question_standing import find_question_standing
 from node.views.queries.federation.recall_drafts import plan_recall
 from node.views.queries.federation.requested_instructions import list_requested_instructions
@@ -17,6 +18,7 @@ from node.views.queries.federation.seat_status import list_part_standings, list_
 from node.views.queries.federation.tier_drafts import plan_tier_votes
 from node.views.schemas.answer_totals import AnswerTotals
 from node.views.schemas.ballot_drafts import RecallAsked, RecallPlan, TierAnswerAsked, TierVotes
+from node.views.schemas.delegate_names import DelegateNameAnswer, DelegateNamePlan
 from node.views.schemas.leads import AnswerStanding
 from node.views.schemas.mandates import (
     DelegateAssentAnswer,
@@ -55,6 +57,40 @@ def get_mandate_end(
     """
     keys = [parse_did_key(person) for person in people.split(",")]
     return MandateEndAnswer(until=limit_mandate_end(local.get_council(council), keys, until))
+
+
+@get(f"{_BASE}/delegate-name", sync_to_thread=False)
+def get_delegate_name(
+    local: NodeDependency, council: FromPath[str], parent: FromQuery[str], person: FromQuery[str]
+) -> DelegateNameAnswer:
+    """Return the name that a person has given a parent council, as this council's delegate there.
+
+    parent: the parent council's id.
+    person: her key.
+    """
+    home = local.get_council(council)
+    return build_name_answer(local.service, home, parse_operation_id(parent), parse_did_key(person))
+
+
+@get(f"{_BASE}/delegate-name/draft", sync_to_thread=False)
+def draft_delegate_name(
+    local: NodeDependency,
+    council: FromPath[str],
+    parent: FromQuery[str],
+    person: FromQuery[str],
+    name: FromQuery[str] = "",
+    withdraw: FromQuery[bool] = False,
+) -> DelegateNamePlan:
+    """Return what a person has to sign in order to give a parent council her name, or to withdraw it.
+
+    parent: the parent council's id.
+    person: her key.
+    name: the name to give.
+    withdraw: whether to erase her names instead.
+    """
+    home = local.get_council(council)
+    text = None if withdraw else name
+    return plan_delegate_name(local.service, home, parse_operation_id(parent), parse_did_key(person), text)
 
 
 @get(f"{_BASE}/stands", sync_to_thread=False)
@@ -148,6 +184,8 @@ def draft_recall(local: NodeDependency, council: FromPath[str], data: JSONBody[R
 
 ROUTES = [
     draft_recall,
+    draft_delegate_name,
+    get_delegate_name,
     draft_tier_votes,
     show_standing,
     show_totals,

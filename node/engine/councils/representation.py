@@ -2,9 +2,12 @@
 
 from collections.abc import Iterable, Iterator, Mapping
 
+from node.engine.councils.history_index import fold_epochs
 from protocol.council.council import Council
+from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.federation.mandates import list_eligible_delegates
 from protocol.ids import Membership
+from protocol.light_client.mandate import Mandate
 
 
 def find_acting_person(council: Council, membership: bytes | None, now: int) -> bytes | None:
@@ -58,3 +61,23 @@ def limit_mandate_end(council: Council, people: Iterable[bytes], until: int) -> 
     """Return `until` (ms), or the earlier end of a mandate by which one of these candidates sits in `council`."""
     eligible = list_eligible_delegates(council.head)
     return min([until, *(end for person in people if (end := eligible.get(person)) is not None)])
+
+
+def list_seat_delegates(parent: Council, seat: bytes) -> dict[bytes, tuple[bytes, Mandate]]:
+    """Map the signing key of everyone who was ever a member council's delegate to the person and their latest mandate.
+
+    Delegates sign in the parent council with a separate key.
+
+    parent: the council in which they vote.
+    seat: the member council's membership there.
+    """
+    return dict(_index_delegates(parent).get(seat, {}))
+
+
+def _add_delegates(seats: dict[bytes, dict[bytes, tuple[bytes, Mandate]]], parent: Council, link: BranchEpoch) -> None:
+    for seat, child in link.seats.items():
+        if (mandate := child.mandates.get(parent.id)) is not None:
+            seats.setdefault(seat, {}).update((device, (person, mandate)) for person, device in mandate.delegates)
+
+
+_index_delegates = fold_epochs(dict[bytes, dict[bytes, tuple[bytes, Mandate]]], _add_delegates)

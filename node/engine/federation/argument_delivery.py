@@ -1,14 +1,23 @@
 """Repeat the arguments that members pass on in the parent council's log, and end the copies of erased ones."""
 
 import logging
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial
 from os import urandom
 from typing import Final, NamedTuple
 
 from node.engine.councils.council_service import CouncilService
 from node.engine.councils.event_feed import AttachmentsArrived
 from node.engine.councils.foreign_subjects import can_pass, find_subject
+from node.engine.councils.representation import list_seat_delegates
 from node.engine.councils.submission_result import Accepted
+from node.engine.federation.delegate_names import (
+    compute_name_subject,
+    is_present,
+    list_name_passes,
+    list_own_names,
+    read_name,
+)
 from node.engine.federation.teller_messages import TellerTask
 from node.support.isolated_tasks import FaultCounter
 from protocol.council.council import Council
@@ -44,7 +53,7 @@ class _Copy(NamedTuple):
 
 
 class ArgumentCarrier(TellerTask[_Copy]):
-    """Carries arguments one tier up from each council in which this node is a teller.
+    """Carries arguments and delegates' names one tier up from each council in which this node is a teller.
 
     host_seed: the node's secret key, with which it signs in the parent's log.
     name_seat: returns the name of the council that has, or had, a seat in the given one.
@@ -83,11 +92,44 @@ class ArgumentCarrier(TellerTask[_Copy]):
         for parent in filter(can_pass, parents):
             for seat, link in parent.head.seats.items():
                 if link.council == council.id and any(node == self._service.node for _, node in link.tellers):
-                    for about, arguments in by_subject.items():
-                        yield from self._list_copies(council, parent, seat, about, arguments)
+                    yield from self._list_seat_copies(council, parent, seat, by_subject)
+
+    def _list_seat_copies(
+        self, council: Council, parent: Council, seat: bytes, by_subject: Mapping[About, Sequence[Argument]]
+    ) -> Iterator[_Copy]:
+        """Yield what a parent's log lacks of a council's arguments, and of its delegates' names."""
+        delegates = list_seat_delegates(parent, seat).values() if by_subject else ()
+        owners = {compute_name_subject(parent.id, person): person for person, _ in delegates}
+        for about, arguments in by_subject.items():
+            if about in owners:
+                yield from self._list_name_copies(council, parent, seat, owners[about])
+            else:
+                yield from self._list_copies(
+                    council, parent, seat, about, arguments, partial(self._can_carry, council, parent, about)
+                )
+
+    def _list_name_copies(self, council: Council, parent: Council, seat: bytes, person: bytes) -> Iterator[_Copy]:
+        """Yield the name that a delegate herself has written, and end those that she wrote before she left."""
+        about = compute_name_subject(parent.id, person)
+        own = list_own_names(self._service, council, parent.id, person)
+        present = [one for one in own if is_present(council, one.author, person)]
+        # After new recovery words, her earlier names no longer count as her own.
+        for one in list_name_passes(council, parent.id, person):
+            copies = parent.passes.copies(seat, one.onward_source)
+            if copies and not parent.passes.is_ended(copies[0]) and one not in present:
+                yield _Copy(council.id, one.id, parent.id, seat, about, True, 0)
+        yield from self._list_copies(
+            council, parent, seat, about, present, lambda one: read_name(self._service, council, one) is not None
+        )
 
     def _list_copies(
-        self, council: Council, parent: Council, seat: bytes, about: About, arguments: Sequence[Argument]
+        self,
+        council: Council,
+        parent: Council,
+        seat: bytes,
+        about: About,
+        arguments: Sequence[Argument],
+        can_carry: Callable[[Argument], bool],
     ) -> Iterator[_Copy]:
         """Yield what a parent's log lacks, given all of a council's arguments on one subject."""
         standing = council.passes.select(arguments)
@@ -101,9 +143,12 @@ class ArgumentCarrier(TellerTask[_Copy]):
             if (is_replaced or council.passes.is_ended(one)) and not parent.passes.is_ended(copy):
                 yield _Copy(council.id, one.id, parent.id, seat, about, True, 0)
         for one in standing:
-            if one not in above and self._leads_to(parent, about) and self._read_words(council, one) is not None:
+            if one not in above and can_carry(one):
                 not_before = 0 if one.body.seat else next_turn.get(one.author, 0)
                 yield _Copy(council.id, one.id, parent.id, seat, about, False, not_before)
+
+    def _can_carry(self, council: Council, parent: Council, about: About, argument: Argument) -> bool:
+        return self._leads_to(parent, about) and self._read_words(council, argument) is not None
 
     def _leads_to(self, parent: Council, about: About) -> bool:
         """Return whether a subject is a proposal or a ballot of `parent`, or of one of its parents."""

@@ -8,6 +8,7 @@ from functools import cache
 from typing import Final
 
 from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.delegate_names import is_about_name
 from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages import hooks
 from node.views.messages.ballots.ballot_events import describe_ballot, describe_ballot_operation
@@ -103,6 +104,13 @@ def operation_texts() -> Mapping[str, OperationTexts]:
     return {kind: texts for kinds in (_CORE_TEXTS, *hooks.operation_texts.values) for kind, texts in kinds.items()}
 
 
+_NAME_STEPS: Final = {
+    "talk.about": "answered whether a common council may show their name",
+    "comment.write": "wrote their name for a common council",
+    "talk.pass": "passed on or withdrew a delegate's name",
+}
+
+
 def _get_texts(kind: str) -> OperationTexts:
     return operation_texts().get(kind) or OperationTexts(f"wrote {kind}")
 
@@ -147,6 +155,8 @@ def describe_operation(
         return action
     if (action := describe_seat_operation(council, names, id, body)) is not None:
         return f"{name} {action}"
+    if is_about_name(service, council, id):
+        return f"{name} {_NAME_STEPS[kind]}"
     talk = council.talk
 
     def get_title(operation: bytes) -> str:

@@ -14,6 +14,7 @@ from msgspec.structs import replace
 
 from node.engine.councils.history_index import list_entries, map_applications
 from node.engine.councils.visitor_view import CouncilSource, VisitorView
+from node.engine.federation.delegate_names import find_given_name, list_name_passes
 from node.engine.federation.parent_councils import list_parent_addresses
 from node.engine.serialization.key_offers import CouncilAddress
 from node.formats.i18n.languages import gettext_noop
@@ -89,6 +90,10 @@ def _normalize(name: str) -> str:
         and unicodedata.category(letter) not in ("Cc", "Cf", "Cs")
     )
     return collapse_spaces("".join(letters).translate(_LOOKALIKES))
+
+
+def _split_words(name: str) -> set[str]:
+    return set(re.findall(r"\w{2,}", normalize_appearance(name)))
 
 
 def format_distinct_name(name: str, qualifier: str) -> str:
@@ -472,7 +477,7 @@ class PeopleNames:
         """
         home = self._home_names
         name = self.find_member_name(person) or (home and home.find_member_name(person)) or self._petnames.get(person)
-        return name or self._label_delegate(person, child) or self.format_name(person, None)
+        return name or self.label_delegate(person, child) or self.format_name(person, None)
 
     def find_member_name(self, person: bytes) -> str | None:
         """Return the name of the present or former member with this key, or None if there is none."""
@@ -483,13 +488,41 @@ class PeopleNames:
                     return self.format_name(person, self.own_name(membership), asking=has_left)
         return None
 
-    def _label_delegate(self, person: bytes, child: bytes | None) -> str | None:
+    def label_delegate(self, person: bytes, child: bytes | None) -> str | None:
         """Return a label for a current or former delegate of a member council, such as "Quay's delegate".
 
         A substitute is labelled like "Quay's stand-in". None if the person never had either role.
 
         child: the id of the member council to search; None for all.
         """
+        role = self._find_role(person, child)
+        return None if role is None else role[1]
+
+    def introduce_delegate(self, person: bytes, child: bytes | None) -> str | None:
+        """Return the name that a delegate has given this council, as in "Dan (Oak's delegate)". None if there is none.
+
+        She can erase it, so never copy it into anything that is signed or sent on.
+
+        child: as for `label_delegate`.
+        """
+        council = self._council
+        role = self._find_role(person, child) if list_name_passes(council, council.id, person) else None
+        name = None if role is None else find_given_name(self._service, council, role[0], person)
+        if role is None or name is None:
+            return None
+        seat, label = role
+        # "Yew and Dan (Oak's delegate) agreed" would put words into the mouth of another commune.
+        if _split_words(name) & self._seat_words - _split_words(self.own_name(seat) or ""):
+            name = f"“{name}”"
+        return f"{name} ({label})"
+
+    @cached_property
+    def _seat_words(self) -> set[str]:
+        """The words in the names of the member councils."""
+        return {word for seat in self._council.head.seats for word in _split_words(self.own_name(seat) or "")}
+
+    def _find_role(self, person: bytes, child: bytes | None) -> tuple[bytes, str] | None:
+        """Return the seat whose mandate last listed a person, and the label of her role there."""
         id = self._council.id
         head = self._council.head
         seats = None if child is None else self._council.branch.seats_of(child)
@@ -506,7 +539,7 @@ class PeopleNames:
                 label = self.language.gettext(
                     role, whose=self.language.format_possessive(self.council(seat_state.council))
                 )
-                return label if index < _FIRST_NUMBERED_SUBSTITUTE else f"{label} {index}"
+                return seat, label if index < _FIRST_NUMBERED_SUBSTITUTE else f"{label} {index}"
         return None
 
     def _label_computer_key(self, key: bytes) -> str | None:

@@ -6,6 +6,7 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
+from node.engine.councils.representation import list_seat_delegates
 from node.views.messages.ballots.fate_lines import FateSetting, describe_fate
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.people import PeopleNames
@@ -17,7 +18,6 @@ from node.views.queries.ballots.ballots import find_ballot_title
 from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer, build_proxy_answer
 from node.views.queries.federation.answer_ballots import is_part_of_question
 from node.views.queries.federation.helper_ballots import describe_vote_above, find_readable_vote
-from node.views.queries.federation.mandates import list_seat_delegates
 from node.views.queries.federation.seat_votes import find_delegate_key
 from node.views.queries.federation.seats import find_seat
 from node.views.schemas.fates import LastAnswer

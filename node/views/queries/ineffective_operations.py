@@ -1,5 +1,6 @@
 """Explain to a user why the operation that they submit has no effect. It may have been signed long before."""
 
+from node.engine.councils.representation import list_seat_delegates
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.p2p.join_requests import check_join_request
 from node.views.messages.people import PeopleNames
@@ -8,7 +9,7 @@ from node.views.queries.ballots.ballot_results import find_counted_votes
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.vote_fate import BallotFacts
 from node.views.queries.ballots.withdrawals import find_shown_refusal
-from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
+from node.views.queries.federation.mandates import get_delegate_name
 from node.views.queries.motions.assignments import get_assignment
 from node.views.queries.motions.redundant_actions import find_no_change_reason, find_redundant_reason
 from node.views.queries.motions.twins import group_twins

@@ -7,11 +7,12 @@ from litestar import Response, get
 from litestar.params import FromQuery
 
 from node.engine.councils.node_listings import get_node_listings
+from node.engine.councils.representation import list_seat_delegates
 from node.views.messages.members.contact_details import find_contact_details
 from node.views.messages.motions.effect_wording import word_line
 from node.views.messages.operations import own_action_text
 from node.views.queries.councils import build_council_line
-from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
+from node.views.queries.federation.mandates import get_delegate_name
 from node.views.queries.members.signed_operations import build_signed_operations
 from node.views.queries.motions.redundant_actions import list_absent_members
 from node.views.schemas import PersonAnswer

@@ -120,3 +120,25 @@ def test_under_older_rules_the_command_says_what_a_substitute_costs_before_it_as
     typed = mill.type("ada", f"me {mill.stand('ben')}")
     assert "This begins another term for Ada, number 2 of at most 2." in typed.screen.split("[y/N]")[0]
     assert mill.list_proposed() == [(False, 2, 1)]
+
+
+def test_a_delegate_gives_her_name_only_by_asking_for_that(found):
+    mill = found(2)
+
+    def run(*words):
+        return mill.home.moot("--as", "ada", "mandate", "name", *words, "--json", passphrase=PASSPHRASE)
+
+    assert mill.script("ada", "me").code == 0
+    assert run().json["has_answered"] is False
+    assert [run("Ada (chair)").code, run("Ada", "--withdraw").code, run("Ada", "--dry-run").code] == [1, 2, 0]
+    assert run().json["name"] is None
+    assert (
+        "You have given the name “Ada L.”"
+        in type_line(mill.home, "ada", "moot mandate name 'Ada L.'", sign=True).screen
+    )
+    program = mill.open("ada").at(mill.council)
+    program.name_delegate("Ada", mill.parent)
+    assert run().json["name"] == "Ada"
+    with pytest.raises(Refused, match="up to 40 letters"):
+        program.name_delegate("", mill.parent)
+    assert run("--withdraw").json["name"] is None

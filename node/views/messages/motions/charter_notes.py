@@ -123,6 +123,8 @@ def list_warnings(council: Council, old: Charter, new: Charter, language: Langua
         and (old.assembly is None or old.assembly.quorum != new.assembly.quorum)
     ):
         warnings.append(language.gettext("If only one member takes part in an assembly, that person can decide alone."))
+    if council.head.seats and new.visibility == "public" != old.visibility:
+        warnings.append(language.gettext("Anyone could then also read the names that delegates have given here."))
     if new.ballots.supporters > max(old.ballots.supporters, voters):
         warnings.append(language.gettext("We are fewer than that, so no one could start a vote."))
     return warnings

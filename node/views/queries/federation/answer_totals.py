@@ -8,6 +8,7 @@ from typing import Any
 from msgspec import msgpack
 from msgspec.structs import replace
 
+from node.engine.councils.representation import list_seat_delegates
 from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused
 from node.formats.parsing.ballot_question import get_rule
@@ -23,7 +24,7 @@ from node.views.queries.federation.advised_choice import Advice, compute_advice,
 from node.views.queries.federation.councils_above import find_item_above
 from node.views.queries.federation.delegate_votes import list_delegate_votes
 from node.views.queries.federation.leads import find_lead_standing
-from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
+from node.views.queries.federation.mandates import get_delegate_name
 from node.views.queries.federation.member_answers import map_answers_to, map_member_answers
 from node.views.queries.federation.passed_questions import PassedQuestion, find_passed_question
 from node.views.queries.federation.seat_votes import SeatVotes

@@ -8,10 +8,10 @@ from collections.abc import Iterable, Mapping
 from fractions import Fraction
 from typing import NamedTuple
 
+from node.engine.councils.representation import list_seat_delegates
 from node.views.queries.ballots.ballot_results import find_counted_votes
 from node.views.queries.ballots.revoked_devices import list_revoked_devices
 from node.views.queries.ballots.voting_time import has_stopped
-from node.views.queries.federation.mandates import list_seat_delegates
 from node.views.queries.federation.seat_votes import find_delegate_key
 from protocol.council.council import Council
 from protocol.council.federation.seat_votes import InstructionCompliance

@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from node.engine.councils.passed_questions import shares_debate
 from node.engine.councils.relayed_words import find_instructed_ballot
+from node.engine.councils.representation import list_seat_delegates
 from node.engine.councils.visitor_view import CouncilSource
 from node.views.messages.discussion.attachments import format_version_title
 from node.views.messages.federation.referrals import ballot_needs_endorsement, find_referral, needs_endorsement
@@ -27,7 +28,6 @@ from node.views.queries.federation.councils_above import list_tiers_above
 from node.views.queries.federation.delegate_votes import asks_member_councils
 from node.views.queries.federation.departures import find_departure
 from node.views.queries.federation.endorsement_outcomes import was_opened
-from node.views.queries.federation.mandates import list_seat_delegates
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.upward_proposals import list_proposed_up
 from node.views.queries.motions.twins import group_twins

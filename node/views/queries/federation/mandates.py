@@ -5,15 +5,14 @@ from typing import Final, Literal
 
 import msgspec
 
-from node.engine.councils.history_index import fold_epochs, list_entries
-from node.engine.councils.representation import list_roles
+from node.engine.councils.history_index import list_entries
+from node.engine.councils.representation import list_roles, list_seat_delegates
 from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.engine.serialization.key_offers import DelegateOffer
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.lost_delegate_keys import is_delegate_key_lost
 from node.views.schemas.mandates import DelegateAnswer, MandateAnswer, VoiceAnswer
 from protocol.council.council import Council
-from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.federation.mandates import exceeds_term_limit, has_terms_left
 from protocol.council.federation.term_limits import TermHistory
 from protocol.council.operations.seats import Mandated
@@ -177,43 +176,51 @@ def list_used_delegate_keys(council: Council, parent: bytes) -> set[bytes]:
     }
 
 
-def list_seat_delegates(parent: Council, seat: bytes) -> dict[bytes, tuple[bytes, Mandate]]:
-    """Map the signing key of everyone who was ever a member council's delegate to the person and their latest mandate.
-
-    Delegates sign in the parent council with a separate key.
-
-    parent: the council in which they vote.
-    seat: the member council's membership there.
-    """
-    return dict(_index_delegates(parent).get(seat, {}))
-
-
-def _add_delegates(seats: dict[bytes, dict[bytes, tuple[bytes, Mandate]]], parent: Council, link: BranchEpoch) -> None:
-    for seat, child in link.seats.items():
-        if (mandate := child.mandates.get(parent.id)) is not None:
-            seats.setdefault(seat, {}).update((device, (person, mandate)) for person, device in mandate.delegates)
-
-
-_index_delegates = fold_epochs(dict[bytes, dict[bytes, tuple[bytes, Mandate]]], _add_delegates)
-
-
 def get_delegate_name(
     service: CouncilSource, parent: Council, child: bytes, person: bytes, names: PeopleNames | None = None
 ) -> str:
-    """Return the name of `person`, who is a delegate of the council `child` in the council `parent`.
+    """Return the name to show for `person`, who is a delegate of the council `child` in the council `parent`.
 
-    If this node has the log of `child`, the name comes from there. If `child` itself consists of councils, it comes
-    from the one that sent the delegate, except for visitors of the pages, who need not belong to that one.
+    A reader who would know her only by her role also gets the name that she has given there.
 
+    parent: `child` itself for the name without that. Only such a name may be signed, or find a person in a command.
     names: those of `parent`. Pass them when naming many delegates, since each new instance indexes all seats.
     """
-    child_council = service.councils.get(child)
+    names = names or PeopleNames(service, parent)
+    known = _find_known_name(service, parent, child, person, names)
+    if child == parent.id:
+        return known
+    tiers: list[tuple[PeopleNames, bytes | None]] = [(names, child)]
+    if (middle := _find_sending_council(service, parent, child)) is not None and middle.head.seats:
+        tiers.append((PeopleNames(service, middle), None))
+    given = next(filter(None, (tier.introduce_delegate(person, below) for tier, below in tiers)), None)
+    if given is not None and any(known == tier.label_delegate(person, below) for tier, below in tiers):
+        return given
+    return known
+
+
+def _find_sending_council(service: CouncilSource, parent: Council, child: bytes) -> Council | None:
+    """Return the council `child`, if the reader may know its people. One server can store several communes' logs."""
+    home = service.councils.get(service.home) if isinstance(service, VisitorView) else None
+    is_foreign = home is not None and child not in (parent.id, home.id, *home.head.parents)
+    return None if is_foreign else service.councils.get(child)
+
+
+def _find_known_name(
+    service: CouncilSource, parent: Council, child: bytes, person: bytes, names: PeopleNames | None = None
+) -> str:
+    """Return a delegate's name on a roll that the reader may know, or else her role.
+
+    If `child` itself consists of councils, the name comes from the one that sent the delegate, except for visitors of
+    the pages, who need not belong to that one.
+    """
+    child_council = _find_sending_council(service, parent, child)
     if child_council is None:
         return (names or PeopleNames(service, parent)).key_holder(person, child)
     for link in () if isinstance(service, VisitorView) else child_council.head.seats.values():
         mandate = link.mandates.get(child_council.id)
         if mandate is not None and person in dict(mandate.delegates) and link.council != parent.id:
-            return get_delegate_name(service, child_council, link.council, person)
+            return _find_known_name(service, child_council, link.council, person)
     return PeopleNames(service, child_council).key_holder(person)
 
 
@@ -230,7 +237,7 @@ def list_child_delegates(service: CouncilSource, parent: Council) -> list[VoiceA
                     council=format_operation_id(link.council),
                     council_name=names.council(link.council),
                     person=format_did_key(person),
-                    name=get_delegate_name(service, parent, link.council, person, names),
+                    name=_find_known_name(service, parent, link.council, person, names),
                     device=format_did_key(device),
                     until=mandate.until,
                     state=_get_delegate_state(service, parent, seat, current, device),

@@ -7,6 +7,7 @@ from typing import Any, Literal
 from msgspec.structs import replace
 
 from node.engine.councils.history_index import list_instructing_ballots
+from node.engine.councils.representation import list_seat_delegates
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.head_counts import list_counted_casts
 from node.views.messages.ballots.shown_question import build_shown_question
@@ -20,7 +21,7 @@ from node.views.queries.federation.delegate_votes import asks_member_councils, l
 from node.views.queries.federation.federation_questions import FederationQuestion
 from node.views.queries.federation.head_counts import AnswerSource, find_answer_source
 from node.views.queries.federation.helper_ballots import describe_vote_above, format_helper_choice
-from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
+from node.views.queries.federation.mandates import get_delegate_name
 from node.views.queries.federation.member_answers import find_epoch_at, map_answers_to
 from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.queries.motions.ballot_decisions import build_ballot_decision

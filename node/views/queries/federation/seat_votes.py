@@ -10,6 +10,7 @@ from typing import Any, Literal, NamedTuple
 import msgspec
 
 from node.engine.councils.relayed_leads import is_idle_lead
+from node.engine.councils.representation import list_seat_delegates
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.head_counts import find_standpoint
 from node.engine.federation.questions_above import find_tallied_question
@@ -24,7 +25,7 @@ from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.voting_time import has_stopped
 from node.views.queries.federation.instructions import find_latest_answer, list_proposed_instructions, own_instruction
 from node.views.queries.federation.leads import find_lead_standing
-from node.views.queries.federation.mandates import get_delegate_name, list_seat_delegates
+from node.views.queries.federation.mandates import get_delegate_name
 from node.views.queries.federation.member_answers import find_epoch_at
 from node.views.queries.federation.shared_votes import build_shared_vote
 from node.views.schemas.ballots import FormerSeatVote, SeatVote, SeatWish

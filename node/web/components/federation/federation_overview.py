@@ -7,7 +7,8 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from node.engine.councils.passed_questions import shares_debate
-from node.views.messages.people import PeopleNames
+from node.engine.councils.representation import find_acting_person
+from node.views.messages.people import PeopleNames, find_name_at_home
 from node.views.queries.federation.councils_above import list_paths
 from node.views.queries.federation.federation_state import map_seat_tellers
 from node.views.queries.federation.quiet_seats import list_quiet_seats
@@ -68,6 +69,8 @@ def list_seat_rows(visit: Visit, parent: Council, child: Council | None = None) 
         commune = _describe_seat(visit, parent, names, seat)
         status = parent.head.members[Membership(seat)].seat
         check = parent.charter.check
+        person = find_acting_person(parent, seat, visit.service.clock())
+        commune = commune._replace(delegate=None if person is None else names.introduce_delegate(person, link.council))
         rows.append(
             SeatRow(
                 commune._replace(is_ours=seat == ours, is_quiet=seat in quiet, teller=tellers.get(seat)),
@@ -111,7 +114,8 @@ def list_upper_tiers(visit: Visit, parent: Council) -> Iterator[TierRow]:
             for link in parent.head.seats.values()
             if parent.id in link.mandates and person in dict(link.mandates[parent.id].delegates)
         )
-        yield row._replace(delegate=names.key_holder(person), sender=next(senders, ""), until=mandate.until)
+        name = find_name_at_home(service, person) or names.introduce_delegate(person, None) or names.key_holder(person)
+        yield row._replace(delegate=name, sender=next(senders, ""), until=mandate.until)
 
 
 def find_upper_tier(visit: Visit, id: bytes) -> tuple[Council, TierRow] | None:

@@ -25,6 +25,7 @@ class PictureCommune(NamedTuple):
 
     people: 0 if it has not reported its size.
     teller: whether its computer that counts the federation's votes can be reached; None if it has none.
+    delegate: its sitting delegate, if she has given the federation her name.
     """
 
     name: str
@@ -33,6 +34,7 @@ class PictureCommune(NamedTuple):
     is_quiet: bool = False
     has_delegate: bool = True
     teller: Literal["on", "off"] | None = None
+    delegate: str | None = None
 
 
 class UpperTier(NamedTuple):

@@ -3,9 +3,9 @@
 from typing import NamedTuple
 
 from node.engine.councils.history_index import list_entries
+from node.engine.councils.representation import list_seat_delegates
 from node.formats.i18n.languages import Language
 from node.support.white_space import collapse_spaces
-from node.views.queries.federation.mandates import list_seat_delegates
 from node.web.visits import Hall
 from protocol.council.council import Council
 from protocol.ids import format_operation_id

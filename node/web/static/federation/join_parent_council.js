@@ -1,4 +1,5 @@
 // Decide together with others in a parent council. form_actions.js passes these functions on to the pages.
+import { planOfferedName } from "./delegate_name.js";
 import { consent, mandate } from "./parent_council.js";
 import { keep, kept } from "../base/browser_storage.js";
 import { operationText, parseOperation } from "../base/ids.js";
@@ -16,6 +17,7 @@ export async function resumeFounding({ council, say }) {
 // represent us there.
 export async function together(context, { parent, way, reason, ...terms }, formData) {
   const ownConsent = formData.get("speak") === "me" ? await consent(context, { parent, ...terms }, formData.get("words")) : null;
+  const signName = ownConsent && (await planOfferedName(context, parent, formData));
   const { path, council, device, say } = context;
   const joining = ["motion.move", { effect: { kind: "join", parent: parseOperation(parent) }, ...(reason && { reason: 0 }) }, { texts: reason ? [reason] : [] }];
   await checkAll(device, council, [joining]);
@@ -24,6 +26,7 @@ export async function together(context, { parent, way, reason, ...terms }, formD
   await say(...joining);
   if (formData.has("resume")) await resumeFounding(context);
   if (ownConsent) await mandate(context, { parent, ...terms }, [ownConsent]);
+  if (signName) await signName();
   return { go: `${path}/together/${parent}` };
 }
 

@@ -11,6 +11,7 @@ import { parseOperation } from "../base/ids.js";
 import { call } from "../sending/submit_operation.js";
 
 export * from "../federation/parent_council.js";
+export * from "../federation/delegate_name.js";
 export * from "../deciding/absence.js";
 export * from "../deciding/agreement.js";
 export * from "../frame/chat.js";
