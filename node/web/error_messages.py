@@ -80,6 +80,9 @@ REFUSAL_MESSAGES: Final = {
     "ballot-petition": gettext_noop(
         "Under our rules, more of us first have to ask for this recall. Press “Ask the others”."
     ),
+    "delegate-name": gettext_noop(
+        "A name can have up to 40 letters, digits, spaces, hyphens, apostrophes and full stops."
+    ),
     "mandate-changed": gettext_noop("Our delegate or their term has changed in the meantime. Reload the page."),
     "ballot-opener": gettext_noop("Under your rules, not everyone here can open votes. Ask someone who can."),
     "ballot-supporters": gettext_noop(

@@ -185,6 +185,21 @@ def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Runnin
     assert (effect["since"], effect["until"]) == (mandate.since, mandate.until)
     assert effect["delegates"][0] == {name: getattr(gus, name).hex() for name in gus.__struct_fields__}
     assert [one["person"] for one in effect["delegates"]] == [GUS.key.hex(), FAY.key.hex()]
+    # Hal's offer carried his name, which he can withdraw. Gus, who already serves, is asked once.
+    hal = open_parent_page(phones, hall, HAL, "/delegate")
+    expect(hal.locator("#name-status")).to_contain_text("You have given the name “Hal”.")
+    hal.get_by_role("button", name="Withdraw my name").click()
+    expect(hal.locator("#my-name")).to_have_count(0)
+    gus = phones.of(GUS, council="Mill Row")
+    gus.goto(hall.place(hall.others["Mill Row"]))
+    gus.get_by_label("Your name there").fill("Gus (chair)")
+    gus.get_by_role("button", name="Show my name").click()
+    expect(gus.get_by_text("A name can have up to 40 letters")).to_be_visible()
+    gus.get_by_label("Your name there").fill("Gustav")
+    gus.get_by_role("button", name="Show my name").click()
+    expect(gus.get_by_text("Should The Valley show your name?")).to_have_count(0)
+    gus = open_parent_page(phones, hall, GUS, "/delegate")
+    expect(gus.locator("#name-status")).to_contain_text("Gustav")
 
 
 def test_parent_council_is_visible_only_to_its_own_communes(hall: RunningHall) -> None:

@@ -65,17 +65,14 @@ def plan_delegate_name(
 
     text: None to withdraw all her names. Her anchor remains, and records that she was asked.
     """
-    language = PeopleNames(service, home).language
     name = None if text is None else parse_delegate_name(text)
     if text is not None and name is None:
-        message = language.gettext(
-            "A name can have up to 40 letters, digits, spaces, hyphens, apostrophes and full stops."
+        raise Refused(
+            "delegate-name", "A name can have up to 40 letters, digits, spaces, hyphens, apostrophes and full stops."
         )
-        raise Refused("delegate-name", message)
     state = build_name_answer(service, home, parent, person)
     if name is not None and not state.can_send:
-        message = language.gettext("Names can only be sent once both councils use the rules folkmoot/7 or later.")
-        raise Refused("pass-rules", message)
+        raise Refused("pass-rules", "Names can only be sent once both councils use the rules folkmoot/7 or later.")
     is_new = name not in (None, state.name)
     anchor = _find_own_anchor(service, home, parent, person)
     own = list_own_names(service, home, parent, person) if name is None else []
