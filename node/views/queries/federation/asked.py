@@ -163,7 +163,9 @@ async def fetch_reported_lists(service: CouncilSource, ask: AskTeller | None, ho
 
 def _add_reported_list(home: Council, answer: AskedItem, reported: AskedItem | None) -> AskedItem:
     """Return an item with what a teller has reported on how to answer it, if that fits the ballot's opening."""
-    checked = None if reported is None or reported.id != answer.id else check_reported_list(home, reported)
+    if reported is None or reported.id != answer.id:
+        return answer
+    checked = check_reported_list(home, replace(reported, text=answer.text))  # This node's own text has priority.
     if checked is None or checked.route is None:
         return answer
     answer = replace(answer, title=checked.title, text=checked.text, options=checked.options, route=checked.route)
