@@ -5,7 +5,6 @@ from typing import Any
 
 import click
 
-from node.cli.actions.ballots.ballot_opening import wait_for_pending_changes
 from node.cli.actions.ballots.ballot_waiting import wait_for_ballot
 from node.cli.actions.federation.mandates import (
     describe_petition,
@@ -112,6 +111,8 @@ def _vote(signer: Signer, asked: RecallAsked, plan: RecallPlan, params: dict[str
 
 def _confirm_opening(signer: Signer, asked: RecallAsked, plan: RecallPlan) -> RecallPlan:
     """Ask whether to open the planned ballot, and return a fresh plan: someone else may have opened one meanwhile."""
+    from node.cli.actions.ballots.ballot_opening import wait_for_pending_changes
+
     assert plan.opening is not None, "a plan with a vote has a running ballot or a new one"
     if not plan.opening.ready:
         wait_for_pending_changes(signer, None)
