@@ -1,4 +1,4 @@
-"""Tests of how long a run waits for a test that hangs, and of how it measures processor time."""
+"""Tests of how long a run waits for a test that hangs, and of how it measures and saves processor time."""
 
 import os
 import re
@@ -87,6 +87,17 @@ def test_a_run_fails_if_only_one_worker_hangs_during_collection(tmp_path):
     done = run(tmp_path, "scripts/test", sys.executable, "-n", "2")
     assert "no tests ran" in done.stdout
     assert done.returncode == 1
+
+
+def test_workers_share_the_compilation_of_files_whose_assertions_still_show_values(tmp_path, monkeypatch):
+    """pytest only lists the files beside the one that it runs, so it is the workers that compile them."""
+    monkeypatch.delenv("PYTHONDONTWRITEBYTECODE", raising=False)
+    files = {f"unit/test_{number}.py": "def test_it(): assert 1 + 1 == 3" for number in range(8)}
+    conftest = "from tests.support.harness.shared_compilation import *"
+    plant(tmp_path, {"conftest.py": conftest, "unit/test_unreadable.py": "def", **files})
+    done = run(tmp_path, "scripts/test", sys.executable, "-n", "2", "tests/unit/test_0.py")
+    assert "assert (1 + 1) == 3" in done.stdout
+    assert len(list(tmp_path.glob("tests/unit/__pycache__/*.pyc"))) == len(files)
 
 
 def test_a_mark_gives_a_test_longer(tmp_path):
