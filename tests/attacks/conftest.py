@@ -1,9 +1,9 @@
 """Run every attack under every version of the rules.
 
 `make test` runs an attack under the newest version. If its outcome depends on the version, it takes the fixture
-`rules`, and `make test` runs it under all. Otherwise CI adds the first and the last of the older versions, and
-`make test-all` those in between, and those for federations. The mark `versions` limits a test to the versions that
-it names. With `versions(in_ci=[...])`, it runs under all, but CI runs only the listed ones.
+`rules`, and `make test` runs it under all. Otherwise CI runs it under two, usually the newest and the last retired
+one, and `make test-all` under all. The mark `versions` limits a test to the versions that it names. With
+`versions(in_ci=[...])`, it runs under all, but CI runs only the listed ones.
 """
 
 from collections.abc import Iterator
@@ -26,7 +26,8 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     quick = in_ci or [name for name in names if differs or name == NEWEST_RULES]
     older = [name for name in names if name not in quick and name in ORDINARY_RULES]
     newer = [name for name in names if name not in quick and name not in ORDINARY_RULES]
-    versions = repetitions([*quick, *older[-1:], *older[:-1], *newer], quick=len(quick), long=0 if in_ci else 2)
+    further = 0 if in_ci else max(2 - len(quick), 0)
+    versions = repetitions([*quick, *older[-1:], *older[:-1], *newer], quick=len(quick), long=further)
     metafunc.parametrize("rules", versions, indirect=True, ids=lambda version: version.replace("folkmoot/", "v"))
 
 

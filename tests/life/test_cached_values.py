@@ -126,7 +126,7 @@ def check_cache_expiry(c: Commune, chance: Random) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", repetitions(range(6), quick=1, long=1))
+@pytest.mark.parametrize("seed", repetitions(range(6), quick=1, long=0))
 def test_cached_values_equal_newly_computed_ones(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     chance, later = Random(seed), Random(seed)
     c = Start(4).begin()

@@ -22,7 +22,7 @@ APPROVAL = replace(VOTE, is_approval=True)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", repetitions(range(0, 200, 5), quick=1, long=2))
+@pytest.mark.parametrize("first", repetitions(range(0, 200, 5), quick=1, long=0))
 def test_the_top_counts_what_the_members_meant(first):
     for seed in range(first, first + 5):
         check_story(*draw_story(seed))

@@ -34,7 +34,7 @@ def press(us, place, choice, **more):
     return us.world.move(person, effect, **more) if motion is None else us.world.assent(person, motion)
 
 
-@pytest.mark.parametrize("number", repetitions(range(12), quick=2, long=2))
+@pytest.mark.parametrize("number", repetitions(range(12), quick=2, long=0))
 def test_members_who_are_apart_and_change_their_minds_end_up_with_their_lead(number):
     us = Cedar(18)
     dice = Random(number)

@@ -33,6 +33,7 @@ from protocol.log.operation import Envelope, select_inline_contents
 from tests.network.councils import HALL, keys_of
 from tests.support.backups.home_scenes import start
 from tests.support.councils.small_councils import Person, World, small_charter, wire
+from tests.support.harness.repetitions import repetitions
 from tests.support.nodes.homes import Home
 
 # All tests damage copies of one database, so they share one worker.
@@ -143,7 +144,7 @@ def test_a_truncated_file_is_read_as_far_as_possible(home: Config, world: World,
     trio.run(start_and_stop, home.home)
 
 
-@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in (1, 2))])
+@pytest.mark.parametrize("seed", repetitions(range(3), quick=1, long=0))
 def test_only_data_on_damaged_pages_is_lost(home: Config, world: World, seed: int) -> None:
     rng = random.Random(seed)
     pages = home.database_path.stat().st_size // 4096

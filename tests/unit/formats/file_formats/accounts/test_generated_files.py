@@ -11,7 +11,7 @@ from protocol.errors import Malformed
 from tests.support.accounts.bank_files import Line, format_cents, write_statement
 from tests.support.harness.repetitions import repetitions
 
-SEEDS = repetitions(range(20), quick=1, long=1)
+SEEDS = repetitions(range(20), quick=1, long=0)
 PAYERS = ["Maria Novak", "Otto Ohm", "René Roux", "Li"]
 
 
