@@ -29,7 +29,7 @@ def show_successors(plan: RecallPlan, delegate: str) -> None:
 
 def show_recall_vote(client: Client, council: str, motion: MotionAnswer, me: str | None) -> None:
     """Below an open motion for a recall, name the vote on it, or say how the member `me` starts one."""
-    if motion.kind != "recall" or motion.state != "open" or motion.met or me is None:
+    if motion.state != "open" or motion.met or me is None:
         return
     parent = format_operation_id(bytes.fromhex(motion.effect["parent"]))
     person = format_did_key(bytes.fromhex(motion.effect["person"]))
