@@ -167,4 +167,4 @@ def _read_term(service: CouncilSource, council: Council, ballot: Ballot, epoch: 
     is_emptied = bool(votes) and all(one.no > one.yes for one in votes)
     if not winners and not is_emptied:
         return None
-    return _Term(epoch, ballot.current.deadline, ballot.id, ballot.final.time, election.post, winners)
+    return _Term(epoch, ballot.body.deadline, ballot.id, ballot.final.time, election.post, winners)
