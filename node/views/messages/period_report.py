@@ -8,7 +8,12 @@ from node.formats.documents.report_sheet import ReportLine, ReportSheet, SheetEn
 from node.formats.i18n.languages import Language, gettext_noop
 from node.formats.parsing.dates import day_start, today
 from node.support.white_space import collapse_spaces
-from node.views.messages.ballots.ballot_outcomes import describe_late_end, describe_lot, describe_result
+from node.views.messages.ballots.ballot_outcomes import (
+    describe_late_end,
+    describe_lot,
+    describe_result,
+    describe_turnout,
+)
 from node.views.messages.ballots.elections import describe_candidates
 from node.views.messages.ballots.vote_counts import ANSWER_LABELS
 from node.views.messages.federation.answer_totals import describe_later_answer, describe_option_totals
@@ -147,7 +152,9 @@ def _list_wording(entry: ReportEntry, language: Language) -> Iterator[ReportLine
         elif text:
             yield ReportLine(text, "quote")
     if entry.decision.kind not in ("adopt", "in-force", "returned") or not entry.wording:
-        yield from map(ReportLine, list_decided_lines(entry.decision, language))
+        # The quoted text of an endorsement already ends with what it changes.
+        last_quoted = "\n".join(filter(None, entry.wording)).strip().rpartition("\n")[2]
+        yield from (ReportLine(line) for line in list_decided_lines(entry.decision, language) if line != last_quoted)
     options = [language.gettext("“%(title)s”", title=option) for option in entry.options]
     if entry.costs:
         options = [f"{option} ({language.number(cost)})" for option, cost in zip(options, entry.costs, strict=True)]
@@ -177,7 +184,7 @@ def _list_counts(result: ResultLine, language: Language) -> list[str]:
     """Say how many members voted and, unless votes had weights, how many gave each answer."""
     if result.drawn or result.outcome == "lapsed" or result.withdrawn:
         return []
-    sentences = [language.gettext("%(voted)s of %(people)s voted.", voted=result.voted, people=result.people)]
+    sentences = [describe_turnout(result, language)]
     counts = {answer: int(count) for answer, count in result.answers.items() if count.isdecimal()}
     if result.by_weight:
         return sentences

@@ -9,6 +9,7 @@ from node.views.schemas.ballots import QuestionAnswer
 from node.views.schemas.base import Answer
 from node.views.schemas.endorsements import AnswerTime
 from node.views.schemas.news import DecidedAnswer
+from node.views.schemas.posts import PostResult
 
 # Another node may send these answers, so what pages compute with is checked.
 _Id = Annotated[str, Meta(pattern="^b[a-z2-7]{58}$")]
@@ -216,3 +217,5 @@ class AskedItem(_Heading, frozen=True):
     """Why the running vote was extended, and until when; null if it was not, or its log is not here."""
     route: AnswerRoute | None = None
     """Null unless it is a vote with options that takes tallies, and this council's answers can get there."""
+    post_result: PostResult | None = None
+    """What an election did to its post; null for anything else, until it is final, or if its log is not here."""

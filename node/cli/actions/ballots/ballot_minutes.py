@@ -148,7 +148,9 @@ def _build_minutes(
         epoch=answer.epoch,
         people=result.people,
         councils=describe_endorsers(answer.endorsement),
-        voted=None if result.outcome == "lapsed" else result.voted,
+        voted=None
+        if result.outcome == "lapsed" or (answer.brief and answer.brief.lacks_councils and not result.voted)
+        else result.voted,
         quorum=_describe_quorum(answer),
         outcome=result.words
         if answer.brief is None

@@ -18,6 +18,7 @@ from node.cli.actions.federation.asked import show_arguments
 from node.cli.actions.federation.delegate_output import show_ballot_instructions
 from node.cli.actions.federation.endorsement_output import show_endorsing_councils
 from node.cli.actions.federation.head_counts import show_head_rows
+from node.cli.actions.federation.post_output import show_post_result
 from node.cli.actions.federation.reviews import describe_review
 from node.cli.actions.wait_for_effect import suggest_endorsement_step
 from node.cli.terminal.advice import make_pasteable, name_council
@@ -39,11 +40,10 @@ from node.cli.terminal.page_terms import use_page_terms
 from node.cli.terminal.reader_language import table_reader, terminal_language
 from node.client import Client
 from node.formats.parsing.pledges import restore_question
-from node.support.manual import locate_pages
 from node.support.system.shell import quote_argument
 from node.support.text_width import measure_width, pad_text
 from node.views.messages.ballots.assembly_declines import ASSEMBLY_DECLINES
-from node.views.messages.ballots.ballot_outcomes import is_unconfirmed_lot
+from node.views.messages.ballots.ballot_outcomes import describe_turnout, is_unconfirmed_lot
 from node.views.messages.ballots.ballot_status import (
     describe_ballot_status,
     describe_exposure,
@@ -52,11 +52,9 @@ from node.views.messages.ballots.ballot_status import (
 )
 from node.views.messages.ballots.elections import describe_dropped_winners
 from node.views.messages.federation.delegate_wording import name_voter
-from node.views.messages.federation.post_holders import describe_post_result
 from node.views.messages.reader_context import Reader, capitalize
 from node.views.schemas import CommentAnswer
 from node.views.schemas.ballots import BallotAnswer, BallotLine, BallotTeller, PinnedText, ResultAnswer, VoterAnswer
-from node.views.schemas.posts import PostResult
 from protocol.ids import format_operation_id
 
 _COLUMN_WIDTH = 30
@@ -290,7 +288,8 @@ def _format_vote(vote: VoterAnswer, answer: BallotAnswer, details: bool) -> list
 
 def _show_result(result: ResultAnswer, answer: BallotAnswer) -> None:
     if not answer.drawn and result.outcome != "lapsed" and (answer.brief is None or answer.brief.withdrawn is None):
-        print_lines(f"  {result.voted} of {result.people} voted.")
+        turnout = f"{result.voted} of {result.people} voted."
+        print_lines(f"  {turnout if answer.brief is None else describe_turnout(answer.brief, terminal_language())}")
     if result.heads:
         show_head_rows(result.heads)
     bars = format_result_bars(answer)
@@ -308,7 +307,7 @@ def _show_result(result: ResultAnswer, answer: BallotAnswer) -> None:
     if result.equal_words and not (result.heads and result.heads.total.answer):  # The headline has these figures.
         print_lines(f"  {clean_text(result.equal_words)}")
     if answer.post_result is not None:
-        _show_post_result(answer.post_result)
+        show_post_result(answer.post_result)
     if result.effect:
         print_lines(f"  {capitalize(use_page_terms(clean_text(result.effect)))}.")
         if result.endorses is not None:
@@ -321,13 +320,6 @@ def _show_result(result: ResultAnswer, answer: BallotAnswer) -> None:
         print_lines(f"  {describe_no_effect(result)}")
     elif answer.effect_words and result.adopted and not result.beyond_recall:
         print_lines(f"  If the counting computer confirms it: {clean_text(answer.effect_words)}.")
-
-
-def _show_post_result(result: PostResult) -> None:
-    """Print what an election did to its post, and where the winners find their next steps."""
-    print_lines(f"  {clean_text(describe_post_result(result, terminal_language()))}")
-    if result.is_held:
-        print_lines(locate_pages("  For a treasurer, the next steps are in docs/guides/federation-accounts.md."))
 
 
 def _format_confirming_command(answer: BallotAnswer, result: ResultAnswer) -> str:

@@ -9,6 +9,7 @@ from node.cli.actions.federation.answer_totals import fetch_totals, format_optio
 from node.cli.actions.federation.answer_warnings import describe_deciding_votes
 from node.cli.actions.federation.delegate_output import show_instruction_reason
 from node.cli.actions.federation.endorsement_output import list_relay_notes
+from node.cli.actions.federation.post_output import show_post_result
 from node.cli.actions.federation.question_progress import (
     fetch_progress,
     show_answers,
@@ -77,6 +78,8 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
     print_lines(f"  From {origin}", dim=True)
     if answer.result is not None:
         print_lines(f"  {one_line(describe_decision(answer.result, terminal_reader()).words, 2000)}")
+    if answer.post_result is not None:
+        show_post_result(answer.post_result)
     if answer.reported_by:
         print_lines(f"  As reported by {one_line(answer.reported_by, 80)}. This computer cannot check it.")
     progress = None

@@ -129,6 +129,8 @@ def describe_approval_progress(agreed: int, until: str, language: Language, *, e
         agreed,
         number=language.number(agreed),
     )
+    if not agreed:
+        count = language.gettext("So far, none of us has said yes.")
     if ends_once_settled:
         time = language.gettext(
             "We have %(until)s, but it can end earlier once the communes’ answers have settled it.", until=until

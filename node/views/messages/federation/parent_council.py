@@ -31,12 +31,14 @@ def describe_seat_vote(
     language: Language,
     *,
     runs: bool = False,
+    has_ended: bool = False,
     unseen: bool = False,
     totals: AnswerTotals | None = None,
 ) -> str:
     """Describe how a council decided to vote in its parent council, how its delegate voted, and which vote counts.
 
     runs: whether the parent's ballot is still open.
+    has_ended: whether it is too late for an answer.
     unseen: whether the votes in that ballot are hidden until it ends.
     totals: the members' answers, which the page shows too. What their summary says is left out.
     """
@@ -58,11 +60,12 @@ def describe_seat_vote(
         )
         sentences.append(language.gettext(template, what=translate_choice(answer.told, language)))
     elif answer.later is None and answer.later_shared is None:
-        sentences.append(
-            language.gettext("No answer of ours is binding.")
-            if totals
-            else language.gettext("We have not decided on a binding answer.")
-        )
+        if has_ended:
+            sentences.append(language.gettext("We did not decide on a binding answer in time."))
+        elif totals:
+            sentences.append(language.gettext("No answer of ours is binding."))
+        else:
+            sentences.append(language.gettext("We have not decided on a binding answer."))
         if runs and answer.delegate is None:
             sentences.append(
                 language.gettext("No one can vote for us there. Unless we answer here, our vote will be missing.")

@@ -179,5 +179,5 @@ def list_seat_results(ballot: BallotAnswer, entry: VoterAnswer, reader: Reader) 
         )
         notes.append(text)
     if seat.vote is None and entry.last is None and not notes:
-        notes.append(language.gettext("No one voted on behalf of %(council)s.", council=name))
+        notes.append(language.gettext("No answer from %(council)s was counted.", council=name))
     return tuple(notes)

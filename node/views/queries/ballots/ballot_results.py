@@ -405,6 +405,7 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
     needed = count_needed_voters(ballot, fields["people"])
     if ballot.assembly is not None:
         needed = add_door_minimum(ballot.charter, fields["people"], needed)
+    has_seats = any(member.seat is not None for member in ballot.roll.values())
     return ResultLine(
         outcome=read_outcome(fields),
         adopted=_is_adopted(ballot, fields),
@@ -448,6 +449,7 @@ def build_result_line(council: Council, names: PeopleNames, ballot: Ballot) -> R
         heads=build_head_line(names.service, council, ballot) or UNSET,
         by_weight=is_weighted_by_council(ballot),
         late_end=find_late_end(ballot),
+        lacks_councils=(has_seats and read_outcome(fields) == "no quorum") or UNSET,
     )
 
 

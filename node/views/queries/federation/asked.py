@@ -70,6 +70,7 @@ from node.views.queries.federation.passed_questions import (
     find_question_behind,
     list_passed_questions,
 )
+from node.views.queries.federation.post_holders import find_post_result
 from node.views.queries.federation.reported_lists import add_opening, build_answer_route, check_reported_list
 from node.views.queries.federation.seats import find_seat
 from node.views.queries.federation.texts_above import list_texts_above
@@ -101,8 +102,14 @@ AskTeller = Callable[[Council, bytes | None], Awaitable[tuple[bytes, bytes] | No
 
 async def fetch_asked(service: CouncilSource, ask: AskTeller | None, home: Council, id: bytes) -> AskedItem | None:
     """Return a ballot or proposal above as the members of `home` read it. None if it is unknown, or not for them."""
-    if (passed := find_question_behind(service, home, id)) is not None:
-        return await _fetch_passed(ask, passed)
+    passed = find_question_behind(service, home, id)
+    item = await (_fetch_unpassed(service, ask, home, id) if passed is None else _fetch_passed(ask, passed))
+    if item is None:
+        return None
+    return replace(item, post_result=find_post_result(service, home, parse_operation_id(item.id)))
+
+
+async def _fetch_unpassed(service: CouncilSource, ask: AskTeller | None, home: Council, id: bytes) -> AskedItem | None:
     answer = await _build_answer(service, home, id)
     names = PeopleNames(service, home)
     is_here = answer is not None and _has_log(service, parse_operation_id(answer.council))

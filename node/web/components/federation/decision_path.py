@@ -6,9 +6,12 @@ in the parent council.
 
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from node.formats.i18n.languages import Language
 from node.views.messages.ballots.vote_counts import format_choice
 from node.views.messages.federation import parent_council as words
+from node.views.messages.federation.plain_rankings import reword_ranking, reword_seat_rankings
 from node.views.messages.federation.seat_status import translate_choice
 from node.views.messages.federation.shared_votes import describe_sharing
 from node.views.queries.federation.requested_instructions import list_requested_instructions
@@ -19,6 +22,7 @@ from node.web.components.motions.last_answer import build_answer_line
 from node.web.rendering import get_reader
 from node.web.visits import Visit
 from protocol.ids import parse_operation_id
+from protocol.tellers.question_fields import BallotQuestion
 
 
 class PathStep(NamedTuple):
@@ -35,12 +39,18 @@ class PathStep(NamedTuple):
 
 
 def build_decision_path(
-    visit: Visit, ballot: BallotAnswer, seat: VoterAnswer | None, parent: str, totals: AnswerTotals | None
+    visit: Visit,
+    ballot: BallotAnswer,
+    question: BallotQuestion,
+    seat: VoterAnswer | None,
+    parent: str,
+    totals: AnswerTotals | None,
 ) -> list[PathStep]:
     """Return the steps that a page shows to explain how a parent council's ballot was decided.
 
     They are, in order: the choice that the reader supported, how this council voted, and how all voted.
 
+    question: the ballot's, as it is shown.
     seat: this council's entry among the ballot's voters, None if it has none.
     parent: the parent council's id.
     totals: the members' answers, if the page shows them as advice.
@@ -50,6 +60,8 @@ def build_decision_path(
     own_choice = next((choice for choice in proposed if choice.own == "yes"), None)
     if own_choice is None:
         own_choice = next((choice for choice in proposed if choice.own), None)
+    if own_choice is not None:
+        own_choice = replace(own_choice, words=reword_ranking(own_choice.words, question, language))
     adopted = next((choice for choice in proposed if choice.decided), None)
     line = build_answer_line(visit, parse_operation_id(ballot.ballot))
     # If the council decided otherwise, the next step says so.
@@ -69,8 +81,9 @@ def build_decision_path(
     steps = [PathStep(own_words, None if own_choice is None else _get_item_path(visit, own_choice))]
     if seat is not None and seat.seat is not None:
         address = f"{visit.path}/federation/{parent}/delegate" if adopted is None else _get_item_path(visit, adopted)
-        steps.append(PathStep(words.describe_seat_vote(seat.seat, language, totals=totals), address))
-    votes = () if ballot.endorsement is not None else tuple(_list_votes(ballot, language))
+        vote = reword_seat_rankings(seat.seat, question, language)
+        steps.append(PathStep(words.describe_seat_vote(vote, language, has_ended=True, totals=totals), address))
+    votes = () if ballot.endorsement is not None else tuple(_list_votes(ballot, question, language))
     return [*steps, PathStep(language.gettext("Votes"), None, votes)]
 
 
@@ -104,14 +117,15 @@ def _describe_own_instruction(own_choice: WordAnswer | None, language: Language)
     )
 
 
-def _list_votes(ballot: BallotAnswer, language: Language) -> list[tuple[str, str]]:
+def _list_votes(ballot: BallotAnswer, question: BallotQuestion, language: Language) -> list[tuple[str, str]]:
     """List the votes that were counted in a parent council's ballot: the voter's name, and the choice."""
     votes = []
     for entry in ballot.votes:
         if entry.seat is not None and entry.seat.shared is not None:
             votes.append((entry.voter.name, describe_sharing(entry.seat.shared, language)))
         elif entry.seat is not None and entry.seat.vote is not None:
-            votes.append((entry.voter.name, translate_choice(entry.seat.vote, language)))
+            choice = reword_ranking(entry.seat.vote, question, language)
+            votes.append((entry.voter.name, translate_choice(choice, language)))
         elif entry.seat is None and entry.cast is not None and entry.cast.choice is not None and entry.cast.counted:
             votes.append((entry.voter.name, format_choice(ballot.question, entry.cast.choice, language)))
     return votes

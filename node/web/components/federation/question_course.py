@@ -81,7 +81,9 @@ def describe_course(visit: Visit, parent: Council, question: FederationQuestion)
         "successor": _find_successor(visit, parent, question),
         "delegate_marks": _list_delegate_marks(visit, parent, question) if is_readable else [],
         "assent": find_delegate_assent(service, parent, visit.council, question),
-        "earlier_vote": vote and seat and describe_seat_vote(build_seat_vote(service, parent, vote, seat), language),
+        "earlier_vote": vote
+        and seat
+        and describe_seat_vote(build_seat_vote(service, parent, vote, seat), language, has_ended=bool(vote.certified)),
         "votes": [
             describe_question(replace(visit, council=parent), one)
             for one in detailed

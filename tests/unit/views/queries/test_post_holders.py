@@ -1,10 +1,12 @@
 """Who holds a federation's posts, and where members read that."""
 
+import re
 from contextlib import asynccontextmanager
 
 import pytest
 
 from node.cli.actions.ballots.ballot_output import BallotHints, show_ballot
+from node.cli.actions.federation.asked import show_asked
 from node.cli.actions.proofs.logs import _describe_period
 from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.formats.parsing.post_marks import PostCandidate, PostElection, encode_post_mark
@@ -15,6 +17,7 @@ from node.views.messages.reader_context import Reader
 from node.views.queries.ballots.ballots import build_ballot_answer
 from node.views.queries.councils import build_council_answer
 from node.views.queries.federation import post_holders
+from node.views.queries.federation.asked import fetch_asked
 from node.views.queries.period_report import build_period_report
 from protocol.ids import format_operation_id
 from protocol.log.operation import Content
@@ -169,6 +172,17 @@ async def test_a_closed_federation_shows_a_commune_only_the_elections_in_which_i
         assert await valley.list_posts(valley.mill) == ["Chair in Valley: gita (Barn)"]
 
 
+async def test_a_result_without_a_quorum_does_not_say_that_no_one_voted(tmp_path):
+    async with open_valley(tmp_path) as valley:
+        id = format_operation_id(valley.elect())
+        await deliver(valley.pages, valley.tiers)
+        shown = [(valley.mill.people[1], path) for path in (f"/question/{id}", "/decided/report?since=1971-01-01")]
+        for who, path in [*shown, (valley.top.people[1], f"{get_path(valley.top)}/b/{id}")]:
+            text = plain_page_text(await valley.pages.page(who, path))
+            assert "Too few answers arrived in time." in text, path
+            assert not re.search(r"No one voted|0 of \d+ voted", text), path
+
+
 async def test_pages_reports_and_the_terminal_name_the_holders(tmp_path, capsys):
     async with open_valley(tmp_path) as valley:
         ballot = valley.elect(*["gita hugo"] * 4, seats=2, post="<b>Chair")
@@ -189,10 +203,19 @@ async def test_pages_reports_and_the_terminal_name_the_holders(tmp_path, capsys)
             assert NO_RIGHTS in text, path
             assert "Make it official" not in text, path
             assert (title.replace("'", "’") in page) == path.endswith(id), path
+            if path.endswith(id):
+                [link] = re.findall(r'href="/c/\w+(/help/treasurer)"', page)
+                guide = await valley.pages.page(who, top + link if path.startswith(top) else link)
+                assert "Found a council of officers" in guide
         show_ballot(valley.get_answer(ballot), Reader(valley.top.world.clock), BallotHints())
         printed = " ".join(capsys.readouterr().out.split())
         assert "Elected to the post “<b>Chair”: gita (Barn) and hugo (Barn)." in printed
         assert "federation-accounts.md" in printed
         service = valley.pages.node.service
+        item = await fetch_asked(service, None, service.councils[valley.mill.id], ballot)
+        show_asked(item, format_operation_id(valley.mill.id))
+        printed = " ".join(capsys.readouterr().out.split())
+        assert "Elected to the post “<b>Chair”: gita (Barn) and hugo (Barn)." in printed
+        assert "federation-accounts.md" in printed
         checked = _describe_period(build_period_report(service, service.councils[valley.top.id]), Period())
         assert "  “<b>Chair” in “Valley”: “gita” (“Barn”) and “hugo” (“Barn”)" in checked

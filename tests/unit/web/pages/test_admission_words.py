@@ -79,9 +79,14 @@ async def test_members_read_how_far_they_are_and_then_that_too_few_answered(tmp_
         story.count()
         await submit_logs(hall.node.service, story.valley.world)
         page = " ".join(re.sub("<[^>]*>", " ", await hall.page(story.cedar.people[0], path)).split())
+        report = await hall.page(story.cedar.people[0], "/decided/report?since=1971-01-01")
+    assert report.count("says that it has") == 1
+    assert "It says that it has" not in page
     assert f"Cedar {TOO_FEW}" in page
     assert "Birch No answer was counted. Perhaps too few" in page
     assert "No vote" not in page
+    assert "We did not decide on a binding answer in time." in page
+    assert "We have not decided" not in page
 
 
 async def test_the_federation_knows_of_too_few_answers_from_a_lead(tmp_path):

@@ -1,5 +1,6 @@
 """Tests of the choice between a vote and a motion when a member recalls her delegate."""
 
+import re
 from pathlib import Path
 from typing import Any
 
@@ -88,7 +89,8 @@ async def test_members_who_opened_votes_while_apart_are_led_to_one(tmp_path: Pat
 async def test_motion_comes_first_if_it_needs_no_more_people(tmp_path: Path) -> None:
     barn = Barn(ballots={**BALLOTS, "quorum": ["more_than", 1, 2]})
     async with open_pages(tmp_path, barn.world) as hall:
-        assert "Ask the others Or we vote on it" in read_part(await hall.page(barn.people[1], barn.page), "choose")
+        choose = read_part(await hall.page(barn.people[1], barn.page), "choose")
+        assert re.search(r"Recall at once, if \d+ agree Or we vote on it", choose)
 
 
 async def test_last_agreement_that_a_motion_needs_starts_no_vote(tmp_path: Path) -> None:
