@@ -76,7 +76,7 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
 
 def test_one_press_votes_only_on_the_question_that_it_answers(browser, tmp_path, real_time_moot):
     asked = AskedCommunes(12, 3, clock=time.time_ns() // 1_000_000 - 3_600_000, above=LEAD_RULES, is_long=True)
-    deadline = asked.deadline - 21 * 86_400_000
+    deadlines = (asked.deadline - 21 * 86_400_000, asked.deadline)
     effects = [
         None,
         asked.build_answer("no"),
@@ -117,13 +117,12 @@ def test_one_press_votes_only_on_the_question_that_it_answers(browser, tmp_path,
             press(label, lie)
             expect(form).to_contain_text("This phone did not sign")
         assert list_votes() == []
-        press(
-            "Yes", {"ballots": [format_operation_id(worded)], "opening": {"texts": ["Sell the van?"]}, "spare_weeks": 3}
-        )
+        plan = {"opening": {"texts": ["Sell the van?"]}, "early": {"spare_days": 21}}
+        press("Yes", plan | {"ballots": [format_operation_id(worded)]})
         expect(form).to_contain_text("You said yes")
         assert ["Sell the house?" in one for one in dialogs] == [True]
-        assert list_votes() == [("Valley asks us", deadline, "yes")]
+        assert sorted(list_votes()) == [("Valley asks us", one, "yes") for one in deadlines]
         page.reload()
         press("Abstain")
         expect(form).to_contain_text("You abstained")
-        assert list_votes() == [("Valley asks us", deadline, "abstain")]
+        assert sorted(list_votes()) == [("Valley asks us", one, "abstain") for one in deadlines]

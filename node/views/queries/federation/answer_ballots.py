@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from typing import Final
 
-from node.engine.councils.history_index import list_instructing_ballots
 from node.engine.councils.notice_margin import get_notice_margin
+from node.engine.councils.passed_questions import ANSWER_MARGIN_MS
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.councils.voters_decide import has_low_quorum
 from node.engine.federation.lead_conditions import does_lead_count
@@ -24,12 +24,12 @@ from protocol.council.council import Council
 from protocol.council.operations.seats import Instruct
 from protocol.council.teller_tasks.settled_endorsements import find_usual_end
 from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.decision_record import read_decision
 from protocol.ids import Membership
 from protocol.tellers.ballot_close import choose_casts
 from protocol.time_units import DAY_MS, HOUR_MS
 
-WEEK_MS: Final = 7 * DAY_MS
+_FEWEST_SPARE_DAYS: Final = 7
+"""A second ballot is not worth opening if it saves less time."""
 
 
 def list_answer_ballots(service: CouncilSource, council: Council, above: Ballot) -> list[Ballot]:
@@ -59,41 +59,34 @@ def needs_answer_ballot(service: CouncilSource, council: Council, above: Ballot,
         and own_instruction(council, above.council, above.id) is None
         and not does_lead_count(service, council, above)
         and not is_approval_of_answer(service, council, Instruct(above.council, above.id))
-        and not _has_voted_on(service, council, above)
     )
 
 
-def _has_voted_on(service: CouncilSource, council: Council, above: Ballot) -> bool:
-    """Return whether the ballot that an answer opened has a result. A few could overturn its no in a repetition."""
-    return any(
-        one.final is not None
-        and read_decision(one.final.record)["outcome"] == "decided"
-        and find_answered_question(service, one) is above
-        and has_standard_words(service, council, one)
-        for one in list_instructing_ballots(council, above.id)
-    )
+def count_spare_days(service: CouncilSource, council: Council, above: Ballot) -> int:
+    """Return by how many days an early ballot ends before `compute_answer_deadline`, or 0 if none is opened.
 
-
-def count_spare_weeks(service: CouncilSource, council: Council, above: Ballot) -> int:
-    """Return by how many weeks a new ballot ends before `compute_answer_deadline`, so as not to delay a long question.
-
-    It then ends in the last week of the question's usual time, or in the first later one that leaves enough notice.
-    With whole weeks, members who answer at the same moment open ballots with the same deadline.
+    A long question gets two ballots, and each answer is a vote in both. The early one ends within the question's usual
+    time, or as soon as the notice allows, so that a prompt yes is not held back. In the other, late answers add up.
     """
     usual_end = find_usual_end(service.councils[above.council], above)
     if usual_end is None:
         return 0
     notice = 1000 * (council.charter.durations.notice + get_notice_margin(council.charter))
-    earliest = max(service.clock() + notice + HOUR_MS, usual_end - WEEK_MS)
-    return max(0, (compute_answer_deadline(above) - earliest) // WEEK_MS)
+    earliest = max(service.clock() + notice + HOUR_MS, usual_end - ANSWER_MARGIN_MS - DAY_MS // 2)
+    days = (compute_answer_deadline(above) - earliest) // DAY_MS
+    return days if days >= _FEWEST_SPARE_DAYS else 0
 
 
 def find_deciding_ballot(
     service: CouncilSource, council: Council, above: Ballot, running: Sequence[Ballot]
 ) -> Ballot | None:
-    """Return the ballot with the most votes among those that the tellers have accepted, and that end in time."""
+    """Return the ballot with the most votes among those that the tellers have accepted, and that end in time.
+
+    Of several, return the one that ends first.
+    """
     timely = (one for one in running if one.body.deadline <= compute_answer_deadline(above))
-    return max((one for one in timely if is_open(service, council, one)), key=lambda one: len(one.casts), default=None)
+    accepted = (one for one in timely if is_open(service, council, one))
+    return max(accepted, key=lambda one: (len(one.casts), -one.body.deadline), default=None)
 
 
 def map_choices(council: Council, ballot: Ballot) -> dict[bytes, str]:
