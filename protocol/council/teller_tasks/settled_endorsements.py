@@ -6,7 +6,7 @@ councils' decisions settle it, never their leads.
 """
 
 from collections.abc import Collection, Set
-from typing import Final
+from typing import Final, NamedTuple
 
 from ...ids import Membership
 from ...time_units import DAY_MS, DAY_SECONDS
@@ -18,7 +18,7 @@ from ..operations.ballot_effects import read_effect
 from ..operations.seats import Instruct
 from ..voting.ballot import Ballot
 from ..voting.endorsement import meets_threshold
-from .accepting_endorsements import is_opened_by_teller
+from .accepting_endorsements import is_gathering_due, is_opened_by_teller
 
 __all__ = ["USUAL_NOTICE", "find_usual_end", "list_settling_reports"]
 
@@ -31,13 +31,14 @@ def find_usual_end(council: CoreCouncil, ballot: Ballot, arrival: int = 0) -> in
 
     arrival: when it reached the teller, ms, since its opener could backdate it.
     """
-    rules = ballot.charter.endorsement
-    if rules is None or not ballot.endorsing or not is_opened_by_teller(council, ballot):
+    if not ballot.endorsing or not (
+        is_opened_by_teller(council, ballot) or is_gathering_due(council, ballot.body.endorses)
+    ):
         return None
     if not ballot.charter.behaviour.leads_count or any(one.check for one in (ballot.charter, council.head.charter)):
         return None
     margin = DAY_MS if ballot.profile.n > 1 else 0
-    end = max(arrival, council.time_of(ballot.id)) + 1000 * max(rules.notice, USUAL_NOTICE) + margin
+    end = max(arrival, council.time_of(ballot.id)) + 1000 * max(ballot.notice, USUAL_NOTICE) + margin
     return end if end + DAY_MS < ballot.body.deadline else None
 
 
@@ -49,14 +50,30 @@ def list_settling_reports(council: CoreCouncil, ballot: Ballot) -> list[Collecti
         if any(standpoints.lack(seat, state.seats[seat], frozenset()) for seat in asked):
             return None
     yeses = standpoints.list_standing_yeses(only_decided=True)
-    if _would_pass(council, ballot, ballot.roll.keys() & yeses.keys()):
+    present = _predict(council, ballot, ballot.roll.keys() & yeses.keys())
+    if present.passes:
         return list(yeses.values())
     refusals = standpoints.list_standing_refusals()
-    return None if _would_pass(council, ballot, ballot.roll.keys() - refusals.keys()) else list(refusals.values())
+    best = _predict(council, ballot, ballot.roll.keys() - refusals.keys())
+    if not best.is_given:
+        return list(refusals.values())
+    # New seats can put the door out of reach. A lapse then lets all be asked, but too few yeses would be a refusal.
+    return [*yeses.values(), *refusals.values()] if best.lapses and present.lapses else None
 
 
-def _would_pass(council: CoreCouncil, ballot: Ballot, yes: Set[Membership]) -> bool:
-    """Return whether the yes of just these councils would give an endorsement, and pass the door."""
+class _Outcome(NamedTuple):
+    """Whether the councils that were asked give an endorsement, and whether the door refuses that result."""
+
+    is_given: bool
+    lapses: bool
+
+    @property
+    def passes(self) -> bool:
+        return self.is_given and not self.lapses
+
+
+def _predict(council: CoreCouncil, ballot: Ballot, yes: Set[Membership]) -> _Outcome:
+    """Return the outcome if just these councils said yes, and the next epoch applied the result."""
     assert ballot.body.endorses is not None
     state = council.coming()
     asked = frozenset(ballot.roll)
@@ -64,4 +81,4 @@ def _would_pass(council: CoreCouncil, ballot: Ballot, yes: Set[Membership]) -> b
     relay = read_effect(ballot.body.effect)
     effect = EndorsementReply(relay.parent, relay.ballot, result.given) if isinstance(relay, Instruct) else result
     consent = Consent("ballot", dict.fromkeys(yes, b""), asked=asked, voted=frozenset(yes))
-    return is_endorsed(state, result) and not find_endorsement_fault(state, effect, consent)
+    return _Outcome(is_endorsed(state, result), bool(find_endorsement_fault(state, effect, consent)))

@@ -26,7 +26,7 @@ def list_admission_terms(council: Council, names: PeopleNames) -> list[str]:
         return []
     language = names.language
     if _has_four_weeks(council):
-        time = language.gettext("If the delegates agree, the communes have four weeks to approve this.")
+        time = language.gettext("If the delegates agree, the communes usually have four weeks to approve this.")
     else:
         time = language.gettext("If the delegates agree, the communes still have to approve this.")
     majority = language.gettext("A commune’s yes needs a majority of all its members, not just of those who answer.")

@@ -16,6 +16,7 @@ from protocol.council.charter import FEDERATION_NOTICE
 from protocol.council.council import Council
 from protocol.council.operations.ballots import OpenBallot
 from protocol.council.operations.seats import Instruct
+from protocol.council.teller_tasks.accepting_endorsements import GATHERING_TIME, is_gathering_due
 from protocol.council.voting.ballot_terms import compute_endorsement_limit
 from protocol.council.voting.endorsement import build_endorsement_question
 from protocol.ids import Membership, format_operation_id, parse_operation_id
@@ -59,11 +60,14 @@ def build_endorsement_draft(
         notice = decision.notice or (FEDERATION_NOTICE if subject in council.head.pending else 0)
     text = "\n\n".join(part for part in parts if part and part.strip())
     pins = [subject] if decision.proposal is not None and effect is None else []
+    deadline = _choose_deadline(asked, decision, notice, local.clock())
+    if is_gathering_due(council, subject):  # The tellers would decline less than they give themselves.
+        deadline = max(deadline, local.clock() + GATHERING_TIME)
     body = OpenBallot(
         epoch=council.head.digest,
         question=build_endorsement_question(charter.endorsement),
         title=0,
-        deadline=_choose_deadline(asked, decision, notice, local.clock()),
+        deadline=deadline,
         text=1 if text else None,
         pins=pins,
         effect=effect,

@@ -1,9 +1,15 @@
 """Communes get four weeks for a question that needs their decisions. After a week, it ends once it is settled."""
 
+from types import SimpleNamespace
+
 import pytest
 import trio.testing
 
+from node.client.ballots import read_draft
+from node.engine.federation.endorsement_ballots import list_running_endorsements
 from node.views.queries.ballots.ballot_states import find_standing
+from node.views.queries.federation.endorsement_drafts import build_endorsement_draft
+from node.views.schemas.ballot_drafts import BallotAsked
 from protocol.council.teller_tasks.accepting_endorsements import compute_duplicate_wait
 from protocol.council.teller_tasks.early_close import EarlyCloseTasks, has_every_answer
 from protocol.council.teller_tasks.next_action import TellerTasks
@@ -11,6 +17,7 @@ from protocol.council.teller_tasks.settled_endorsements import find_usual_end, l
 from tests.support.councils.real_charters import DAY, HOUR, TimedWitness
 from tests.support.federations.answering_tiers import Tier, build_instruction, found_tiers, run_tower, seat_tiers
 from tests.support.federations.delegate_federations import DelegateFederation
+from tests.support.federations.endorsing_federations import MORE_THAN_HALF, found_commune, found_federation
 from tests.support.federations.federations import VALLEY, build_application
 from tests.vectors.council_histories import run_tellers
 
@@ -23,9 +30,9 @@ def clock():
     return trio.testing.MockClock()
 
 
-def found_valley(liar=None):
+def found_valley(liar=None, communes=4):
     valley = Tier("Valley", liar=liar)
-    valley.seat(communes=4)
+    valley.seat(communes=communes)
     return valley
 
 
@@ -105,6 +112,63 @@ async def test_an_early_end_does_not_throw_away_the_answers_about_a_second_appli
 
 @pytest.mark.slow
 @pytest.mark.trio
+async def test_a_third_applicant_is_not_refused_because_the_others_got_their_seats(tmp_path, clock):
+    """All three communes that were asked are too few of five. Only a lapse may end their ballot early."""
+    valley = found_valley(communes=3)
+    async with run_tower(tmp_path, [valley]) as tower:
+        *prompt, slow = (apply_for_seat(valley, number) for number in (3, 4, 5))
+        await tower.wait()
+        question = find_question(valley, application=slow)
+        for one in [find_question(valley, application=one) for one in prompt]:
+            answer(valley, one, range(3))
+        answer(valley, question, [0])
+        await tower.wait(9 * DAY)
+        assert valley.council.head.seats.keys() >= set(prompt)
+        assert not question.certified
+        answer(valley, question, [1])
+        await tower.wait(2 * HOUR)
+        (again,) = list_running_endorsements(valley.council)
+        assert (again.body.endorses, len(again.roll)) == (question.body.endorses, 5)
+
+
+@pytest.mark.slow
+@pytest.mark.trio
+async def test_one_delegate_cannot_cut_four_weeks_to_one(tmp_path, clock):
+    valley = found_valley()
+    async with run_tower(tmp_path, [valley]) as tower:
+        apply_for_seat(valley, 4)
+        valley._run_tellers()
+        (subject,) = valley.council.head.pending
+        terms = {"rule": "majority-qualified/1", "settings": {"base": "roll", "threshold": ["at_least", 2, 3]}}
+        short = valley.open(0, tower.now + 7 * DAY + HOUR, "Do we?", question=terms, endorses=subject)
+        await tower.wait(9 * DAY)
+        assert list(valley.council.box.ballots[short].declines.values()) == ["asked"]
+        (running,) = list_running_endorsements(valley.council)
+        assert running.body.deadline > tower.now + 18 * DAY
+
+
+@pytest.mark.slow
+@pytest.mark.trio
+async def test_a_program_that_asks_for_a_week_before_the_tellers_gets_what_they_would_give(tmp_path, clock):
+    valley = found_valley()
+    async with run_tower(tmp_path, [valley]) as tower:
+        application = apply_for_seat(valley, 4)
+        valley._run_tellers()
+        (subject,) = valley.council.head.pending
+        local = SimpleNamespace(service=valley.service, clock=lambda: tower.now)
+        asked = BallotAsked(membership="", endorses=subject.hex(), lasts=7 * DAY // 1000)
+        body, _ = read_draft(build_endorsement_draft(local, valley.council, valley.seats[0], asked))
+        own = valley.open(0, body.deadline, "Do we?", question=body.data()["question"], endorses=subject)
+        await tower.wait()
+        question = find_question(valley, application=application)
+        assert question.id == own
+        answer(valley, question, range(3))
+        await tower.wait(7 * DAY + HOUR)
+        assert application in valley.council.head.seats
+
+
+@pytest.mark.slow
+@pytest.mark.trio
 async def test_neither_a_refusal_nor_the_suspension_of_a_silent_commune_waits_for_weeks(tmp_path, clock):
     valley = found_valley()
     async with run_tower(tmp_path, [valley]) as tower:
@@ -123,8 +187,9 @@ async def test_neither_a_refusal_nor_the_suspension_of_a_silent_commune_waits_fo
 @pytest.mark.slow
 @pytest.mark.trio
 async def test_one_silent_commune_in_a_district_delays_no_admission_in_the_region(tmp_path, clock):
-    """A relay lasts two thirds of the question above, however long that is."""
-    district, region = seat_tiers(found_tiers({}, {}))
+    """A relay lasts two thirds of the question above, however long that is. The district's notice does not apply."""
+    rule = {"threshold": ["at_least", 2, 3], "notice": 14 * DAY // 1000}
+    district, region = seat_tiers(found_tiers({"endorsement": rule}, {}))
     async with run_tower(tmp_path, [district, region]) as tower:
         application = apply_for_seat(region, 4)
         await tower.wait(HOUR)
@@ -166,6 +231,25 @@ def test_a_changed_answer_unsettles_it_even_before_that_is_reported():
     assert not ballot.certified
 
 
+def test_after_a_refusal_a_delegate_chooses_the_time_for_a_charter():
+    valley = found_federation(found_commune("mill"), endorsement={**MORE_THAN_HALF, "notice": DAY // 1000})
+    world = valley.world
+    valley.tellers = [TellerTasks(world.council, world.teller.seed, TimedWitness(world))]
+    charter = world.council.charter
+    valley.decide({"kind": "charter", "charter": {**charter.data(), "name": "Vale"}, "replaces": charter.digest()})
+    subject = world.council.head.amendment.charter.digest()
+
+    def ask_as_delegate():
+        ballot = valley.ask(subject, who=VALLEY[0].device_seed(), deadline=world.clock + 7 * DAY)
+        return world.council.box.ballots[ballot]
+
+    assert not ask_as_delegate().accepted()
+    valley.ask(subject, deadline=world.clock + 2 * DAY)
+    run_tellers(world, valley.tellers, 3 * DAY // 1000)
+    assert world.council.head.amendment.returned
+    assert ask_as_delegate().accepted()
+
+
 @pytest.mark.parametrize("terms", [{"days": 8}, {"who": VALLEY[0].device_seed(0)}], ids=["short", "a member's"])
 def test_other_endorsements_keep_their_deadline(terms):
     valley, subject = found_three()
@@ -189,6 +273,23 @@ def test_tellers_that_wait_for_the_deadline_only_delay_the_result(older, monkeyp
     assert bool(ballot.certified) is (older == 1)
     run_tellers(valley.world, valley.tellers, 20 * DAY // 1000)
     assert valley.came_of(ballot.id)["kind"] == "join"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("closed", [1, 2])
+def test_after_a_no_has_crossed_the_early_end_the_others_follow_two_tellers_but_not_one(closed):
+    valley, subject = found_three(halls=4)
+    world = valley.world
+    ballot = ask_and_agree(valley, subject)
+    run_tellers(world, valley.tellers, 7 * DAY // 1000)
+    for teller in valley.tellers[:closed]:
+        run_tellers(world, [teller], 2 * DAY // 1000, "teller.close")
+    assert len(ballot.current.closes) == closed
+    world.clock = ballot.body.deadline - 20 * DAY + HOUR
+    valley.answer(1, ballot.id, "no")
+    run_tellers(world, valley.tellers, DAY // 1000)
+    assert bool(ballot.certified) is (closed == 2)
+    assert len(ballot.current.closes) == (4 if closed == 2 else 1)
 
 
 def test_silence_in_an_older_tellers_short_duplicate_waits_for_the_long_one():
