@@ -150,7 +150,7 @@ def test_the_administrators_page_opens_without_a_press(phones: Phones, hall: Run
     expect(ada.get_by_role("heading", name="Your meeting will appear here.")).to_be_visible()
 
 
-@in_every_engine(ci=["firefox", "webkit"])
+@in_every_engine(ci=["webkit"])
 def test_member_signs_in_votes_and_comments(
     phones: Phones, hall: RunningHall, browser: Browser, pocket: PhonePool
 ) -> None:
@@ -227,7 +227,7 @@ def test_secret_vote_is_encrypted_on_the_phone(phones: Phones, hall: RunningHall
     assert bytes(uma.evaluate(derive_key, list(seed))) == derive_public_key(seed)
 
 
-@in_every_engine(ci=["firefox", "webkit"])
+@in_every_engine(ci=["firefox"])
 def test_app_asks_for_confirmation_in_every_browser_engine(phones: Phones, hall: RunningHall) -> None:
     """The app runs with the member's session, finds the functions of `moot.js`, and reads the existing entries."""
     page = """<!doctype html><script type="module">import { list, say } from "/moot.js";

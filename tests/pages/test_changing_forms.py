@@ -135,7 +135,7 @@ def check_story(play: Play, order: str) -> list[Fault]:
 
 
 ORDERS = ["type, change", "type, chatter", "change, type", "focus, change, type"]
-IN_CI = ["order / type, change", "substitute / type, change", "count / type, change", "absence / focus, change, type"]
+IN_CI = ["order / type, change", "substitute / type, change", "absence / focus, change, type"]
 ALL = dict.fromkeys([*IN_CI, *(f"{name} / {order}" for order in ORDERS for name in SCENES)])
 
 

@@ -16,7 +16,7 @@ from tests.pages.shortcuts import fetch_text, open_phone, sign_in_phone
 from tests.pages.signatures import sign_votes, split_address
 from tests.pages.votes import expect_queued, expect_sent
 from tests.support.councils.small_councils import Teller
-from tests.support.harness.repetitions import covered_by
+from tests.support.harness.repetitions import covered_by, repetitions
 from tests.support.pages.phone_votes import MONEY, NAMES, TASKS, cast_of, send_vote
 from tests.support.pages.teller_proposals import pair_keys
 
@@ -258,18 +258,28 @@ def test_page_from_before_a_key_proved_false_signs_no_yes(phones: Phones, hall: 
     assert cast_of(hall, address, "Ben")["revision"] == 0
 
 
-def test_every_vote_prints_as_one_sheet(phones: Phones, hall: RunningHall) -> None:
+def check_prints_as_one_sheet(phone: Page, address: str) -> None:
+    phone.goto(address)
+    expect(phone.locator("h1")).to_be_visible()
+    assert find_barriers(phone) == []
+    sheets = len(re.findall(rb"/Type\s*/Page\b", phone.pdf(format="Letter")))  # the shortest paper
+    assert sheets == 1, f"{phone.title()}: {sheets} sheets"
+
+
+MAIN_RULES = ("consent/1", "majority-judgement/1", "schulze-winning/1", "stv-scottish/1", "equal-shares-cost/1")
+FURTHER_RULES = ("majority-simple/1", "approval/1", "score/1", "irv/1", "equal-shares-points/1")
+
+
+@pytest.mark.parametrize("rules", repetitions([MAIN_RULES, FURTHER_RULES], quick=0, long=1), ids=["main", "further"])
+def test_every_vote_prints_as_one_sheet(phones: Phones, hall: RunningHall, rules: tuple[str, ...]) -> None:
     phone = sign_in_phone(phones, ADA)
     long = "Whom do we ask to look after the money of the street, the hall and the boat until the summer after next?"
     options = [f"Somebody whose name is as long as this, number {number}" for number in range(14)]
-    pages = [hall.asks(long, "schulze-winning/1", options)]
-    pages += [f"{hall.path}/b/{format_operation_id(ballot)}" for ballot in hall.world.council.box.ballots]
-    for address in pages:
-        phone.goto(address)
-        expect(phone.locator("h1")).to_be_visible()
-        assert find_barriers(phone) == []
-        sheets = len(re.findall(rb"/Type\s*/Page\b", phone.pdf(format="Letter")))  # the shortest paper
-        assert sheets == 1, f"{phone.title()}: {sheets} sheets"
+    check_prints_as_one_sheet(phone, hall.asks(long, "schulze-winning/1", options))
+    ballots = [one for one in hall.world.council.box.ballots.values() if one.body.question.rule in rules]
+    assert {one.body.question.rule for one in ballots} == set(rules)
+    for ballot in ballots:
+        check_prints_as_one_sheet(phone, f"{hall.path}/b/{format_operation_id(ballot.id)}")
 
 
 def test_ballot_page_is_readable_without_javascript(browser: Browser, phones: Phones, hall: RunningHall) -> None:

@@ -32,10 +32,14 @@ def test_demo_deadline_is_always_between_an_hour_and_a_day_away(hour: int) -> No
         assert 3600 <= left < 86400
 
 
-def try_what_the_terminal_suggests(phone: Page) -> None:
+def decide_on_the_swing(phone: Page) -> None:
     find_topic(phone, "A swing in the yard").click()
     phone.get_by_role("button", name="Yes, I agree").click()
     expect(phone.get_by_text("You agreed, and now it is decided.")).to_be_visible()
+
+
+def try_what_the_terminal_suggests(phone: Page) -> None:
+    decide_on_the_swing(phone)
     expect(phone.locator("#deed, #upward")).to_contain_text(["I’ll do it", "Propose to Valley"])
 
     open_tab(phone, "Now")

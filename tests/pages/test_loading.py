@@ -16,6 +16,7 @@ from tests.pages.halls import BEN, BROKEN, CLEO, Phones, intercept_next, run_hal
 from tests.pages.lines import open_line
 from tests.pages.secret_councils import UMA, found_birch_close
 from tests.pages.votes import expect_sent
+from tests.support.harness.repetitions import repetitions
 from tests.support.pages.offline_phones import wait_until_cached
 from tests.unit.web.test_static_files import PAGES
 
@@ -200,7 +201,7 @@ def test_form_does_nothing_without_the_part_of_one_of_its_fields(lane, phones):
     expect(ben.get_by_text(BROKEN)).to_be_visible()
 
 
-@pytest.mark.parametrize("trouble", [None, "lost part", "upgrade"])
+@pytest.mark.parametrize("trouble", repetitions(["lost part", "upgrade", None], quick=0, long=2))
 def test_form_from_a_live_update_finds_its_action(lane, phones, trouble):
     ben, title, static = phones.of(BEN), f"Is the gate shut ({trouble})?", get_static_path()
     older = f"/static/{'0' * 12}"

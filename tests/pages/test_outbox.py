@@ -10,6 +10,7 @@ from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, inte
 from tests.pages.messages import send_message
 from tests.pages.shortcuts import open_phone, sign_in_phone
 from tests.pages.waiting import wait_until
+from tests.support.harness.repetitions import repetitions
 from tests.support.pages.intercepted_requests import hold, take
 from tests.support.pages.offline_phones import count_operations, nothing_waits
 
@@ -90,7 +91,7 @@ def test_other_tabs_finish_overtake_and_cancel_an_upload(phones: Phones, hall: R
     nothing_waits(other)
 
 
-@pytest.mark.parametrize("first", ["proposal.open", "proposal.amend", "ballot.open"])
+@pytest.mark.parametrize("first", repetitions(["proposal.amend", "ballot.open", "proposal.open"], quick=0, long=2))
 def test_work_is_finished_once_although_each_step_loses_its_page(phones: Phones, hall: RunningHall, first: str) -> None:
     ben, title = sign_in_phone(phones, BEN), f"Slates by {first}"
     if first == "proposal.amend":

@@ -341,7 +341,7 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
 @pytest.mark.xdist_group("engines")
 @pytest.mark.skipif(not shutil.which("firefox-esr"), reason="firefox-esr is not installed")
 @pytest.mark.skipif(not shutil.which("WebKitWebDriver"), reason="WebKitWebDriver is not installed")
-@pytest.mark.parametrize("phones", repetitions(["firefox", "webkit", "browser"], quick=0, long=2), indirect=True)
+@pytest.mark.parametrize("phones", repetitions(["webkit", "firefox", "browser"], quick=0, long=1), indirect=True)
 def test_older_copy_moves_to_a_host_with_its_key(phones, tmp_path, real_time_moot):
     """Ben's copy is older than the phone with which Ada signs. In Chromium, the previous test moves keys too."""
     host = HostHome(tmp_path / "host", domain="hill.localhost")

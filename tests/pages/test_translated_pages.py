@@ -22,15 +22,7 @@ pytestmark = pytest.mark.long
 
 TREES = ["Oak", "Larch", "Birch"]
 RULES = [name for name in COUNTING_RULES if name != "sortition/1"]  # no one answers a lot
-MAIN_RULES = [
-    "majority-simple/1",
-    "consent/1",
-    "approval/1",
-    "schulze-winning/1",
-    "score/1",
-    "equal-shares-cost/1",
-    "equal-shares-points/1",
-]
+MAIN_RULES = ["consent/1", "approval/1", "schulze-winning/1", "score/1", "equal-shares-cost/1", "equal-shares-points/1"]
 """One rule for each kind of form."""
 VARIANTS = [name for name in RULES if name not in MAIN_RULES]
 LABELS = {

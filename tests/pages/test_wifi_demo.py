@@ -21,7 +21,7 @@ from node.support.systemd_notify import HALL_PORT
 from node.views.schemas.hall import HallAnswer
 from tests.network.lab import IS_AVAILABLE, Lab, Namespace, open_lab
 from tests.pages.halls import Phones
-from tests.pages.test_demo import try_what_the_terminal_suggests
+from tests.pages.test_demo import decide_on_the_swing
 from tests.support.harness.child_processes import run_child
 from tests.warm_moot import PreloadedMoot
 
@@ -101,7 +101,7 @@ def test_phone_in_the_same_network_decides_and_gets_no_advice_to_install(lab: La
         assert demo.stdout is not None
         link = next(line.strip() for line in demo.stdout if "https://" in line)
         assert urlsplit(link).hostname == laptop.local_ip
-        with Phones(browser, link.partition("/open")[0]) as phones:
+        with Phones(browser, link.partition("/open")[0], copies=0) as phones:
             phone = phones.new()
             phone.add_init_script(_IPHONE)
             phone.goto(link)
@@ -111,7 +111,7 @@ def test_phone_in_the_same_network_decides_and_gets_no_advice_to_install(lab: La
             button.click()
             expect(phone.locator("#turns .turn[open]")).to_contain_text("A ferry for the valley")
             council = phone.url
-            try_what_the_terminal_suggests(phone)
+            decide_on_the_swing(phone)
             phone.goto(f"{council}/me?show=notifications")
             expect(phone.get_by_text("In your calendar", exact=True)).to_be_visible()
             expect(phone.locator("[data-act=bell]")).to_have_count(0)

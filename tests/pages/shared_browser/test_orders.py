@@ -3,7 +3,7 @@
 import pytest
 
 from tests.pages.halls import run_hall
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by, repetitions
 
 from .laws import BrokenLaw
 from .orders import parse_order
@@ -53,8 +53,22 @@ PLANTED = [
 @pytest.mark.parametrize("planted", repetitions(PLANTED, quick=0, long=4), ids=lambda one: one[0])
 def test_the_laws_find_a_planted_fault(browser, hall, planted):
     fault, law, order = planted
-    with begin_story(browser, hall, write_diary=print) as story:
-        story.play(parse_order(order))
     with begin_story(browser, hall, fault, print) as story, pytest.raises(BrokenLaw) as broken:
         story.play(parse_order(order))
     assert broken.value.law == law
+
+
+@covered_by(
+    "tests/pages/shared_browser/test_orders.py::test_words_stay_apart_from_other_requests_and_sessions",
+    "tests/pages/test_key_holders.py::test_each_applicant_to_another_council_is_asked_whether_the_key_is_hers",
+    "tests/pages/test_key_holders.py::test_new_words_are_new_and_the_working_key_stays_until_they_are_confirmed",
+    "tests/pages/test_signing_out.py::test_a_pin_user_signs_out_on_the_offline_page_with_unwritten_words",
+    "tests/pages/test_signing_out.py::test_the_copy_stays_for_a_rescue_until_the_server_answers",
+    "tests/pages/test_phone_mishaps.py::test_a_hidden_answer_is_gone_even_if_the_copies_cannot_be_deleted",
+    "tests/pages/test_shared_computer.py::test_each_person_signs_in_with_a_pin",
+)
+@pytest.mark.parametrize("order", [order for _, _, order in PLANTED])
+def test_the_same_orders_keep_the_laws_without_a_fault(browser, hall, order):
+    with begin_story(browser, hall, write_diary=print) as story:
+        story.play(parse_order(order))
+    assert story.count_claims()
