@@ -30,7 +30,7 @@ __all__ = ["run", "sample", "table"]
 
 WHOLE = (25, 25, 25, 25, 25)
 SAMPLE = (4, 6, 25, 25, 25)
-QUICK = (2, 2, 2, 3, 25)
+QUICK = (2, 2, 2, 2, 5)
 
 
 def run(quick: bool) -> dict[str, Any]:

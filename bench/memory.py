@@ -30,7 +30,7 @@ def run(quick: bool) -> dict[str, Any]:
     `ratio`: the bytes for each operation over those for each entry of a plain dictionary from ids to numbers.
     `disk_per_operation`: its bytes in the database.
     """
-    count = 10_000 if quick else 100_000
+    count = 2_500 if quick else 100_000
     with TemporaryDirectory() as folder:
         path = Path(folder) / "bench.db"
         trio.run(_fill, path, BenchCouncil(), count)

@@ -168,9 +168,9 @@ def run(quick: bool) -> dict[str, Any]:
 
     `away` is the idle traffic while only the teller and one member are online, without their attempts to dial.
 
-    quick: use 10 nodes, fewer comments, and a shorter idle time.
+    quick: use 7 nodes, fewer comments, and a shorter idle time.
     """
-    size, comments = (10, 1) if quick else (32, 5)
+    size, comments = (7, 1) if quick else (32, 5)
     with _open_swarm(size) as swarm:
         idle = swarm.measure_idle(_SYNC_PERIOD / 4 if quick else _SYNC_PERIOD, 20 if quick else 10, 60)
         author = size - 1

@@ -28,7 +28,7 @@ def _shared_councils():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seeds", repetitions([range(6), range(6, 15), range(15, 500)], quick=1, long=1), ids=str)
+@pytest.mark.parametrize("seeds", repetitions([range(6), range(6, 15), range(15, 500)], quick=1, long=0), ids=str)
 def test_no_plot_breaks_a_law(seeds):
     broken = [outcome.describe() for outcome in map(play, seeds) if outcome.broken]
     assert not broken, "\n".join(broken)

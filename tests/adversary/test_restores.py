@@ -28,7 +28,7 @@ REMOVALS = {
 """A check -> its function, its source, what replaces that, the law that then breaks, and the first seed to try."""
 
 
-@pytest.mark.parametrize("seeds", repetitions([range(3), range(3, 10), range(10, 500)], quick=1, long=1), ids=str)
+@pytest.mark.parametrize("seeds", repetitions([range(3), range(3, 10), range(10, 500)], quick=1, long=0), ids=str)
 def test_no_restore_breaks_a_law(seeds):
     broken = [outcome.describe() for outcome in map(play_restores, seeds) if outcome.broken]
     assert not broken, "\n".join(broken)

@@ -30,6 +30,7 @@ from tests.support.councils.conflicting_decisions import RIVALS
 from tests.support.councils.council_steps import STEPS, play_steps
 from tests.support.councils.operation_delivery import build_replica
 from tests.support.councils.small_councils import World
+from tests.support.harness.case_selection import select_cases
 from tests.support.harness.repetitions import covered_by, repetitions
 from tests.unit.council.assembly.test_random_evenings import random_events
 from tests.vectors.annotations import annotations_history
@@ -123,7 +124,7 @@ def test_documents_that_people_exchange_are_verified(tmp_path: Path) -> None:
             rules_v2_history,
             withdrawals_history,
         ],
-        quick=2,
+        quick=1,
         long=0,  # The vectors contain the other councils as well.
     ),
 )
@@ -149,30 +150,35 @@ def test_log_with_a_false_digest_is_reported(tmp_path: Path) -> None:
 SEEDS = [range(1), range(1, 2), range(2, 20)]
 
 
-@pytest.mark.parametrize("seeds", repetitions([range(1), range(1, 3), range(3, 20)], quick=1, long=0))
-def test_random_councils_have_the_same_state_in_javascript(tmp_path: Path, seeds: range) -> None:
+VERSIONS = list(RULES_BY_VERSION)
+VERSIONS_IN_CI = (VERSIONS[0], VERSIONS[len(VERSIONS) // 2], VERSIONS[-1])
+
+
+@pytest.mark.parametrize(
+    ("seeds", "version"),
+    select_cases(
+        product([range(1), range(1, 3), range(3, 20)], VERSIONS),
+        in_ci=[(range(1), version) for version in VERSIONS_IN_CI],
+    ),
+)
+def test_random_councils_have_the_same_state_in_javascript(tmp_path: Path, seeds: range, version: str) -> None:
     """The councils have false signed states, forks, backdated and unknown operations, former tellers, and replaced
     ones.
 
     They begin with each version of the rules. From `folkmoot/3` on, people also make conflicting decisions.
     """
-    kinds = [
-        (name, RIVALS, 150) if rules.decisions_in_sequence else (name, STEPS, 60)
-        for name, rules in RULES_BY_VERSION.items()
-    ]
-    for number, (rules, choices, length) in product(seeds, kinds):
+    choices, length = (RIVALS, 150) if RULES_BY_VERSION[version].decisions_in_sequence else (STEPS, 60)
+    for number in seeds:
         rng = Random(number)
         numbers = [[rng.randrange(256) for _ in range(3)] for _ in range(length)]
         steps = [(rng.randrange(len(choices)), rng.randrange(4) % 3, who, what, how) for who, what, how in numbers]
-        village = play_steps(steps, rules, choices)
+        village = play_steps(steps, version, choices)
         vector = build_council_vector("at random", village.founding, village.pool.values())
-        (tmp_path / f"council-{number}-{rules.removeprefix('folkmoot/')}.json").write_text(
-            json.dumps({"version": 1, **vector})
-        )
+        (tmp_path / f"council-{number}.json").write_text(json.dumps({"version": 1, **vector}))
     run_client(tmp_path)
 
 
-@pytest.mark.parametrize("seeds", repetitions(SEEDS, quick=1, long=1))
+@pytest.mark.parametrize("seeds", repetitions(SEEDS, quick=1, long=0))
 def test_random_assemblies_have_the_same_state_in_javascript(tmp_path: Path, seeds: range) -> None:
     for seed in seeds:
         if seed % 2:

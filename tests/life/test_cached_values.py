@@ -152,12 +152,16 @@ LOGS = {path.name: path for path in sorted(FOLDER.glob("*.json")) if path.name.s
 """Test vectors that together contain every kind of operation, with and without effect."""
 QUICK = {"council-beside.json", "council-book.json", "council-ideas.json", "council-meetings.json", "council-orders.json", "council-quick.json", "council-rota.json", "council-surveys.json"}  # fmt: skip
 FURTHER = [
+    "council-assembly-invalid.json",
+    "council-assembly.json",
     "council-ballot-rules.json",
+    "council-ballots.json",
     "council-convene-back.json",
     "council-convene-chairs.json",
     "council-convene-invalid.json",
     "council-convene-older.json",
     "council-convene-overtaken.json",
+    "council-convene-rounds.json",
     "council-convene-tellers.json",
     "council-divisions.json",
     "council-epoch-rules.json",
@@ -170,6 +174,9 @@ FURTHER = [
     "council-secret-invalid.json",
     "council-secret-rules.json",
     "council-turnover.json",
+    "council-turns.json",
+    "federation-ballot.json",
+    "federation-endorsement.json",
 ]
 """Logs whose kinds of operation all occur in others too."""
 LONG = sorted(LOGS.keys() - {*QUICK, *FURTHER})

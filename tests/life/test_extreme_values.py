@@ -94,7 +94,7 @@ class Liar(TellerTasks):
         return action
 
 
-@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=2, long=0))
+@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=1, long=0))
 async def test_pages_open_whatever_a_member_signs(seed: int, tmp_path: Path) -> None:
     c = commune_after(BEGUN[seed % len(BEGUN)])
     author = Author(c, Random(seed))

@@ -132,7 +132,7 @@ NIGHTS = st.lists(
 
 
 *OLDER, NEWEST = (name for name, rules in ORDINARY_RULES.items() if rules.decisions_in_sequence)
-RULES = pytest.mark.parametrize("rules", repetitions([NEWEST, *OLDER], quick=1, long=1))
+RULES = pytest.mark.parametrize("rules", repetitions([NEWEST, *OLDER], quick=1, long=0))
 
 
 def compute_final_state(

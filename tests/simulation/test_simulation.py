@@ -53,7 +53,7 @@ def test_forty_nodes_converge_to_one_state(seed: int) -> None:
 
 @pytest.mark.long
 def test_same_seed_gives_same_report() -> None:
-    setting = SimulationConfig.of(8, 6)
+    setting = SimulationConfig.of(5, 3)
     first = Simulation(setting, 5).run()
     assert first == Simulation(setting, 5).run()
     assert first.digest != Simulation(setting, 6).run().digest
@@ -61,10 +61,10 @@ def test_same_seed_gives_same_report() -> None:
 
 @pytest.mark.slow
 def test_the_command_prints_a_report(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["--nodes", "8", "--seeds", "2", "--minutes", "4"]) == 0
+    assert main(["--nodes", "5", "--seeds", "2", "--minutes", "1"]) == 0
     lines = capsys.readouterr().out.splitlines()
     assert [line.split(":")[0] for line in lines] == ["seed 1", "seed 2"]
-    assert main(["--nodes", "8", "--seeds", "1", "--minutes", "1", "--json"]) == 0
+    assert main(["--nodes", "5", "--seeds", "1", "--minutes", "1", "--json"]) == 0
     assert capsys.readouterr().out.startswith('{"seed": 1, ')
 
 

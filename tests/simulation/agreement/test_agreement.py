@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from node.support.gc_pause import paused_gc
+from tests.support.harness.case_selection import select_cases
 from tests.support.harness.repetitions import repetitions
 
 from .liveness import check_active_liars, check_silent_liars
@@ -63,7 +64,8 @@ def without_garbage_collection():
 
 
 @pytest.mark.parametrize(
-    ("profile", "states", "rounds"), [("4", 3728, 3), ("3-absence", 2796, 2), ("3-liar", 186, None)]
+    ("profile", "states", "rounds"),
+    select_cases([("3-absence", 2796, 2)], in_ci=[("4", 3728, 3), ("3-liar", 186, None)]),
 )
 def test_tellers_decide_one_acceptable_value_once_the_network_heals(profile, states, rounds):
     """states: how many there are between rounds, so that the search cannot shrink unnoticed.

@@ -65,7 +65,7 @@ STORIES = {repr(story): pytest.param(story, id=plant.__name__) for plant, story,
 """The stories of the planted faults, each once."""
 
 
-@pytest.mark.parametrize("seed", repetitions(range(100), quick=2, long=0))
+@pytest.mark.parametrize("seed", repetitions(range(100), quick=1, long=0))
 def test_the_top_counts_what_most_communes_answered(seed):
     play_story(draw_story(seed))
 

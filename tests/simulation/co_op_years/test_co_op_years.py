@@ -6,7 +6,7 @@ from node.features.year.bank_book_queries import BankBook
 from protocol.council.accounting.book import Book
 from tests.support.councils.small_councils import default_rules
 from tests.support.harness.case_selection import select_cases
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by, repetitions
 
 from . import planted_faults
 from .closings import play_year_end
@@ -29,7 +29,8 @@ def play_with_all(seed, habits):
     return outcomes
 
 
-@pytest.mark.parametrize("seed", repetitions(range(1, 41), quick=0, long=1))
+@covered_by("tests/simulation/co_op_years/test_co_op_years.py::test_a_year_with_every_habit_keeps_the_laws")
+@pytest.mark.parametrize("seed", range(1, 41))
 def test_a_year_keeps_the_laws(seed):
     play_with_all(seed, draw_habits(seed))
 

@@ -22,10 +22,9 @@ APPROVAL = replace(VOTE, is_approval=True)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", repetitions(range(0, 200, 5), quick=1, long=0))
-def test_the_top_counts_what_the_members_meant(first):
-    for seed in range(first, first + 5):
-        check_story(*draw_story(seed))
+@pytest.mark.parametrize("seed", repetitions(range(200), quick=2, long=0))
+def test_the_top_counts_what_the_members_meant(seed):
+    check_story(*draw_story(seed))
 
 
 @pytest.mark.slow

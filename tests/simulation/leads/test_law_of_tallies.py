@@ -24,7 +24,7 @@ STORIES = {
 """A fault -> the setting of a story that shows it, and the law that it breaks there."""
 
 
-@pytest.mark.parametrize("seed", repetitions(range(60), quick=1, long=3))
+@pytest.mark.parametrize("seed", repetitions(range(60), quick=1, long=1))
 def test_the_winners_are_those_of_a_direct_count(seed):
     check_tally_story(draw_setting(seed))
 

@@ -2,6 +2,9 @@
 
 import pytest
 
+from tests.support.harness.case_selection import select_cases
+from tests.support.harness.repetitions import repetitions
+
 from .__main__ import main
 from .episodes import EPISODES
 from .planted_faults import FAULTS
@@ -10,7 +13,8 @@ from .violation import BrokenLaw
 
 pytestmark = pytest.mark.long
 
-SEEDS = range(8)
+SEEDS = (0, 3, 4)
+FURTHER_SEEDS = (1, 2, 5, 6, 7)
 SHORT_BUDGET = 1500
 
 
@@ -25,7 +29,7 @@ def find_broken_law(episodes, laws):
     pytest.fail(f"None of these laws was broken: {laws}")
 
 
-@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("seed", repetitions([*SEEDS, *FURTHER_SEEDS], quick=0, long=len(SEEDS)))
 def test_a_history_keeps_all_laws(seed):
     play_history(seed)
 
@@ -50,17 +54,21 @@ def test_a_history_ends_when_its_budget_is_spent():
 
 @pytest.mark.parametrize(
     ("fault", "episodes", "law"),
-    [
-        ("insert trims", ["laptop", "revoked chains"], "convergence|budget"),
-        ("insert trims", ["group ticket"], "export"),
-        ("insert trims", ["deleted keeper"], "restart"),
-        ("sources read", ["moved hall"], "privacy"),
-        ("sources read", ["false source"], "privacy"),
-        ("former members read", ["removal"], "privacy"),
-        ("latest epochs only", ["moved hall"], "convergence"),
-        ("useful bytes count", ["moved hall"], "blocks"),
-        ("lost files hurry", ["lost files"], "silence"),
-    ],
+    select_cases(
+        [
+            ("insert trims", ["laptop", "revoked chains"], "convergence|budget"),
+            ("sources read", ["moved hall"], "privacy"),
+            ("sources read", ["false source"], "privacy"),
+        ],
+        in_ci=[
+            ("insert trims", ["group ticket"], "export"),
+            ("insert trims", ["deleted keeper"], "restart"),
+            ("former members read", ["removal"], "privacy"),
+            ("latest epochs only", ["moved hall"], "convergence"),
+            ("useful bytes count", ["moved hall"], "blocks"),
+            ("lost files hurry", ["lost files"], "silence"),
+        ],
+    ),
 )
 def test_a_law_finds_a_planted_fault(fault, episodes, law):
     with FAULTS[fault]():

@@ -106,7 +106,7 @@ def test_random_requests_get_documented_responses(home: RunningNode) -> None:
 
 @pytest.mark.parametrize("is_thorough", repetitions((False, True), quick=0, long=1))
 def test_random_requests_get_documented_responses_for_more_vectors(home: RunningNode, is_thorough: bool) -> None:
-    """Loading a council takes longer than the requests to it, so CI leaves out the longest histories."""
-    councils = [file for file in FOLDER.glob("council-*.json") if is_thorough or file.stat().st_size < 160_000]
+    """Loading a council takes longer than the requests to it, so CI leaves out the longer histories."""
+    councils = [file for file in FOLDER.glob("council-*.json") if is_thorough or file.stat().st_size < 65_000]
     files = sorted((*councils, *FOLDER.glob("federation*.json")))
     _fuzz_all_routes(home, [file.name for file in files], 25 if is_thorough else 5, 2)

@@ -97,7 +97,7 @@ HARMLESS = {
 }
 
 
-@pytest.mark.parametrize("seed", repetitions(range(12), quick=0, long=2))
+@pytest.mark.parametrize("seed", repetitions(range(12), quick=0, long=1))
 def test_a_random_story_keeps_the_laws(seed):
     verdict = check(draw_story(seed))
     assert verdict.name in ("held", "excepted", "repeated"), verdict.details

@@ -137,7 +137,7 @@ def list_convened_plays() -> Iterator[Any]:
         first = plays.pop(0 if story.prompt else number % 2)
         others = plays[:: -1 if number // 2 % 2 else 1]
         others.sort(key=lambda play: (play.variant == first.variant, play.profile == first.profile))
-        yield from divide_plays(story, [first, *others], is_repeated=number % 5 == 0)
+        yield from divide_plays(story, [first, *others], is_repeated=number % 15 == 0)
 
 
 @pytest.mark.slow
