@@ -1,5 +1,7 @@
 """Give a federation the name of a delegate, or withdraw it."""
 
+from typing import Any
+
 from node.client.signer import MemberSigner
 from node.views.schemas.delegate_names import DelegateNameAnswer, DelegateNamePlan
 from protocol.ids import parse_operation_id
@@ -26,7 +28,7 @@ def fetch_name_plan(signer: MemberSigner, parent: str, name: str | None) -> Dele
 def sign_delegate_name(signer: MemberSigner, parent: str, plan: DelegateNamePlan) -> None:
     """Sign the operations of a plan. There are none if it changes nothing."""
     # As text, these ids would become deps, but no operation of this log has them.
-    subject = {"council": parse_operation_id(parent), "on": parse_operation_id(plan.on)}
+    subject: dict[str, Any] = {"council": parse_operation_id(parent), "on": parse_operation_id(plan.on)}
     for comment in plan.erase:
         signer.sign("talk.erase", operation=comment, attachments=[0])
     anchor = plan.anchor or signer.sign("talk.about", **subject)
