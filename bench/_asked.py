@@ -35,7 +35,7 @@ _UNUSED_ROUTES: Final = re.compile(
     r"|\{(archive|assembly|offer|plan|survey)\}|/ideas/\{ask\}|/services/\{proposal\}"  # features that the commune does not use
     r"|^/(bring|host)$|/(choose|guests|move|restored)$"  # only in groups, and in public, hosted or restored councils
     r"|^/rescue/arrival$"  # only on a server that has got a council from phones
-    r"|\}/start$|/question/|/upward-proposals/|/mandate-end$|/totals/|/standing/"  # only in a federation
+    r"|\}/start$|/question/|/upward-proposals/|/mandate-end$|/delegate-name|/totals/|/standing/"  # only in a federation
     r"|^/wall$"  # only for a browser that has fetched its pass
     r"|^/mail/"  # the node sends no email
     r"|/plugins/"  # the node has no plug-ins

@@ -1,14 +1,14 @@
 """News for the members of a council that has applied for a seat, whenever its application gets further."""
 
 from collections.abc import Iterator
-from typing import Final
 
 from node.views.messages.federation.application_status import describe_application
-from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
+from node.views.pending.feature import ActionRequest, CouncilSnapshot, PendingItem
 from protocol.ids import format_operation_id
 
 
-def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+def list_application_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    """Yield the latest news of each application, once it has passed the delegates."""
     council = snapshot.council
     for parent in sorted(council.head.parents):
         found = snapshot.service.seat_applications.reports.get((parent, council.id))
@@ -19,9 +19,3 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         words = describe_application(snapshot.names, council.id, parent) or ""
         request = ActionRequest("application", snapshot.members, found.time, words=words, fresh=True)
         yield PendingItem(format_operation_id(parent), (request,), is_optional=True)
-
-
-FEATURE: Final = Feature(
-    list_items=_list_items,
-    item_kinds={"application": ItemKind(6, "%(words)s", ("look",), "together/{id}", "moot seat list")},
-)

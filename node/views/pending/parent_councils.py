@@ -25,6 +25,7 @@ from node.views.pending.feature import (
 )
 from node.views.pending.leads import add_lead
 from node.views.pending.list_questions import ANSWER_DISPUTED, ASKS_US, list_question_items, list_tally_notes
+from node.views.pending.own_applications import list_application_items
 from node.views.pending.passed_questions import list_passed_items
 from node.views.pending.tier_questions import list_tier_items
 from node.views.queries.ballots.ballot_states import find_standing, is_open, list_running
@@ -91,6 +92,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     service = snapshot.service
     council = snapshot.council
     yield from _list_missing_delegates(snapshot)
+    yield from list_application_items(snapshot)
     questions = [*list_tier_items(snapshot), *list_passed_items(snapshot), *list_question_items(snapshot)]
     for id in sorted(council.head.parents & service.councils.keys()):
         questions += _list_parent_votes(snapshot, service.councils[id])
@@ -433,6 +435,7 @@ FEATURE: Final = Feature(
             "moot endorse ask {id} --in 7d",
         ),
         "speaker": ItemKind(5, _NOT_REPRESENTED, ("look",), "federation/{id}/delegate", "moot mandate give me"),
+        "application": ItemKind(6, "%(words)s", ("look",), "together/{id}", "moot seat list"),
         "joining": ItemKind(5, _NOT_REPRESENTED, ("look",), "together/{id}", "moot mandate give me"),
     },
     undo_operations={"motion.move": "motion.withdraw", "motion.assent": "motion.withdraw"},
