@@ -9,7 +9,7 @@ from node.web.visits import VisitDependency
 @get("/c/{council:str}/help/treasurer", sync_to_thread=False)
 def show_treasurer_help(visit: VisitDependency) -> Response[str]:
     """Show how an elected treasurer keeps a federation's accounts."""
-    return render_page(visit, "treasurer_help.html", "us")
+    return render_page(visit, "treasurer_help.html", "decided")
 
 
 ROUTES = [show_treasurer_help]

@@ -5,8 +5,10 @@ import re
 import pytest
 
 import cli
+from node.cli.actions.federation.federation_output import _list_rows
 from node.cli.actions.federation.question_progress import format_stages
-from node.views.schemas.federation_state import QuestionProgress
+from node.views.schemas.federation_state import FederationActivity, QuestionProgress, SeatActivity
+from node.views.schemas.seats import BranchLine
 from tests.support.nodes.homes import PASSPHRASE, Home
 from tests.support.nodes.two_computers import WAIT, start_two_computers, wait_until
 from tests.unit.cli.test_terminal_width import open_screen
@@ -113,3 +115,12 @@ def test_a_delegate_sees_her_mandate_instructions_and_federation(tmp_path, real_
 )
 def test_only_stages_that_were_passed_get_a_tick(stage, needs_communes, rest):
     assert format_stages(QuestionProgress(stage, needs_communes, [], 2, None, None)) == f"✓ Proposed ─ {rest}"
+
+
+def test_the_table_names_the_delegate_of_a_commune_whose_log_is_elsewhere():
+    common = {"people": 5, "epoch": 1, "suspended": False, "reviews": False, "members": 0}
+    oak = BranchLine("oak", "Oak", here=False, delegates=["Dan"], seats=[], **common)
+    valley = BranchLine("valley", "Valley", here=True, delegates=[], seats=[oak], **common)
+    activity = FederationActivity([SeatActivity("oak", 10**12, None, None)], 1, 1, 1)
+    [[_, _, delegate, *_]] = _list_rows(None, valley, activity, "")
+    assert delegate.startswith("Dan, until 2001-09-")

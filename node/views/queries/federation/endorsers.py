@@ -144,7 +144,7 @@ def _build_endorser_answer(
     elif state == "silent":
         status = "has no recorded answer"  # It may have given one that has not reached this node.
     elif child_council is None:
-        status = "has not answered yet"
+        status = "has no recorded answer yet"
     else:
         status = next(
             _describe_progress(service, child_council, council.id, ballot.id, councils), "has not started to decide"

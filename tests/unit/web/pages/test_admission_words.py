@@ -5,9 +5,12 @@ from functools import partial
 
 import pytest
 
+from node.engine.councils.seat_applications import ApplicationReport
 from node.engine.federation.parent_councils import list_parent_nodes
 from node.engine.p2p.application_reports import APPLIED_PROTOCOL, ApplicationReports, encode_request
 from node.engine.serialization.key_offers import CouncilAddress
+from node.views.messages.federation.application_status import describe_application
+from node.views.messages.people import PeopleNames
 from node.views.queries.federation.application_report import build_application_report
 from node.views.queries.federation.head_counts import build_head_counts
 from protocol.council.rules import NEWEST_RULES
@@ -115,6 +118,9 @@ async def test_the_applicant_learns_each_stage_and_a_stranger_nothing(tmp_path, 
             below.service, below.host, build, partial(list_parent_nodes, below.service), 60, lambda _: None
         )
 
+        def describe():
+            return describe_application(PeopleNames(below.service, below.service.councils[fir]), fir, valley.id)
+
         async def read_stage():
             await submit_logs(above.service, valley.world)
             await reports.update(valley.id, below.service.councils[fir])
@@ -127,11 +133,17 @@ async def test_the_applicant_learns_each_stage_and_a_stranger_nothing(tmp_path, 
         assert await read_stage() == ("delegates", None)
         story.ask()
         assert await read_stage() == ("asked", story.deadline)
+        assert describe().startswith("A computer of Valley says that its delegates have agreed")
+        below.service.seat_applications.note_report(valley.id, fir, ApplicationReport("admitted", 0), 0)  # A lie.
+        assert describe() == "A computer of Valley says that we have been let in."
         if is_admitted:
             valley.hear(story.question)
             assert await read_stage() == ("admitted", None)
+            await submit_logs(below.service, valley.world)
+            assert describe() == "Valley has let us in."
             return
         story.count()
         assert await read_stage() == ("refused", None)
+        assert describe().startswith("A computer of Valley says that too few of its communes agreed")
         valley.world.move(valley.people[0], {"kind": "seat", "application": story.application}, (story.application,))
         assert await read_stage() == ("delegates", None)
