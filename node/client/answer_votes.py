@@ -21,8 +21,8 @@ def plan_votes(signer: MemberSigner, effect: Instruct) -> AnswerVotes:
 def sign_votes(signer: MemberSigner, plan: AnswerVotes, answer: str, reason: str | None = None) -> list[str]:
     """Sign and submit a plan, and return the ids of the ballots. Raise `Refused` first if a vote would not count."""
     drafts = {id: _fetch_draft(signer, id, answer) for id in plan.ballots}
-    for opening in filter(None, (plan.opening, plan.early.draft if plan.early else None)):
-        id = sign_ballot(signer, opening)
+    if plan.opening is not None:
+        id = sign_ballot(signer, plan.opening)
         # The node cannot draft this vote in a dry run, in which it never sees the ballot.
         drafts[id] = CastDraft(revision=0, replaces=None, needs=[id], hidden=False, tellers=[], secret=None)
     for id, draft in drafts.items():

@@ -13,7 +13,6 @@ from tests.pages.halls import Phones, run_hall, unfold
 from tests.pages.shortcuts import open_phone, sign_in_phone
 from tests.support.federations.busy_communes import AskedCommunes
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
-from tests.support.federations.leads import LEAD_RULES
 
 pytestmark = pytest.mark.long
 REPLY_WITH = """(plan) => {
@@ -75,8 +74,7 @@ def test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page(b
 
 
 def test_one_press_votes_only_on_the_question_that_it_answers(browser, tmp_path, real_time_moot):
-    asked = AskedCommunes(12, 3, clock=time.time_ns() // 1_000_000 - 3_600_000, above=LEAD_RULES, is_long=True)
-    deadlines = (asked.deadline - 21 * 86_400_000, asked.deadline)
+    asked = AskedCommunes(12, 3, 3, clock=time.time_ns() // 1_000_000 - 3_600_000)
     effects = [
         None,
         asked.build_answer("no"),
@@ -117,12 +115,11 @@ def test_one_press_votes_only_on_the_question_that_it_answers(browser, tmp_path,
             press(label, lie)
             expect(form).to_contain_text("This phone did not sign")
         assert list_votes() == []
-        plan = {"opening": {"texts": ["Sell the van?"]}, "early": {"spare_days": 21}}
-        press("Yes", plan | {"ballots": [format_operation_id(worded)]})
+        press("Yes", {"ballots": [format_operation_id(worded)], "opening": {"texts": ["Sell the van?"]}})
         expect(form).to_contain_text("You said yes")
         assert ["Sell the house?" in one for one in dialogs] == [True]
-        assert sorted(list_votes()) == [("Valley asks us", one, "yes") for one in deadlines]
+        assert list_votes() == [("Valley asks us", asked.deadline, "yes")]
         page.reload()
         press("Abstain")
         expect(form).to_contain_text("You abstained")
-        assert sorted(list_votes()) == [("Valley asks us", one, "abstain") for one in deadlines]
+        assert list_votes() == [("Valley asks us", asked.deadline, "abstain")]

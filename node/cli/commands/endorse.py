@@ -161,8 +161,7 @@ def answer(caller: CommandContext, /, text: str, answer: str, **params: Any) -> 
 
     If your council's quorum is below half, add --vote to answer as the pages do. Your yes or no then also counts in the
     council's vote on saying yes. If there is none and enough time is left, you start one, which ends 36 hours before
-    the federation's deadline. If the question lasts four weeks, you also start one that ends sooner, and answers count
-    in both. Abstaining only replaces a vote that you have cast.
+    the federation's deadline. Abstaining only replaces a vote that you have cast.
 
     If your council has communes of its own, they are asked to approve the text before your council answers.
 

@@ -94,14 +94,6 @@ class AnswerVotesAsked(Answer, frozen=True, forbid_unknown_fields=True):
     """Ballots in which the member does not want to vote. The plan ignores them."""
 
 
-class EarlyOpening(Answer, frozen=True):
-    """A second ballot on the same answer, which ends sooner so that a prompt yes does not wait for weeks."""
-
-    draft: BallotDraft
-    spare_days: int
-    """By how many days it ends before the first."""
-
-
 class AnswerVotes(Answer, frozen=True):
     """The votes that go with an answer to a parent council. There are none unless the quorum is below half."""
 
@@ -109,8 +101,6 @@ class AnswerVotes(Answer, frozen=True):
     """The ballot to open and to vote in; null if none is needed or possible."""
     ballots: list[str]
     """The open ballots for a yes in which the member's vote is missing, or differs from the answer."""
-    early: EarlyOpening | None = None
-    """A ballot to open and to vote in after `opening`; null unless the question lasts weeks."""
 
 
 class TierAnswerAsked(Answer, frozen=True, forbid_unknown_fields=True):

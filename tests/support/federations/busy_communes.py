@@ -31,12 +31,9 @@ class AskedCommunes:
     """The communes have these `sizes`, and `terms` change their charters. `home` is the first, Cedar.
 
     above: the federation's rules. By default it counts no leads, so that the communes need a vote on their answer.
-    is_long: whether it asks for four weeks about joining a region, instead of for one about a text.
     """
 
-    def __init__(
-        self, *sizes: int, clock: int = 0, above: str = WITHOUT_LEADS, is_long: bool = False, **terms: Any
-    ) -> None:
+    def __init__(self, *sizes: int, clock: int = 0, above: str = WITHOUT_LEADS, **terms: Any) -> None:
         communes = [_found_commune(*one, terms) for one in zip(("Cedar", "Birch", "Dale"), sizes, strict=False)]
         rule = {"threshold": ["at_least", 2, 3], "notice": 7 * 86_400}
         with default_rules(above):
@@ -47,11 +44,8 @@ class AskedCommunes:
         for one in self.tiers:
             one.world.clock = self.start
             one.tellers = [TellerTasks(one.world.council, one.world.teller.seed, EarlyWitness())]
-        if is_long:
-            subject = self.valley.decide({"kind": "join", "parent": b"l" * 32})["subject"]
-        else:
-            subject = self.text = self.valley.adopt()[1]
-        self.question = self.valley.ask(subject, deadline=self.start + (28 if is_long else 7) * DAY + HOUR)
+        self.text = self.valley.adopt()[1]
+        self.question = self.valley.ask(self.text, deadline=self.start + 7 * DAY + HOUR)
         self.id = format_operation_id(self.question)
         self.deadline = compute_answer_deadline(self.valley.world.council.box.ballots[self.question])
 

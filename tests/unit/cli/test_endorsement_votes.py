@@ -12,9 +12,8 @@ from node.engine.councils.council_service import CouncilService
 from node.engine.home.keystore import Keystore
 from node.engine.storage.store import Store
 from protocol.ids import format_operation_id
-from tests.support.councils.real_charters import DAY, HOUR
+from tests.support.councils.real_charters import HOUR
 from tests.support.federations.busy_communes import AskedCommunes
-from tests.support.federations.leads import LEAD_RULES
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 
@@ -22,7 +21,7 @@ pytestmark = pytest.mark.slow
 
 
 def test_an_answer_is_a_vote_only_on_request(tmp_path, real_time_moot):
-    asked = AskedCommunes(12, clock=time.time_ns() // 1_000_000 - HOUR, above=LEAD_RULES, is_long=True)
+    asked = AskedCommunes(12, clock=time.time_ns() // 1_000_000 - HOUR)
     home = Home(tmp_path / "home")
     for name, who in zip(("ana", "ben"), asked.home.people, strict=False):
         keystore = Keystore(home.config.keys_dir, cost=CHEAP, entropy=lambda size, who=who: who.device_seed()[:size])
@@ -38,14 +37,12 @@ def test_an_answer_is_a_vote_only_on_request(tmp_path, real_time_moot):
 
         terminal = Terminal(home.path, {}, warm=real_time_moot)
         assert "Would sign ballot.open" in terminal.run(Step(f"moot --as ana vote {asked.id} yes --dry-run"))
-        notes = answer("ana", "yes").err
-        assert notes.splitlines()[-1].startswith("Warning: this computer is offline.")
-        assert "moot ballot" not in notes
+        (warning,) = answer("ana", "yes").err.splitlines()
+        assert warning.startswith("Warning: this computer is offline.")
         assert not ballots
         assert answer("ana", "yes", "--vote", "--json").json["yes"] == 1
-        early, ballot = sorted(ballots.values(), key=lambda one: one.body.deadline)
-        assert ballot.body.deadline == asked.start + 28 * DAY + (1 - 36) * HOUR
-        assert early.body.deadline == ballot.body.deadline - 21 * DAY
+        (ballot,) = ballots.values()
+        assert ballot.body.deadline == asked.start + (169 - 36) * HOUR
         assert f"moot ballot cast {format_operation_id(ballot.id)[:10]}" in answer("ben", "no").err
         program = Person("ben", home.path, passphrase=PASSPHRASE).at("Cedar")
         program.endorse(asked.id, "no")
@@ -53,9 +50,8 @@ def test_an_answer_is_a_vote_only_on_request(tmp_path, real_time_moot):
         for _ in range(2):
             program.endorse(asked.id, "no", vote=True)
         answer("ben", "abstain", "--vote")
-        for each in (early, ballot):
-            assert [one.choice for one in each.casts.values()] == ["yes", "no", "abstain"]
+        assert [one.choice for one in ballot.casts.values()] == ["yes", "no", "abstain"]
         shown = Terminal(home.path, {"ben": PASSPHRASE}, warm=real_time_moot).run(
             Step(f"moot --as ben endorse {asked.id} yes -c Cedar")
         )
-        assert re.search("You agreed to this: answer yes to “.+\\?” in ", shown)
+        assert re.search("You agreed to this: answer yes to “Should '.+' come into force\\?” in ", shown)

@@ -1,10 +1,7 @@
 """The ballots in which a commune with a low quorum decides to say yes to a question of its federation."""
 
 from collections.abc import Sequence
-from typing import Final
 
-from node.engine.councils.notice_margin import get_notice_margin
-from node.engine.councils.passed_questions import ANSWER_MARGIN_MS
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.councils.voters_decide import has_low_quorum
 from node.engine.federation.lead_conditions import does_lead_count
@@ -22,14 +19,9 @@ from node.views.queries.federation.implied_answers import is_approval_of_answer
 from node.views.queries.federation.instructions import ProposedInstruction, own_instruction
 from protocol.council.council import Council
 from protocol.council.operations.seats import Instruct
-from protocol.council.teller_tasks.settled_endorsements import find_usual_end
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership
 from protocol.tellers.ballot_close import choose_casts
-from protocol.time_units import DAY_MS, HOUR_MS
-
-_FEWEST_SPARE_DAYS: Final = 7
-"""A second ballot is not worth opening if it saves less time."""
 
 
 def list_answer_ballots(service: CouncilSource, council: Council, above: Ballot) -> list[Ballot]:
@@ -62,31 +54,12 @@ def needs_answer_ballot(service: CouncilSource, council: Council, above: Ballot,
     )
 
 
-def count_spare_days(service: CouncilSource, council: Council, above: Ballot) -> int:
-    """Return by how many days an early ballot ends before `compute_answer_deadline`, or 0 if none is opened.
-
-    A long question gets two ballots, and each answer is a vote in both. The early one ends within the question's usual
-    time, or as soon as the notice allows, so that a prompt yes is not held back. In the other, late answers add up.
-    """
-    usual_end = find_usual_end(service.councils[above.council], above)
-    if usual_end is None:
-        return 0
-    notice = 1000 * (council.charter.durations.notice + get_notice_margin(council.charter))
-    earliest = max(service.clock() + notice + HOUR_MS, usual_end - ANSWER_MARGIN_MS - DAY_MS // 2)
-    days = (compute_answer_deadline(above) - earliest) // DAY_MS
-    return days if days >= _FEWEST_SPARE_DAYS else 0
-
-
 def find_deciding_ballot(
     service: CouncilSource, council: Council, above: Ballot, running: Sequence[Ballot]
 ) -> Ballot | None:
-    """Return the ballot with the most votes among those that the tellers have accepted, and that end in time.
-
-    Of several, return the one that ends first.
-    """
+    """Return the ballot with the most votes among those that the tellers have accepted, and that end in time."""
     timely = (one for one in running if one.body.deadline <= compute_answer_deadline(above))
-    accepted = (one for one in timely if is_open(service, council, one))
-    return max(accepted, key=lambda one: (len(one.casts), -one.body.deadline), default=None)
+    return max((one for one in timely if is_open(service, council, one)), key=lambda one: len(one.casts), default=None)
 
 
 def map_choices(council: Council, ballot: Ballot) -> dict[bytes, str]:

@@ -1,12 +1,13 @@
 """Plan the votes that go with a member's answer to a question from above."""
 
+from contextlib import suppress
+
 from node.engine.context import NodeContext
 from node.errors import Refused
 from node.views.messages.federation.answer_title import ANSWER_TITLE, compute_answer_deadline
 from node.views.messages.tellers.key_checks import check_ballot_keys
 from node.views.queries.ballots.ballot_drafts import build_ballot_draft
 from node.views.queries.federation.answer_ballots import (
-    count_spare_days,
     list_answer_ballots,
     map_choices,
     map_crossed_voters,
@@ -15,13 +16,11 @@ from node.views.queries.federation.answer_ballots import (
 from node.views.queries.federation.answer_windows import find_answer_window
 from node.views.queries.federation.councils_above import list_questions
 from node.views.queries.motions.other_devices import has_several_devices
-from node.views.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked, BallotAsked, BallotDraft, EarlyOpening
+from node.views.schemas.ballot_drafts import AnswerVotes, AnswerVotesAsked, BallotAsked
 from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.operations.seats import Instruct
-from protocol.council.voting.ballot import Ballot
 from protocol.ids import Membership, format_operation_id, parse_operation_id
-from protocol.time_units import DAY_MS
 
 
 def plan_answer_votes(local: NodeContext, council: Council, question: bytes, asked: AnswerVotesAsked) -> AnswerVotes:
@@ -37,28 +36,14 @@ def plan_answer_votes(local: NodeContext, council: Council, question: bytes, ask
     check_ballot_keys(service, service.councils[above.council], above).refuse_yes(asked.answer)
     skipped = set(map(parse_operation_id, asked.skipped))
     opening = None
-    early = None
     running = [one for one in list_answer_ballots(service, council, above) if one.id not in skipped]
     if asked.answer != "abstain" and needs_answer_ballot(service, council, above, running):
-        opening = _draft_ballot(local, council, above, asked, 0)
-        days = count_spare_days(service, council, above)
-        if opening is not None and days and (draft := _draft_ballot(local, council, above, asked, days)):
-            early = EarlyOpening(draft, days)
+        terms = encode({"effect": Instruct(above.council, above.id, [(1, 1, "yes")]).data()})
+        request = BallotAsked(asked.membership, ANSWER_TITLE, deadline=compute_answer_deadline(above), terms=terms)
+        with suppress(Refused):  # A member who cannot open a ballot still agrees to the answer.
+            opening = build_ballot_draft(local, council, request)
     due = [one for one in running if me in one.roll and map_choices(council, one).get(me, "abstain") != asked.answer]
     if has_several_devices(council, me):  # She may have voted otherwise on another one.
         due += [one for one in running if one not in due and me in map_choices(council, one)]
     due += [one for one in running if one not in due and me in map_crossed_voters(service, council, [one])]
-    return AnswerVotes(opening, [format_operation_id(one.id) for one in due], early)
-
-
-def _draft_ballot(
-    local: NodeContext, council: Council, above: Ballot, asked: AnswerVotesAsked, spare_days: int
-) -> BallotDraft | None:
-    """Return a ballot on saying yes to `above`, or None if the member cannot open it."""
-    terms = encode({"effect": Instruct(above.council, above.id, [(1, 1, "yes")]).data()})
-    deadline = compute_answer_deadline(above) - spare_days * DAY_MS
-    request = BallotAsked(asked.membership, ANSWER_TITLE, deadline=deadline, terms=terms)
-    try:
-        return build_ballot_draft(local, council, request)
-    except Refused:  # She still agrees to the answer.
-        return None
+    return AnswerVotes(opening, [format_operation_id(one.id) for one in due])

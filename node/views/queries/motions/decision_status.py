@@ -16,7 +16,6 @@ from protocol.council.council import Council
 from protocol.council.epoch.record import EpochState
 from protocol.council.epoch_entry import EpochEntry, MandateEntry, OfficeEntry
 from protocol.ids import Membership, digest
-from protocol.light_client.instruction import apply_instruction
 
 
 def find_end_reason(council: Council, names: PeopleNames, epoch: int, effect: EpochEntry) -> str | None:
@@ -102,10 +101,11 @@ def _find_text_end_reason(council: Council, language: Language, epoch: int, effe
             return language.gettext("we have since decided otherwise") if effect["parent"] in head.parents else None
         case "instruct":
             instruction = own_instruction(council, effect["parent"], effect["ballot"])
-            if instruction is None or instruction.number <= epoch:
-                return None
-            is_repeated = instruction in apply_instruction({}, instruction.number, dict(effect)).values()
-            return None if is_repeated else language.gettext("we have since decided otherwise")
+            return (
+                None
+                if instruction is None or instruction.number <= epoch
+                else language.gettext("we have since decided otherwise")
+            )
         case "hand-up":
             is_handed_up = (effect["parent"], effect["matter"]) in head.matters
             return None if is_handed_up == effect["handed"] else language.gettext("we have since decided otherwise")

@@ -1,6 +1,5 @@
-// The votes that go with an answer to a question from above. The hall only says whether to open a ballot, and on which
-// day a second, early one ends, and names the open ones. The phone writes new ballots itself, and checks the others
-// against signed records.
+// The votes that go with an answer to a question from above. The hall only says whether to open a ballot, and names the
+// open ones. The phone writes the new ballot itself, and checks the others against signed records.
 import { cast, ready } from "../voting/cast_vote.js";
 import { labelAnswer } from "../words/operation_words.js";
 import { findForeign } from "../copy/foreign_records.js";
@@ -16,7 +15,6 @@ import { Away, call } from "../sending/submit_operation.js";
 const TITLE = "Do we say yes to the common council's question?";
 const QUESTION = { rule: "majority-simple/1" };
 export const MARGIN_MS = 36 * 3600000;
-const DAY_MS = 24 * 3600000;
 
 // A body may spell out its defaults.
 const isDefault = ([name, value]) => (name === "seats" ? [1] : [null, false, [], {}]).some((empty) => isSame(value, empty));
@@ -46,12 +44,9 @@ export async function planVotes({ path, council, device }, question, choice) {
     if (approveBallot(await findRecord(council, parseOperation(ballot)), effect, choice)) votes.push(await ready(device, council, ballot));
     else skipped.push(ballot);
   }
-  const { opening, early } = skipped.length ? await fetchPlan(skipped) : plan;
+  const { opening } = skipped.length ? await fetchPlan(skipped) : plan;
   insistMatches(choice !== "abstain" || (!opening && votes.every(({ draft }) => draft.replaces)));  // it must not fill a quorum
-  insistMatches(!early || (Number.isInteger(early.spare_days) && early.spare_days > 0));
-  const spareDays = early ? [0, early.spare_days] : [0];
-  const buildTerms = (days) => ({ question: QUESTION, title: 0, effect, deadline: above.body.deadline - MARGIN_MS - days * DAY_MS });
-  return { votes, openings: opening ? spareDays.map(buildTerms) : [] };
+  return { votes, opening: opening && { question: QUESTION, title: 0, effect, deadline: above.body.deadline - MARGIN_MS } };
 }
 
 export async function castOrThrow(device, voteData, choice) {
@@ -60,11 +55,10 @@ export async function castOrThrow(device, voteData, choice) {
   if (came.state === "refused" || came.without_effect) throw new Error(came.message ?? came.without_effect);
 }
 
-export async function signVotes({ council, device, say }, { votes, openings }, choice) {
+export async function signVotes({ council, device, say }, { votes, opening }, choice) {
   const vote = (voteData) => castOrThrow(device, voteData, choice);
   for (const voteData of votes) await vote(voteData);
-  for (const opening of openings) {
-    const ballot = await say("ballot.open", (at) => ({ ...opening, epoch: unhex(at.epoch_digest) }), { texts: [TITLE] });
-    await vote(await ready(device, council, ballot));
-  }
+  if (!opening) return;
+  const ballot = await say("ballot.open", (at) => ({ ...opening, epoch: unhex(at.epoch_digest) }), { texts: [TITLE] });
+  await vote(await ready(device, council, ballot));
 }

@@ -17,7 +17,7 @@ from tests.unit.web.pages.test_asked import open_hall
 from tests.vectors.council_histories import cast_in_ballot
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
-NOTHING = {"opening": None, "ballots": [], "early": None}
+NOTHING = {"opening": None, "ballots": []}
 
 
 async def post(hall, who, path, **fields):
@@ -36,7 +36,7 @@ async def press(hall, asked, people, choice="yes"):
     world = hall.world
     for who in people:
         votes = await post(hall, who, f"/asked/{asked.id}/votes", answer=choice)
-        for opening in filter(None, (votes["opening"], votes["early"] and votes["early"]["draft"])):
+        if opening := votes["opening"]:
             id = world.say(who, "ballot.open", decode(b64decode(opening["body"]), 1000), texts=tuple(opening["texts"]))
             votes["ballots"].append(format_operation_id(id))
         for ballot in votes["ballots"]:
@@ -113,51 +113,6 @@ async def test_a_press_opens_a_ballot_only_where_no_lead_counts(tmp_path, above,
     async with open_hall(tmp_path, asked.home, asked.valley) as hall:
         assert (await plan(hall, asked) != NOTHING) == opens
         assert ("also starts a vote" in await read_cards(hall, asked.home.people[0])) == opens
-
-
-@pytest.mark.parametrize(
-    ("presses", "day"),
-    [
-        pytest.param({1: "yyyy"}, 6, id="prompt"),
-        pytest.param({40: "yyyy"}, 7, id="the first press is late"),
-        pytest.param({1: "yy", 170: "y", 340: "y"}, 27, id="trickling"),
-        pytest.param({1: "nnyy", 170: "y"}, 27, id="a tie, and one more yes"),
-        pytest.param({1: "nnnn", 170: "yyyy"}, None, id="early noes still count"),
-    ],
-)
-async def test_answers_to_a_long_question_add_up_and_a_prompt_yes_does_not_wait(tmp_path, presses, day):
-    """Four of 20 make the quorum. presses: the new members' answers by hour. day: by when the commune says yes."""
-    asked = AskedCommunes(20, 3, above=LEAD_RULES, is_long=True)
-    council = asked.home.world.council
-    people = iter(asked.home.people)
-    first = asked.home.people[0]
-    async with open_hall(tmp_path, asked.home, asked.valley) as hall:
-        for hour, choices in presses.items():
-            asked.run_until(hour)
-            for choice in choices:
-                await press(hall, asked, [next(people)], {"y": "yes", "n": "no"}[choice])
-            assert "Valley asks us" not in await read_cards(hall, first)
-        asked.run_until(24 * (day or 27))
-        assert bool(own_instruction(council, asked.valley.id, asked.question)) == bool(day)
-        assert len(council.box.ballots) == 2
-        if day:
-            assert "Valley asks us" not in await read_cards(hall, next(people))
-
-
-@pytest.mark.parametrize("answer", ["yes", "no"])
-async def test_the_long_ballot_undoes_no_answer_that_came_before_its_end(tmp_path, answer):
-    asked = AskedCommunes(12, 3, above=LEAD_RULES, is_long=True)
-    people = asked.home.people
-    async with open_hall(tmp_path, asked.home, asked.valley) as hall:
-        await press(hall, asked, people[:4])
-        asked.run_until(8 * 24)
-        if answer == "no":
-            for who in people[4:11]:
-                hall.world.move(who, asked.build_answer("no"))
-        asked.run_until(27 * 24)
-        await hall.hears()
-        assert ("no longer applies" in await hall.page(people[-1])) == (answer == "no")
-    assert own_instruction(hall.world.council, asked.valley.id, asked.question).split[0][1] == answer
 
 
 async def test_one_press_settles_votes_that_crossed(tmp_path):
