@@ -31,7 +31,7 @@ def list_admission_terms(council: Council, names: PeopleNames) -> list[str]:
         time = language.gettext("If the delegates agree, the communes still have to approve this.")
     majority = language.gettext("A commune’s yes needs a majority of all its members, not just of those who answer.")
     advice = language.gettext(
-        "If the same few always answer in a commune, time will not help. It can first adopt “Those who vote decide”: a vote in which a fifth of its members take part can then give its yes."
+        "If the same few always answer in a commune, time will not help. It can first choose “Those who vote decide”: a vote in which a fifth of its members take part can then give its yes."
     )
     return [*filter(None, [f"{time} {majority}", " ".join(_list_needs(council, names)), advice])]
 

@@ -123,7 +123,7 @@ def map_recall_warnings(
     )
     return {
         effect.person: language.gettext(
-            "A vote on recalling %(name)s has not ended yet. If it passes, it can also end this new mandate.",
+            "A vote on recalling %(name)s has not ended yet. If it passes, it can also end this new term.",
             name=get_delegate_name(service, council, council.id, effect.person),
         )
         for effect in effects
