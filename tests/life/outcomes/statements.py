@@ -10,7 +10,7 @@ _STAGE_PATTERNS: Final = {
     "communes": r"With the communes|not in force yet|waits for the (communes|member councils)|● Communes",
     "approved": r"(?<!Not )\bApproved\b",
     "rejected": r"[Nn]ot approved|too few (of us )?were in favour|\bRejected\b",
-    "no quorum": r"but at least \d+ had to|[Tt]oo few (\w+ )?(voted|took part)",
+    "no quorum": r"but at least \d+ had to|[Tt]oo few (\w+ )?(voted|took part|arrived in time)",
     "in force": r"(?<!not )(?<!ot yet )(?<!○ )(?<!ntil it is )(?<!ntil this is )(?<!will be )(\b[Ii]n force|took effect)",
     "refused": r"not come into force|too few of (the|our) communes agreed|was refused",
     "not accepted": r"Not accepted",
@@ -25,7 +25,7 @@ _SHARE: Final = r"(?P<number>\d+) of (?P<whole>\d+)"
 
 SAID: Final = re.compile(rf"{_SHARE} (communes?|(member )?federations?) said {_CHOICE}")
 TURNOUT: Final = re.compile(
-    rf"(?P<label>that have voted: |Answers: )?{_SHARE}(?(label)| (has |have )?(voted|answered))"
+    rf"(?P<label>that have voted: |Answers: |Votes counted: )?{_SHARE}(?(label)| (has |have )?(voted|answered))"
 )
 AGREEING: Final = re.compile(r"Delegates who agree: (?P<number>\d+)")
 THEMSELVES: Final = re.compile(rf"At least (?P<number>\d+) of the (?P<whole>\d+) members said {_CHOICE} themselves")

@@ -28,7 +28,7 @@ STORIES = {
         Plot(
             "Riverland",
             "text",
-            "begin, suggest, amend; agree, answer Mill yyyy, answer Barn yyy, answer Hill yyy, count; finish",
+            "begin, suggest, amend; agree, answer Mill yyyy, answer Barn yyy, answer Hill yyy; finish",
         ),
         ["delegates", "communes", "in force"],
         {
