@@ -26,9 +26,12 @@ lint test test-all test-windows:
 """
 SHIPPING_TESTS = (
     "tests/package/test_debian_package.py",
+    "tests/package/test_wheel.py",
     "tests/pages/test_docs_site.py",
     "tests/interop/test_npm_package.py",
     "tests/interop/test_python_versions.py",
+    "tests/unit/plugins/test_installed_packages.py",
+    "tests/unit/test_protocol_library.py",
 )
 SHIPPING_FILES = (
     *SHIPPING_TESTS,
