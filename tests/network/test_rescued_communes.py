@@ -12,6 +12,7 @@ from protocol.ids import parse_operation_id
 from protocol.time_units import DAY_MS
 from tests.network.test_federation_start import NAMES, START, Valley, open_person
 from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.homes import PASSPHRASE
 from tests.support.nodes.shared_computer import WAIT
 from tests.support.nodes.two_computers import wait_until
@@ -51,6 +52,11 @@ def pass_deadlines(clock, home, is_done):
         wait_until(home, is_done)
 
 
+@covered_by(
+    "tests/unit/engine/federation/test_stuck_federations.py::test_each_rescue_after_the_first_needs_a_resume",
+    "tests/unit/engine/federation/test_rescue_reports.py::test_seat_bring_reports_a_rescue_and_its_advice_works",
+    "tests/network/test_federation_start.py::test_one_of_two_communes_is_told_how_to_believe_the_other",
+)
 def test_two_rescued_communes_unlock_a_federation_of_three(tmp_path):
     with use_clock() as clock, ExitStack() as stack:
         valley = Valley(stack, tmp_path, NAMES[:3], clock)

@@ -100,7 +100,7 @@ def test_delegate_and_member_answer_a_vote_whose_log_the_hall_lacks(browser, tmp
     "tests/simulation/answers/test_answers.py::test_five_tiers_answer_in_seven_and_a_half_days_against_all_delegates",
     "tests/unit/web/pages/test_passed_questions.py::test_tellers_report_the_tiers_and_the_result_whose_logs_are_not_here",
     "tests/network/test_leading_answers.py::test_three_of_seven_approve_a_text_and_overrule_their_delegate_two_tiers_up",
-    "tests/network/test_five_tiers.py::test_a_delegate_acts_in_five_tiers_until_she_is_recalled",
+    "tests/network/test_reading_passes.py::test_delegate_alone_reads_and_votes_at_the_top_until_she_is_recalled_at_home",
 )
 def test_the_top_counts_the_members_answer_whatever_the_delegates_do(browser, tmp_path, warm_moot):
     with use_clock(warm_moot.clock) as clock, ExitStack() as stack:

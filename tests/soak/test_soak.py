@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by, repetitions
 from tests.warm_moot import PreloadedMoot
 
 from .network_links import can_use_namespaces, create_namespaces, create_proxies
@@ -28,6 +28,11 @@ ENDS = {"each fault once": (2.5, has_met_every_fault), "a whole minute": (1.0, l
 """The most minutes of a run, and what ends it earlier. On a busy computer, one round can take a minute."""
 
 
+@covered_by(
+    "tests/network/test_killed_nodes.py::test_a_node_that_is_killed_while_it_writes_loses_nothing_that_it_acknowledged",
+    "tests/network/test_demo.py::test_five_nodes_decide_after_a_partition_and_a_killed_node",
+    "tests/simulation/test_simulation.py::test_twelve_nodes_converge_to_one_state",
+)
 @pytest.mark.parametrize("length", repetitions(ENDS, quick=0, long=1))
 @pytest.mark.slow
 @pytest.mark.long

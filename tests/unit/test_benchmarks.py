@@ -18,7 +18,7 @@ from bench._village import BenchCouncil
 from bench._years import Commune
 from protocol.council.rules import NEWEST_RULES
 from tests.network.lab import IS_AVAILABLE
-from tests.support.harness.repetitions import covered_by
+from tests.support.harness.repetitions import covered_by, repetitions
 
 ROOT = Path(__file__).parents[2]
 TWO_AGES = ("book", "years")
@@ -28,7 +28,8 @@ IN_NEW_PROCESS = ("certificate", "federation", "gossip", "homes", "ingest", "roo
 WITH_BROWSERS = ("copies", "loading", "meeting")
 """Benchmarks that start Playwright, which may already run in this process."""
 WITH_PRELOADED_NODES = ("commands", "demo", "hall", "heard", "idle", "phones")
-MARKS = dict.fromkeys(("rooms", "spread"), pytest.mark.xdist_group("waiting"))
+IN_CI = ("certificate", "commands", "counting")
+"""Benchmarks that run in three different ways. The others repeat steps of the product that have their own tests."""
 USE_PRELOADED_NODES = """
 import sys
 from pathlib import Path
@@ -121,7 +122,7 @@ def check_result(name, result):
 @pytest.mark.long
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=MARKS.get(name, ())) for name in list_benchmarks() if name not in TWO_AGES]
+    "name", repetitions([*IN_CI, *sorted({*list_benchmarks()} - {*IN_CI, *TWO_AGES})], quick=0, long=len(IN_CI))
 )
 def test_a_quick_run_gives_the_figures_that_the_benchmark_describes(name, request, monkeypatch):
     if name == "homes" and not IS_AVAILABLE:
@@ -148,6 +149,12 @@ def test_a_quick_run_gives_the_figures_that_the_benchmark_describes(name, reques
 @pytest.mark.parametrize("name", TWO_AGES)
 def test_a_quick_run_gives_the_figures_for_both_ages(name):
     check_result(name, run_in_new_process(name))
+
+
+@pytest.mark.slow
+def test_every_benchmark_can_be_imported():
+    for name in list_benchmarks():
+        assert import_module(f"bench.{name}").run.__doc__, name
 
 
 def test_every_benchmark_that_the_figures_name_exists():

@@ -47,14 +47,8 @@ FAULTS = {
     ),
 }
 """A planted fault -> how to plant it, how many rounds pass before the network heals, and what has to be found."""
-IN_CI = (
-    "new proposals ignore the lock",
-    "a restart forgets the step",
-    "proposals are not examined",
-    "no time limit for proposals",
-    "precommits for nothing end a round at once",
-)
-"""One fault for each finding."""
+IN_CI = ("a restart forgets the step", "no time limit for proposals")
+"""One fault of safety, and one of progress."""
 
 
 @pytest.fixture(autouse=True)

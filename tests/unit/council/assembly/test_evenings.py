@@ -106,9 +106,10 @@ def list_plays() -> Iterator[Any]:
         first = plays[number % max(2, len(story.profiles))]
         if is_routine_for_tellers(story):
             first = cheapest[first.variant]
-        # CI plays every story under the newest rules.
-        ordered = list(dict.fromkeys([first, cheapest[ConvenedEvening], *plays]))
-        yield from divide_plays(story, ordered, is_repeated=first.variant is AssemblyEvening)
+        # CI plays every story under the newest rules, and some under the older ones too.
+        newest = first if first.variant is ConvenedEvening else cheapest[ConvenedEvening]
+        ordered = list(dict.fromkeys([newest, first, *plays]))
+        yield from divide_plays(story, ordered, is_repeated=first is not newest and number % 4 == 0)
 
 
 @pytest.mark.slow
