@@ -16,7 +16,7 @@ from playwright.sync_api import Browser, BrowserContext, FrameLocator, Page, exp
 
 from tests.pages.halls import PATIENCE, SIZE, put_phone_away
 from tests.support.harness.midday_zone import MIDDAY_ZONE
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by, repetitions
 from tests.warm_moot import PreloadedMoot
 
 GUIDES = Path(__file__).parents[2] / "docs/guides"
@@ -88,6 +88,12 @@ def check_lot(app: FrameLocator) -> None:
     expect(app.get_by_role("listitem")).to_have_count(0)
 
 
+@covered_by(
+    "tests/unit/features/test_app_command.py::test_app_authors_get_examples_and_types",
+    "tests/pages/test_apps_guide.py::test_example_test_in_the_guide_passes_and_can_fail",
+    "tests/pages/test_apps.py::test_confirmed_entry_is_posted_and_others_see_it",
+    "tests/pages/test_phone_mishaps.py::test_example_apps_leave_out_what_members_have_hidden",
+)
 def test_guide_leads_from_an_empty_file_to_a_working_app(
     tmp_path: Path, window: BrowserContext, real_time_moot: PreloadedMoot
 ) -> None:

@@ -12,6 +12,7 @@ from tests.pages.halls import ADA, BEN, BROKEN, Phones, RunningHall, drop_respon
 from tests.pages.shortcuts import fetch_text, open_phone
 from tests.support.files.loomio_exports import write_export
 from tests.support.files.office_documents import build_docx
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.served_html import fetch_html
 
 
@@ -113,6 +114,10 @@ def test_a_lone_closed_subgroup_needs_a_tick(phones: Phones, hall: RunningHall) 
     expect(ada.get_by_text("Choose at least one group.")).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/web/pages/test_invitation_list.py::test_the_list_shows_who_has_not_joined_yet",
+    "tests/pages/test_invitation_list.py::test_columns_and_rows_of_a_list_can_be_chosen",
+)
 @pytest.mark.long
 def test_everyone_on_a_list_gets_an_invitation(phones: Phones, hall: RunningHall) -> None:
     ada = open_phone(phones, ADA, f"{hall.path}/letters")

@@ -25,6 +25,7 @@ from tests.pages.test_assembly_evening import (
 )
 from tests.pages.valleys import press_button, run_commune
 from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.intercepted_requests import corrupt_request
 from tests.warm_moot import PreloadedMoot
 
@@ -89,6 +90,15 @@ def check_second_call_is_questioned(ana: Page) -> None:
     ana.goto(address)
 
 
+@covered_by(
+    "tests/unit/features/test_assembly_pages.py::test_an_assembly_goes_from_the_invitation_to_the_minutes",
+    "tests/unit/features/test_assembly_pages.py::test_a_proxy_answers_for_others_unless_they_vote_themselves",
+    "tests/unit/features/test_assembly_pages.py::test_letters_have_a_proxy_slip_but_no_code_from_the_hall",
+    "tests/unit/features/test_assembly_pages.py::test_items_that_were_open_together_show_their_results_together",
+    "tests/unit/web/test_pasted_lists.py::test_an_agenda_loses_the_numbering_of_its_items_and_sub_items",
+    "tests/pages/test_assembly_election.py::test_board_is_elected_in_two_rounds",
+    "tests/pages/test_letter_keys.py::test_helper_gets_no_key_of_the_voter_without_the_pin",
+)
 def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     charter = {
         "rules": [NEWEST_RULES, ASSEMBLY_RULES],

@@ -215,11 +215,14 @@ def cut_power(evening: PhoneAssembly) -> None:
 
 @pytest.mark.parametrize("size", [16, 40])
 @covered_by(
-    "tests/pages/test_assembly_answers.py::test_one_button_sends_every_tick",
-    "tests/pages/test_assembly_election.py::test_board_is_elected_in_two_rounds",
     "tests/unit/features/test_assembly_pages.py::test_an_assembly_goes_from_the_invitation_to_the_minutes",
-    "tests/unit/features/test_assembly_pages.py::test_twelve_items_are_decided_within_ninety_minutes",
     "tests/unit/features/test_assembly_pages.py::test_a_proxy_answers_for_others_unless_they_vote_themselves",
+    "tests/unit/features/test_assembly_pages.py::test_letters_have_a_proxy_slip_but_no_code_from_the_hall",
+    "tests/unit/features/test_assembly_pages.py::test_items_that_were_open_together_show_their_results_together",
+    "tests/unit/web/test_pasted_lists.py::test_an_agenda_loses_the_numbering_of_its_items_and_sub_items",
+    "tests/pages/test_assembly_election.py::test_board_is_elected_in_two_rounds",
+    "tests/pages/test_letter_keys.py::test_helper_gets_no_key_of_the_voter_without_the_pin",
+    "tests/unit/features/test_assembly_pages.py::test_twelve_items_are_decided_within_ninety_minutes",
 )
 def test_assembly_ends_in_time(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot, size: int) -> None:
     absent = [*REPRESENTED, *ON_PAPER]

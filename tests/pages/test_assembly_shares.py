@@ -55,7 +55,13 @@ def test_shares_are_checked_added_up_and_proposed(house: Commune) -> None:
 
 @covered_by(
     "tests/pages/test_assembly_shares.py::test_shares_are_checked_added_up_and_proposed",
-    "tests/pages/test_assembly_answers.py::test_one_button_sends_every_tick",
+    "tests/unit/features/test_assembly_pages.py::test_an_assembly_goes_from_the_invitation_to_the_minutes",
+    "tests/unit/features/test_assembly_pages.py::test_a_proxy_answers_for_others_unless_they_vote_themselves",
+    "tests/unit/features/test_assembly_pages.py::test_letters_have_a_proxy_slip_but_no_code_from_the_hall",
+    "tests/unit/features/test_assembly_pages.py::test_items_that_were_open_together_show_their_results_together",
+    "tests/unit/web/test_pasted_lists.py::test_an_agenda_loses_the_numbering_of_its_items_and_sub_items",
+    "tests/pages/test_assembly_election.py::test_board_is_elected_in_two_rounds",
+    "tests/pages/test_letter_keys.py::test_helper_gets_no_key_of_the_voter_without_the_pin",
     "tests/unit/features/test_assembly_pages.py::test_owners_vote_by_their_shares",
 )
 def test_owners_set_their_shares_and_vote_by_them(house: Commune, warm_moot: PreloadedMoot) -> None:

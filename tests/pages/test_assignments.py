@@ -9,9 +9,15 @@ from playwright.sync_api import expect
 from protocol.ids import parse_operation_id
 from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_done
 from tests.pages.tabs import open_tab
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.phone_proposals import HOSTILE
 
 
+@covered_by(
+    "tests/unit/views/queries/test_assignments.py::test_the_state_of_an_assignment_is_one_sentence",
+    "tests/unit/cli/test_deed.py::test_decisions_are_assigned_to_members",
+    "tests/pages/test_withdrawals.py::test_every_action_can_be_undone",
+)
 @pytest.mark.long
 def test_decision_is_carried_out_and_reviewed(phones: Phones, hall: RunningHall) -> None:
     ben, cleo = phones.of(BEN), phones.of(CLEO)

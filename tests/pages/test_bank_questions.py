@@ -13,6 +13,7 @@ from tests.pages.valleys import found_commune, press_button, run_hall
 from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.councils.account_entries import write_entry
 from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import covered_by
 from tests.warm_moot import PreloadedMoot
 
 
@@ -20,6 +21,13 @@ def preview(page: Page, lines: Sequence[Line], before: int) -> None:
     preview_file(page, write_statement("camt", lines, before).decode())
 
 
+@covered_by(
+    "tests/unit/features/test_doubtful_bank_lines.py::test_a_refund_by_transfer_counts_once",
+    "tests/unit/features/test_opening_balances.py::test_older_months_move_the_opening_balance",
+    "tests/unit/features/test_opening_balances.py::test_a_wrong_name_starts_no_further_account",
+    "tests/unit/features/test_bank_notices.py::test_each_row_with_an_unreadable_date_is_named",
+    "tests/pages/test_bank_import.py::test_bank_file_is_recorded_once",
+)
 @pytest.mark.long
 def test_a_refund_by_transfer_counts_once(tmp_path: Path, browser: Browser, warm_moot: PreloadedMoot) -> None:
     world = found_commune("Mill House", ADA, BEN)
@@ -81,6 +89,13 @@ def test_a_refund_by_transfer_counts_once(tmp_path: Path, browser: Browser, warm
         expect(page.get_by_text(": €93.00").first).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/features/test_cash_and_transfers.py::test_a_named_transfer_is_neither_income_nor_spending",
+    "tests/unit/features/test_cash_and_transfers.py::test_a_script_has_to_say_whether_a_count_missed_a_deposit",
+    "tests/unit/features/test_cash_and_transfers.py::test_a_line_and_its_offset_are_undone_together",
+    "tests/pages/test_bank_import.py::test_bank_file_is_recorded_once",
+    "tests/pages/test_undo_money.py::test_undo_leaves_no_second_reversal_and_reports_one_that_waits",
+)
 @pytest.mark.long
 def test_cash_and_transfers_are_no_income(tmp_path: Path, browser: Browser, warm_moot: PreloadedMoot) -> None:
     world = found_commune("Mill House", ADA, BEN)
@@ -115,6 +130,11 @@ def test_cash_and_transfers_are_no_income(tmp_path: Path, browser: Browser, warm
         expect(page.get_by_text("At the bank: -€70.00.")).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/features/test_bank_accounts.py::test_each_account_of_a_file_is_imported_like_a_file_of_its_own",
+    "tests/unit/features/test_bank_accounts.py::test_an_account_can_have_another_number",
+    "tests/pages/test_bank_import.py::test_bank_file_is_recorded_once",
+)
 @pytest.mark.long
 def test_the_accounts_of_one_file_are_imported_apart(
     tmp_path: Path, browser: Browser, warm_moot: PreloadedMoot

@@ -21,6 +21,7 @@ from tests.pages.valleys import LEA, MAX, UMA, follow_links, found_commune, pres
 from tests.support.councils.account_entries import write_entry
 from tests.support.councils.small_councils import World
 from tests.support.federations.federations import decide
+from tests.support.harness.repetitions import covered_by
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 from tests.warm_moot import PreloadedMoot
 
@@ -85,6 +86,10 @@ def test_groups_and_an_elected_board_are_proposed(co_op: CoOp) -> None:
         assert proposed[name] == [membership(co_op.world, who).hex()]
 
 
+@covered_by(
+    "tests/unit/web/pages/test_committees.py::test_only_the_committee_is_asked_and_it_sees_the_text",
+    "tests/pages/test_main_pages.py::test_member_starts_a_vote",
+)
 def test_a_committee_votes_on_the_text_that_was_handed_to_it(co_op: CoOp) -> None:
     (proposal,) = co_op.world.council.talk.proposals
     lea = co_op.open(LEA, f"/new?committee=Neighbours&handed={format_operation_id(proposal)}")
@@ -115,6 +120,14 @@ def test_a_service_is_commissioned_put_to_its_assessors_and_ended(co_op: CoOp) -
     co_op.hill.until(lambda: read_council(co_op, service)["step"] == "ended")
 
 
+@covered_by(
+    "tests/unit/features/test_decision_money.py::test_a_confirmed_payment_settles_a_contribution",
+    "tests/unit/features/test_decision_money.py::test_settling_a_payment_never_creates_money",
+    "tests/unit/features/test_story_pages.py::test_a_member_pays_her_pledge_from_its_vote",
+    "tests/unit/features/test_story_pages.py::test_a_payment_from_a_decision_has_that_decision_chosen",
+    "tests/pages/test_year_report.py::test_treasurer_charges_households_and_submits_the_yearly_report",
+    "tests/pages/test_money.py::test_shared_bill_is_settled_and_a_receipt_is_refunded",
+)
 def test_payments_are_assigned_to_pledges_and_to_a_budget(co_op: CoOp) -> None:
     lea = co_op.open(LEA, "/year")
     press_button(lea, "Ask for it once")
@@ -154,6 +167,10 @@ def test_payments_are_assigned_to_pledges_and_to_a_budget(co_op: CoOp) -> None:
     expect(lea.get_by_text("Allocated €900.00 · paid €1,750.00")).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/web/pages/test_pledge_rounds.py::test_voters_read_who_will_see_the_amount_before_typing_it",
+    "tests/pages/test_pledge_answers.py::test_members_answer_with_three_amounts",
+)
 def test_pledges_can_be_asked_for_in_public(co_op: CoOp) -> None:
     lea = co_op.open(LEA, "/needed")
     lea.get_by_label("What do we need it for?").fill("The lift")

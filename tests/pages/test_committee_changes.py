@@ -12,6 +12,7 @@ from tests.pages.halls import find_barriers
 from tests.pages.tabs import press_row
 from tests.pages.valleys import KIM, LEA, MAX, found_commune, press_button, run_hall
 from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import covered_by
 from tests.warm_moot import PreloadedMoot
 
 PEOPLE, JURY = (KIM, MAX, LEA), "/committee?name=Jury"
@@ -61,6 +62,13 @@ def elect_in_secret(co_op: CoOp) -> None:
     expect(co_op.open(LEA, ROLES).get_by_text("Chair: Kim, chosen by Jury")).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/cli/test_committees.py::test_council_can_overrule_change_and_dissolve_a_committee",
+    "tests/unit/web/pages/test_committees.py::test_an_election_is_shown_with_the_remit_and_gives_no_office",
+    "tests/unit/web/pages/test_committees.py::test_an_election_outlasts_a_new_remit_but_not_the_committee",
+    "tests/pages/test_co_op_forms.py::test_groups_and_an_elected_board_are_proposed",
+    "tests/pages/test_secret_votes.py::test_members_allow_and_hold_a_secret_vote",
+)
 @pytest.mark.long
 @pytest.mark.slow
 def test_a_drawn_committee_elects_in_secret_and_ends(

@@ -105,7 +105,9 @@ def house(tmp_path: Path) -> Iterator[RunningHall]:
 
 @pytest.mark.long
 @covered_by(
-    "tests/pages/test_idea_questions.py::test_ideas_are_added_and_rated_and_the_best_is_proposed",
+    "tests/unit/features/test_idea_pages.py::test_results_are_shown_only_after_the_reader_has_answered",
+    "tests/unit/features/test_idea_pages.py::test_a_proposal_or_vote_keeps_the_reasons",
+    "tests/unit/features/test_idea_pages.py::test_the_question_links_to_what_was_made_from_it",
     "tests/pages/test_idea_questions.py::test_answer_without_a_connection_counts_for_the_ideas_that_its_author_saw",
 )
 def test_eight_people_go_from_a_question_to_a_decision_with_four_presses_each(

@@ -13,6 +13,7 @@ from tests.pages.shortcuts import fetch_text
 from tests.pages.tabs import open_tab
 from tests.pages.test_idea_presses import MAX_PRESSES, IdeaPressCounter, withdraw_proposals
 from tests.pages.test_quick_questions import open_item
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.offline_phones import phone_with_worker
 
 
@@ -39,6 +40,12 @@ def phones(browser: Browser, hall: RunningHall) -> Iterator[Phones]:
         yield made
 
 
+@covered_by(
+    "tests/unit/features/test_idea_pages.py::test_results_are_shown_only_after_the_reader_has_answered",
+    "tests/unit/features/test_idea_pages.py::test_a_proposal_or_vote_keeps_the_reasons",
+    "tests/unit/features/test_idea_pages.py::test_the_question_links_to_what_was_made_from_it",
+    "tests/pages/test_idea_questions.py::test_answer_without_a_connection_counts_for_the_ideas_that_its_author_saw",
+)
 @pytest.mark.long
 def test_ideas_are_added_and_rated_and_the_best_is_proposed(phones: Phones, hall: RunningHall) -> None:
     ada = phones.of(ADA)

@@ -119,8 +119,14 @@ def agree_without_phones(hall: RunningHall, address: str, people: list[Person]) 
 
 
 @covered_by(
-    "tests/pages/test_meeting.py::test_meeting_runs_from_its_agenda_to_confirmed_minutes",
+    "tests/unit/features/test_meeting_pages.py::test_typed_remark_appears_on_all_phones_when_its_author_is_called",
+    "tests/unit/features/test_meeting_pages.py::test_minutes_are_generated_and_show_later_additions",
+    "tests/unit/features/test_meeting_room.py::test_gestures_from_several_computers_merge_in_any_order",
+    "tests/unit/features/test_meeting_room.py::test_a_meeting_has_no_leader_after_the_leaders_page_was_closed_for_a_while",
+    "tests/unit/web/server/test_forwarders.py::test_the_meetings_screen_is_refused_through_a_proxy",
+    "tests/pages/test_large_meeting.py::test_meeting_survives_double_taps_lost_answers_and_a_wrong_clock",
     "tests/pages/test_large_meeting.py::test_wall_counts_the_raised_hands_that_it_has_no_room_for",
+    "tests/pages/test_voted_texts.py::test_text_in_a_meeting_stays_until_its_reader_asks_for_the_new_one",
     "tests/network/test_meeting_rooms.py::test_raised_hand_appears_on_the_other_nodes",
     "tests/unit/features/test_meeting_command.py::test_meeting_is_called_held_and_minuted_from_the_terminal",
 )

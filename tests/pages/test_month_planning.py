@@ -19,6 +19,7 @@ from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.pages.votes import expect_sent
 from tests.support.councils.small_councils import Person
 from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import covered_by
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
@@ -49,6 +50,12 @@ def pledge_hours(phone: Page, *hours: int) -> None:
     expect_sent(phone)
 
 
+@covered_by(
+    "tests/unit/features/test_month_pages.py::test_a_month_runs_from_a_list_of_tasks_to_confirmed_hours",
+    "tests/pages/test_rota.py::test_rota_is_adopted_and_a_shift_is_handed_over",
+    "tests/pages/test_pledge_answers.py::test_members_answer_with_three_amounts",
+    "tests/pages/test_hours.py::test_help_counts_once_the_recipient_confirms_it",
+)
 def test_pledged_hours_become_a_rota_and_the_work_is_recorded(
     browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
 ) -> None:

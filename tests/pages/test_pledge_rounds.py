@@ -58,6 +58,11 @@ def wait_for_count(farm: Commune, moot: PreloadedMoot, phone: Page) -> BallotAns
     return get_ballot()
 
 
+@covered_by(
+    "tests/unit/cli/test_pledge_rounds.py::test_a_pledge_round_chooses_the_first_sum_that_is_enough",
+    "tests/unit/web/pages/test_pledge_rounds.py::test_a_rounds_result_shows_totals_and_hides_unused_amounts",
+    "tests/pages/test_pledge_answers.py::test_members_answer_with_three_amounts",
+)
 def test_pledges_from_a_phone_and_terminals_are_added_up(
     browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot
 ) -> None:
@@ -87,10 +92,10 @@ def test_pledges_from_a_phone_and_terminals_are_added_up(
 
 
 @covered_by(
-    "tests/pages/test_pledge_rounds.py::test_pledges_from_a_phone_and_terminals_are_added_up",
+    "tests/unit/cli/test_pledge_rounds.py::test_a_pledge_round_chooses_the_first_sum_that_is_enough",
+    "tests/unit/web/pages/test_pledge_rounds.py::test_a_rounds_result_shows_totals_and_hides_unused_amounts",
     "tests/pages/test_pledge_answers.py::test_members_answer_with_three_amounts",
     "tests/unit/web/pages/test_pledge_rounds.py::test_a_round_without_answers_can_be_repeated",
-    "tests/unit/web/pages/test_pledge_rounds.py::test_a_rounds_result_shows_totals_and_hides_unused_amounts",
 )
 def test_farm_collects_pledges_in_two_rounds(browser: Browser, tmp_path: Path) -> None:
     with (

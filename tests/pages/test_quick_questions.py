@@ -13,6 +13,7 @@ from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers
 from tests.pages.shortcuts import fetch_text, sign_in_phone
 from tests.pages.signatures import split_address
 from tests.pages.waiting import wait_until
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.served_html import fetch_html
 
 pytestmark = pytest.mark.long
@@ -103,6 +104,11 @@ def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: Ru
     start_vote_with_pasted_days(ada)
 
 
+@covered_by(
+    "tests/unit/features/test_quick_pages.py::test_home_page_shows_no_tally_for_a_question_that_names_the_reader",
+    "tests/pages/test_quick_questions.py::test_quick_question_is_asked_answered_and_summed_up",
+    "tests/pages/test_quick_questions.py::test_members_choose_an_evening_together",
+)
 def test_quick_question_about_people_shows_only_the_number_of_answers(phones: Phones, hall: RunningHall) -> None:
     ada = sign_in_phone(phones, ADA)
     fill_in_question(ada, hall, "Who moves out?")

@@ -8,6 +8,7 @@ from playwright.sync_api import Locator, Page, expect
 from tests.pages.halls import ADA, BEN, CLEO, find_barriers
 from tests.pages.valleys import found_commune, run_hall
 from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import covered_by
 
 
 def record_twice_and_undo(page: Page, act: str, fill: Callable[[Locator], None]) -> None:
@@ -28,6 +29,13 @@ def record_twice_and_undo(page: Page, act: str, fill: Callable[[Locator], None])
     expect(warning).to_have_count(0)
 
 
+@covered_by(
+    "tests/unit/features/test_repeated_entries.py::test_a_repeat_counts_once_after_the_advised_command",
+    "tests/unit/features/test_repeated_entries.py::test_whoever_has_to_confirm_a_repeat_is_told",
+    "tests/pages/test_money.py::test_shared_bill_is_settled_and_a_receipt_is_refunded",
+    "tests/pages/test_hours.py::test_help_counts_once_the_recipient_confirms_it",
+    "tests/pages/test_undo_money.py::test_undo_leaves_no_second_reversal_and_reports_one_that_waits",
+)
 @pytest.mark.long
 def test_a_repeated_entry_gets_a_warning_whose_button_undoes_it(tmp_path, browser, warm_moot) -> None:
     def fill_amount(form: Locator) -> None:

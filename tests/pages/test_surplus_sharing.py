@@ -15,6 +15,7 @@ from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, run_hall
 from tests.pages.shortcuts import open_phone
 from tests.support.councils.small_councils import Person, World
+from tests.support.harness.repetitions import covered_by
 
 pytestmark = pytest.mark.long
 
@@ -63,6 +64,12 @@ def test_shares_come_first_and_a_changed_text_is_not_folded_away(browser: Browse
         expect(text).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/features/test_till_surplus.py::test_shares_follow_from_the_hours_and_the_rating_of_each_task",
+    "tests/unit/features/test_till_surplus.py::test_an_agreed_surplus_is_paid_out_and_each_member_confirms_their_share",
+    "tests/pages/test_surplus_sharing.py::test_shares_come_first_and_a_changed_text_is_not_folded_away",
+    "tests/pages/test_money.py::test_shared_bill_is_settled_and_a_receipt_is_refunded",
+)
 def test_tasks_are_rated_and_an_adopted_surplus_is_paid_out(phones: Phones, hall: RunningHall) -> None:
     record_work(hall, ADA, "stove")
     record_work(hall, BEN, "roof")

@@ -19,7 +19,7 @@ from tests.pages.valleys import DAY, Commune, found_commune, press_button, run_h
 from tests.support.councils.account_entries import lines_of
 from tests.support.councils.small_councils import Person, World
 from tests.support.harness.clocks import use_clock
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by, repetitions
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
@@ -168,6 +168,15 @@ def house(tmp_path: Path, browser: Browser, warm_moot: PreloadedMoot) -> Iterato
         yield TreasurerYear(world, place, warm_moot)
 
 
+@covered_by(
+    "tests/unit/features/test_year_command.py::test_only_new_payers_are_asked_about_and_each_line_is_written_once",
+    "tests/unit/features/test_year_deposits.py::test_a_deposit_is_listed_apart_and_pays_no_contribution",
+    "tests/unit/features/test_member_shares.py::test_a_repayment_above_the_stake_is_refused_by_the_form_and_flagged_by_the_page",
+    "tests/unit/features/test_year_pages.py::test_the_treasurer_can_ask_for_contributions_again_next_month",
+    "tests/pages/test_bank_import.py::test_bank_file_is_recorded_once",
+    "tests/pages/test_year_report.py::test_treasurer_charges_households_and_submits_the_yearly_report",
+    "tests/pages/test_money.py::test_shared_bill_is_settled_and_a_receipt_is_refunded",
+)
 @pytest.mark.parametrize("months", repetitions([3, 12], quick=0, long=1))
 def test_treasurer_manages_the_accounts_for_a_year(house: TreasurerYear, months: int) -> None:
     page = house.goes("/year")

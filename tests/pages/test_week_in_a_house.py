@@ -22,6 +22,7 @@ from tests.pages.halls import (
     wait_until_idle,
 )
 from tests.support.councils.small_councils import Person, World
+from tests.support.harness.repetitions import covered_by
 
 DORA, EMIL, FINN, GUL, HUGO = OTHERS = [Person(name) for name in ("Dora", "Emil", "Finn", "Gül", "Hugo")]
 DAY: Final = 86_400_000
@@ -113,6 +114,15 @@ def house(tmp_path: Path) -> Iterator[RunningHall]:
         yield made
 
 
+@covered_by(
+    "tests/unit/features/test_quick_pages.py::test_one_press_on_the_first_page_answers_a_question_and_shows_the_result",
+    "tests/unit/features/test_money_pages.py::test_menus_show_the_readers_debt_until_it_is_repaid",
+    "tests/unit/features/test_meeting_pages.py::test_todays_meeting_is_listed_and_pending_until_it_is_answered",
+    "tests/pages/test_new_button.py::test_a_question_takes_three_presses_from_any_page",
+    "tests/pages/test_quick_questions.py::test_members_choose_an_evening_together",
+    "tests/pages/test_quick_questions.py::test_home_page_expands_one_item_at_a_time",
+    "tests/pages/test_money.py::test_shared_bill_is_settled_and_a_receipt_is_refunded",
+)
 @pytest.mark.long
 def test_everyday_actions_take_few_presses(house: RunningHall, browser: Browser) -> None:
     presses = dict[str, int]()
