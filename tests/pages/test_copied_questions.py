@@ -7,10 +7,16 @@ from node.runtime.run import read_clock
 from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, find_barriers, run_hall
 from tests.support.federations.relaying_towers import OLD_TITLE, TEXT, TITLE, AskingTower
+from tests.support.harness.repetitions import covered_by
 
 pytestmark = pytest.mark.long
 
 
+@covered_by(
+    "tests/unit/web/pages/test_relayed_questions.py::test_one_card_has_the_origin_the_words_and_our_deadline_whichever_logs_are_here",
+    "tests/unit/web/pages/test_relayed_questions.py::test_no_yes_is_offered_without_the_wording",
+    "tests/pages/test_signed_instructions.py::test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page",
+)
 @pytest.mark.parametrize(("words", "answer"), [((TITLE, TEXT), "Yes"), ((OLD_TITLE,), "No")])
 def test_yes_takes_one_press_but_needs_the_wording(browser, tmp_path, real_time_moot, words, answer):
     tower = AskingTower(tmp_path, now=read_clock() - 3_600_000)

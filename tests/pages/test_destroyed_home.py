@@ -225,7 +225,9 @@ def exchange_teller(lost, others, valley):
 
 
 @covered_by(
-    "tests/pages/test_destroyed_home.py::test_phone_proposes_the_tellers_that_remain",
+    "tests/unit/web/test_offer_computer.py::test_four_tellers_need_reachable_computers_of_different_members",
+    "tests/unit/web/test_offer_computer.py::test_a_delegate_is_told_that_the_communes_have_to_approve_her_server",
+    "tests/pages/test_teller_replacement.py::test_delegates_replace_a_silent_teller_and_are_warned_before_leaving",
     "tests/pages/test_rescue.py::test_members_carry_on_at_the_same_address_after_their_computer_is_deleted",
     "tests/pages/test_split_seat.py::test_delegates_tell_the_new_teller_from_an_impostor_by_its_code",
     "tests/network/test_rescue_servers.py::test_rescued_council_reaches_its_common_council_again",
@@ -292,6 +294,11 @@ def test_four_tellers_again_within_eight_days(browser, tmp_path, warm_moot, vill
         witness.wait(lambda: len(list_entries("in-force")) == 2)
 
 
+@covered_by(
+    "tests/unit/web/test_offer_computer.py::test_four_tellers_need_reachable_computers_of_different_members",
+    "tests/unit/web/test_offer_computer.py::test_a_delegate_is_told_that_the_communes_have_to_approve_her_server",
+    "tests/pages/test_teller_replacement.py::test_delegates_replace_a_silent_teller_and_are_warned_before_leaving",
+)
 def test_phone_proposes_the_tellers_that_remain(browser, tmp_path, warm_moot, village_clock):
     ports = iter(free_ports(8))
     communes = [Commune(one, next(ports), next(ports), warm_moot) for one in NAMES]

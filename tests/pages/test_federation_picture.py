@@ -15,7 +15,7 @@ from tests.pages.halls import Phones, RunningHall, find_barriers, run_hall, wait
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.federations import build_mandate
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by, repetitions
 
 pytestmark = pytest.mark.long
 DAY = 86_400_000
@@ -114,6 +114,12 @@ def test_labels_neither_overlap_nor_stick_out(browser: Browser, site: Site, code
             assert phone.evaluate(FIND_FAULTS) == [], code
 
 
+@covered_by(
+    "tests/unit/web/pages/test_federation.py::test_ballot_renews_or_recalls_and_the_seat_keeps_a_voice",
+    "tests/unit/web/pages/test_federation.py::test_only_the_sitting_delegate_reuses_her_consent",
+    "tests/unit/web/pages/test_recalls.py::test_members_who_opened_votes_while_apart_are_led_to_one",
+    "tests/pages/test_delegates_and_committees.py::test_a_delegate_adds_a_second_phone_and_is_recalled",
+)
 def test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall(browser: Browser, site: Site) -> None:
     hall, valley, address = site
     with Phones(browser, hall.url, copies=0) as phones:

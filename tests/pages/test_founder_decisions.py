@@ -6,11 +6,16 @@ from playwright.sync_api import expect
 from tests.pages.halls import Phones, find_barriers, run_hall
 from tests.support.councils.real_charters import build_adoption
 from tests.support.federations.federation_starts import ADA, enter, found_commune, found_valley, join, sign_steps
+from tests.support.harness.repetitions import covered_by
 from tests.vectors.council_histories import charter_change
 
 pytestmark = pytest.mark.long
 
 
+@covered_by(
+    "tests/unit/views/pending/test_founder_decisions.py::test_members_see_the_decision_and_can_leave_until_their_delegate_has_taken_part_for_30_days",
+    "tests/pages/test_teller_replacement.py::test_delegates_replace_a_silent_teller_and_are_warned_before_leaving",
+)
 def test_two_presses_lead_from_the_warning_to_a_motion_to_leave(browser, tmp_path, real_time_moot):
     valley = found_valley(size={"min": 1})
     alder = join(found_commune("Alder"), valley)

@@ -49,6 +49,12 @@ def is_reachable(hall: RunningHall) -> bool:
     return True
 
 
+@covered_by(
+    "tests/unit/engine/tellers/test_phones_behind_a_gate.py::test_the_delay_follows_from_the_break",
+    "tests/unit/engine/tellers/test_phones_behind_a_gate.py::test_a_wait_outlasts_a_restart_and_ends_with_its_reason",
+    "tests/unit/features/test_assembly_pages.py::test_every_page_of_a_vote_says_that_its_count_waits_for_the_gate",
+    "tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically",
+)
 def test_vote_waits_for_a_gate_that_is_away_for_thirty_hours(
     browser: Browser, tmp_path: Path, resolving_moot: PreloadedMoot
 ) -> None:
@@ -116,9 +122,11 @@ def test_vote_waits_for_a_gate_that_is_away_for_thirty_hours(
 
 
 @covered_by(
-    "tests/pages/test_gate_at_deadline.py::test_vote_waits_for_a_gate_that_is_away_for_thirty_hours",
-    "tests/unit/engine/tellers/test_cut_off_assembly.py::test_new_gate_is_waited_for",
+    "tests/unit/engine/tellers/test_phones_behind_a_gate.py::test_the_delay_follows_from_the_break",
+    "tests/unit/engine/tellers/test_phones_behind_a_gate.py::test_a_wait_outlasts_a_restart_and_ends_with_its_reason",
     "tests/unit/features/test_assembly_pages.py::test_every_page_of_a_vote_says_that_its_count_waits_for_the_gate",
+    "tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically",
+    "tests/unit/engine/tellers/test_cut_off_assembly.py::test_new_gate_is_waited_for",
 )
 def test_assembly_waits_for_its_gate_and_counts_the_votes_that_waited(
     tmp_path: Path, resolving_moot: PreloadedMoot

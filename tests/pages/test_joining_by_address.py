@@ -101,7 +101,12 @@ def found_in_browser(phones: Phones) -> list[PhoneOwner]:
     "tests/pages/test_gateway.py::test_phones_find_the_hall_after_moves_of_gateway_and_hall",
     "tests/pages/test_joining_by_address.py::test_a_member_of_a_hosted_council_joins",
     "tests/pages/test_first_council.py::test_a_council_is_founded_despite_mishaps_and_invites_two_neighbours",
-    "tests/pages/test_new_federation.py::test_three_communes_start_in_one_step",
+    "tests/unit/api/test_federation_start.py::test_one_epoch_seats_all_and_only_beliefs_lower_the_minimum",
+    "tests/unit/web/pages/test_start_federation.py::test_the_founder_compares_codes_and_can_leave_a_namesake_out",
+    "tests/unit/web/pages/test_start_federation.py::test_the_page_says_who_will_count",
+    "tests/unit/web/pages/test_start_federation.py::test_the_phone_signs_only_the_start_that_was_shown",
+    "tests/pages/test_hosted_federation.py::test_communes_on_two_hosts_start_a_federation",
+    "tests/pages/test_existing_member.py::test_a_member_adds_and_offers_her_laptop_without_sending_her_words",
     "tests/pages/test_delegates_and_committees.py::test_a_delegate_adds_a_second_phone_and_is_recalled",
 )
 def test_a_delegate_joins_in_four_steps_and_votes_above(

@@ -13,6 +13,7 @@ from tests.life.tiers.district_answers import open_vote
 from tests.life.tiers.region import build_instruction, open_region
 from tests.pages.valleys import press_button, run_hall
 from tests.support.councils.real_charters import DAY
+from tests.support.harness.repetitions import covered_by
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -48,6 +49,13 @@ async def found_region(folder):
         return mill, *map(format_operation_id, (vote, own, rating, ranking))
 
 
+@covered_by(
+    "tests/unit/web/pages/test_lead_pages.py::test_the_sentence_has_its_variants",
+    "tests/unit/web/pages/test_lead_pages.py::test_a_typed_list_leads_together_with_the_same_list_from_a_form",
+    "tests/unit/web/pages/test_lead_pages.py::test_a_yes_is_an_answer_only_in_an_open_ballot_where_a_lead_counts",
+    "tests/pages/test_implied_answer.py::test_a_yes_replaces_the_members_answer_and_no_short_vote_is_offered",
+    "tests/pages/test_list_answers.py::test_a_ranking_from_two_tiers_up_is_signed_whole_for_the_own_federation",
+)
 def test_an_answer_takes_the_lead_and_can_be_changed(browser, tmp_path, real_time_moot):
     mill, vote, own, rating, ranking = trio.run(found_region, tmp_path)
     with run_hall(tmp_path, real_time_moot, browser, mill.world, mill.above.world) as hall:

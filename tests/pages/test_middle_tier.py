@@ -13,6 +13,7 @@ from tests.life.tiers.region import DELEGATES_PASS_ON, open_region
 from tests.pages.halls import find_barriers, open_pending_item, put_phone_away
 from tests.pages.valleys import press_button, run_hall
 from tests.support.councils.real_charters import DAY, build_adoption
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.phone_keys import KEEP
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
@@ -61,6 +62,13 @@ def answer(phone, choice, card=FERRY, fold=None):
     expect(phone.locator("#signed")).not_to_contain_text("Do we give this answer")
 
 
+@covered_by(
+    "tests/life/test_middle_tier.py::test_a_choice_among_options_is_called_advice_and_members_hear_if_it_is_not_followed",
+    "tests/life/test_middle_tier.py::test_communes_overrule_their_delegates",
+    "tests/life/test_middle_tier.py::test_an_idea_for_the_region_asks_each_delegate_once",
+    "tests/pages/test_passed_questions.py::test_delegate_and_member_answer_a_vote_whose_log_the_hall_lacks",
+    "tests/pages/test_upward_proposals.py::test_the_delegates_phone_copies_only_the_signed_bytes",
+)
 def test_questions_and_ideas_pass_through_a_district(browser, tmp_path, real_time_moot):
     region, questions = trio.run(found_region, tmp_path)
     mill, top = region.communes[0], region.top

@@ -145,6 +145,14 @@ def count_answers(commune: Commune) -> list[int]:
     return [sum(one.state in ("yes", "abstain") for one in question.councils) for question in commune.asked("Valley")]
 
 
+@covered_by(
+    "tests/unit/api/test_federation_start.py::test_one_epoch_seats_all_and_only_beliefs_lower_the_minimum",
+    "tests/unit/web/pages/test_start_federation.py::test_the_founder_compares_codes_and_can_leave_a_namesake_out",
+    "tests/unit/web/pages/test_start_federation.py::test_the_page_says_who_will_count",
+    "tests/unit/web/pages/test_start_federation.py::test_the_phone_signs_only_the_start_that_was_shown",
+    "tests/pages/test_hosted_federation.py::test_communes_on_two_hosts_start_a_federation",
+    "tests/pages/test_existing_member.py::test_a_member_adds_and_offers_her_laptop_without_sending_her_words",
+)
 def test_three_communes_start_in_one_step(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     with use_clock(warm_moot.clock), contextlib.ExitStack() as stack:
         communes = [
@@ -157,11 +165,19 @@ def test_three_communes_start_in_one_step(browser: Browser, tmp_path: Path, warm
 
 
 @covered_by(
-    "tests/pages/test_new_federation.py::test_three_communes_start_in_one_step",
+    "tests/unit/api/test_federation_start.py::test_one_epoch_seats_all_and_only_beliefs_lower_the_minimum",
+    "tests/unit/web/pages/test_start_federation.py::test_the_founder_compares_codes_and_can_leave_a_namesake_out",
+    "tests/unit/web/pages/test_start_federation.py::test_the_page_says_who_will_count",
+    "tests/unit/web/pages/test_start_federation.py::test_the_phone_signs_only_the_start_that_was_shown",
+    "tests/pages/test_hosted_federation.py::test_communes_on_two_hosts_start_a_federation",
+    "tests/pages/test_existing_member.py::test_a_member_adds_and_offers_her_laptop_without_sending_her_words",
     "tests/pages/test_upward_proposals.py::test_the_delegates_phone_copies_only_the_signed_bytes",
-    "tests/pages/test_copied_questions.py::test_yes_takes_one_press_but_needs_the_wording",
+    "tests/unit/web/pages/test_relayed_questions.py::test_one_card_has_the_origin_the_words_and_our_deadline_whichever_logs_are_here",
+    "tests/unit/web/pages/test_relayed_questions.py::test_no_yes_is_offered_without_the_wording",
     "tests/pages/test_signed_instructions.py::test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page",
-    "tests/pages/test_parent_council.py::test_commune_decides_whether_to_endorse_a_text_of_its_parent",
+    "tests/unit/web/pages/test_question.py::test_one_page_follows_a_text_and_names_the_delegate_who_agreed",
+    "tests/unit/web/pages/test_asked.py::test_members_read_as_much_as_the_council_above_allows",
+    "tests/pages/test_parent_council.py::test_member_reads_a_question_and_writes_the_first_argument_offline",
     "tests/pages/test_federation_forms.py::test_a_delegate_agrees_to_put_a_text_to_the_communes",
     "tests/network/test_endorsements.py::test_endorsed_text_is_in_force_and_refused_text_is_returned",
     "tests/unit/council/teller_tasks/test_unanimous_endorsements.py::test_it_ends_ten_minutes_after_the_last_yes",
@@ -202,6 +218,11 @@ SEAT_SINGLY = """(child) => {
 """A script that adds the button with which earlier releases let a founder seat one commune."""
 
 
+@covered_by(
+    "tests/unit/web/pages/test_start_federation.py::test_a_founder_who_has_seated_a_commune_never_waits_for_herself",
+    "tests/unit/web/pages/test_found_parent_council.py::test_the_founder_sees_the_parent_council_at_home_and_is_asked_to_hand_over",
+    "tests/pages/test_hosted_federation.py::test_communes_on_two_hosts_start_a_federation",
+)
 def test_a_half_founded_federation_is_handed_over(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     with use_clock(warm_moot.clock), run_commune(tmp_path, warm_moot, browser, "Hill", LEA) as hill:
         (commune,) = hill.hall.client.get("/v1/councils", list[CouncilLine])

@@ -18,6 +18,7 @@ from tests.pages.tabs import open_tab, open_us_row
 from tests.support.councils.small_councils import Person, World, wire
 from tests.support.federations.delegate_federations import read_part
 from tests.support.federations.federations import VALLEY, make_delegate
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.local_browser import sign_founding as founding_of
 
 pytestmark = pytest.mark.long
@@ -49,6 +50,11 @@ def test_member_switches_between_councils(phones: Phones, hall: RunningHall) -> 
     expect(gus.get_by_role("navigation", name="Mill Row")).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/web/pages/test_lead_pages.py::test_the_sentence_has_its_variants",
+    "tests/unit/web/pages/test_delegates.py::test_first_page_shows_each_instruction_and_vote",
+    "tests/pages/test_passed_questions.py::test_delegate_and_member_answer_a_vote_whose_log_the_hall_lacks",
+)
 def test_members_instruct_their_delegate(phones: Phones, hall: RunningHall) -> None:
     hal = phones.of(HAL, council="Mill Row")
     open_us_row(hal, "The Valley")
@@ -122,6 +128,12 @@ def test_member_reads_a_question_and_writes_the_first_argument_offline(phones: P
     expect(hal.locator(".unsent")).to_have_count(0)
 
 
+@covered_by(
+    "tests/unit/web/pages/test_question.py::test_one_page_follows_a_text_and_names_the_delegate_who_agreed",
+    "tests/unit/web/pages/test_asked.py::test_members_read_as_much_as_the_council_above_allows",
+    "tests/pages/test_signed_instructions.py::test_an_instruction_is_signed_only_for_the_question_and_answer_on_the_page",
+    "tests/pages/test_parent_council.py::test_member_reads_a_question_and_writes_the_first_argument_offline",
+)
 def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones, hall: RunningHall) -> None:
     hal = phones.of(HAL, council="Mill Row")
     open_tab(hal, "Decided")

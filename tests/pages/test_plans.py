@@ -11,6 +11,7 @@ from tests.pages.editor import sign_text
 from tests.pages.halls import find_barriers, open_pending_item
 from tests.pages.valleys import LEA, Commune, follow_links, press_button, run_hall
 from tests.support.federations.towers import DAY, build_tower
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.phone_keys import KEEP
 from tests.warm_moot import PreloadedMoot
 
@@ -64,6 +65,11 @@ def test_a_plan_is_passed_down_answered_and_proposed(mill: Commune) -> None:
     assert [(text["state"], text["matches"]) for text in plan["texts"]] == [("proposed", True)]
 
 
+@covered_by(
+    "tests/unit/views/queries/test_upward_proposals.py::test_the_delegate_has_to_choose_a_subject_and_can_correct_it",
+    "tests/pages/test_upward_proposals.py::test_the_delegates_phone_copies_only_the_signed_bytes",
+    "tests/pages/test_federation_forms.py::test_a_subject_is_handed_over_and_a_text_has_to_name_one",
+)
 def test_a_text_is_taken_up_only_with_its_subject(mill: Commune) -> None:
     lea = mill.open(LEA, "/new?what=proposal")
     lea.get_by_label("What should happen?").fill("Grit the roads")

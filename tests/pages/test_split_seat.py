@@ -10,10 +10,15 @@ from tests.pages.shortcuts import open_phone
 from tests.support.councils.restored_councils import back_up, build_resume, carry_all, replace_teller
 from tests.support.federations.federation_ballots import FederationBallot
 from tests.support.federations.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
+from tests.support.harness.repetitions import covered_by
 
 pytestmark = pytest.mark.long
 
 
+@covered_by(
+    "tests/unit/views/pending/test_unheard_seats.py::test_one_press_each_repeats_a_lost_recall_and_instruction",
+    "tests/pages/test_split_seat.py::test_delegates_tell_the_new_teller_from_an_impostor_by_its_code",
+)
 def test_one_press_agrees_to_the_whole_repair(browser, tmp_path, real_time_moot):
     valley = FederationBallot()
     mill = back_up(valley.child)

@@ -12,6 +12,7 @@ from tests.life.tiers.region import open_region
 from tests.life.tiers.test_two_seats import seat_in_region
 from tests.pages.halls import open_pending_item
 from tests.pages.valleys import press_button, run_hall
+from tests.support.harness.repetitions import covered_by
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -25,6 +26,10 @@ async def found_region(folder):
         return region
 
 
+@covered_by(
+    "tests/life/tiers/test_two_seats.py::test_one_answer_instructs_both_seats_and_a_late_one_the_communes_own",
+    "tests/pages/test_passed_questions.py::test_delegate_and_member_answer_a_vote_whose_log_the_hall_lacks",
+)
 def test_a_phone_signs_the_answer_for_both_seats(browser, tmp_path, real_time_moot):
     region = trio.run(found_region, tmp_path)
     barn = region.communes[1]

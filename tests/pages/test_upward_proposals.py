@@ -10,6 +10,7 @@ from tests.pages.shortcuts import sign_in_phone
 from tests.pages.signatures import split_address
 from tests.support.councils.small_councils import default_rules
 from tests.support.federations.federations import VALLEY
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.phone_keys import KEEP
 
 pytestmark = pytest.mark.long
@@ -76,6 +77,10 @@ def test_the_delegates_phone_copies_only_the_signed_bytes(hall, fay, gus):
         expect(phone.locator("#upward")).to_contain_text("Taken up to The Valley, word for word")
 
 
+@covered_by(
+    "tests/life/test_middle_tier.py::test_a_suggestion_for_the_regions_text_passes_through_the_district",
+    "tests/pages/test_upward_proposals.py::test_the_delegates_phone_copies_only_the_signed_bytes",
+)
 def test_a_members_suggestion_for_the_federations_text_reaches_it(hall, fay, gus):
     valley = hall.others["The Valley"].council.id
     text = hall.node.say(VALLEY[1], valley, "proposal.open", {"title": 0, "text": 1}, ("Dues", "Ten a month."))

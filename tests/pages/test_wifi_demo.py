@@ -23,6 +23,7 @@ from tests.network.lab import IS_AVAILABLE, Lab, Namespace, open_lab
 from tests.pages.halls import Phones
 from tests.pages.test_demo import decide_on_the_swing
 from tests.support.harness.child_processes import run_child
+from tests.support.harness.repetitions import covered_by
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long
@@ -90,6 +91,10 @@ def test_demo_refuses_a_public_address_and_that_of_another_computer(lab: Lab) ->
         assert "Look up its address in the Wi-Fi settings" in result.err
 
 
+@covered_by(
+    "tests/pages/test_wifi_demo.py::test_only_a_phone_with_the_code_gets_in_and_a_real_councils_port_stays_free",
+    "tests/pages/test_demo.py::test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk",
+)
 @pytest.mark.usefixtures("installed_chromium")
 def test_phone_in_the_same_network_decides_and_gets_no_advice_to_install(lab: Lab, playwright: Playwright) -> None:
     laptop = lab.add_home("laptop")
