@@ -8,6 +8,7 @@ from tests.pages.editor import sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, run_hall
 from tests.pages.shortcuts import open_phone
 from tests.pages.votes import expect_sent
+from tests.support.harness.repetitions import covered_by
 from tests.vectors.council_histories import decide
 
 pytestmark = pytest.mark.long
@@ -15,6 +16,11 @@ SHIFTS = "# Shifts\nWe begin at 04:00. Call if you are ill.\n\n• Early: 18 €
 LATER = SHIFTS.replace("04:00", "04:30")
 
 
+@covered_by(
+    "tests/unit/web/pages/test_blocked_texts.py::test_a_wording_in_a_vote_shows_its_block_and_leads_only_to_the_vote",
+    "tests/unit/web/pages/test_blocked_texts.py::test_a_page_from_before_the_vote_cannot_agree_but_can_withdraw",
+    "tests/pages/test_voted_texts.py::test_two_changes_and_a_block_are_on_the_screen_on_which_one_votes",
+)
 def test_no_one_is_asked_to_decide_a_blocked_text_without_seeing_the_block(browser, tmp_path):
     ids = []
 

@@ -11,6 +11,7 @@ from tests.pages.tabs import open_settings, open_tab
 from tests.pages.test_sign_in import create_invitation
 from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import Person
+from tests.support.harness.repetitions import covered_by
 
 pytestmark = pytest.mark.long
 
@@ -128,6 +129,10 @@ def test_page_commits_or_repeats_each_storage_transaction(phones: Phones) -> Non
     assert phone.evaluate(_USE_STORAGE) == [{"title": "A bench!", "text": "By the oak."}, ["draft"], 1, [], 10, 9]
 
 
+@covered_by(
+    "tests/pages/test_notifications.py::test_open_page_announces_new_items_once_a_day",
+    "tests/pages/test_connection_limits.py::test_hidden_page_closes_its_event_stream",
+)
 def test_pages_load_in_ten_tabs_with_notifications_on(phones: Phones, hall: RunningHall) -> None:
     phone = phones.of(CLEO, fresh=True)
     phone.context.grant_permissions(["notifications"])

@@ -25,7 +25,7 @@ from tests.pages.test_keyboard import tab_to
 from tests.pages.test_phone_copies import COUNT_COPIES
 from tests.pages.test_web_push import RECORD_SUBSCRIPTIONS
 from tests.pages.webkit import Browser as WebKit
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by, repetitions
 from tests.support.pages.phone_votes import send_vote
 
 pytestmark = pytest.mark.long
@@ -227,6 +227,10 @@ def test_secret_vote_is_encrypted_on_the_phone(phones: Phones, hall: RunningHall
     assert bytes(uma.evaluate(derive_key, list(seed))) == derive_public_key(seed)
 
 
+@covered_by(
+    "tests/pages/test_apps.py::test_confirmed_entry_is_posted_and_others_see_it",
+    "tests/pages/test_apps.py::test_confirmation_shows_everything_that_is_signed",
+)
 @in_every_engine(ci=["firefox"])
 def test_app_asks_for_confirmation_in_every_browser_engine(phones: Phones, hall: RunningHall) -> None:
     """The app runs with the member's session, finds the functions of `moot.js`, and reads the existing entries."""
@@ -276,6 +280,10 @@ def test_a_missing_button_fails_with_the_words_of_the_page(phones: Phones) -> No
     expect(phone.get_by_role("button", name="Send it")).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/web/notifications/test_web_push.py::test_encryption_matches_the_rfc_8291_example",
+    "tests/pages/test_web_push.py::test_notification_of_a_closed_page_opens_the_right_page",
+)
 @pytest.mark.xdist_group("engines")
 @pytest.mark.skipif(not shutil.which("firefox-esr"), reason="Firefox is not installed")
 def test_browser_decrypts_the_halls_push_message(

@@ -8,6 +8,7 @@ from tests.pages.editor import sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_idle
 from tests.pages.shortcuts import open_phone, sign_in_phone, sign_text_on
 from tests.support.councils.small_councils import Person
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.served_html import fetch_html
 
 pytestmark = pytest.mark.long
@@ -51,6 +52,11 @@ def test_a_text_that_changes_while_someone_reads_is_not_signed(phones: Phones, h
     assert get_decided_text(hall, address) == "We spend 20 euros on paint."
 
 
+@covered_by(
+    "tests/unit/web/pages/test_proposal_texts.py::test_a_decided_text_stays_and_a_defeated_alternative_goes",
+    "tests/pages/test_changed_texts.py::test_a_suggestion_survives_a_new_text",
+    "tests/pages/test_changed_texts.py::test_a_text_that_changes_while_someone_reads_is_not_signed",
+)
 def test_an_alternative_can_win_under_its_authors_name(phones: Phones, hall: RunningHall) -> None:
     address, cleo, ada = (
         hall.proposes(BEN, "A well", "A well of stone."),

@@ -7,11 +7,16 @@ from playwright.sync_api import Browser, expect
 
 from protocol.ids import format_operation_id
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
+from tests.support.harness.repetitions import covered_by
 
 FAKE_SHARE = "self.shared = []; navigator.share = async (what) => { shared.push(what); };"
 """A script that stands in for the share dialog of phones, which the headless browser lacks."""
 
 
+@covered_by(
+    "tests/unit/web/pages/test_invitation_list.py::test_invitation_for_a_chat_opens_for_a_day_and_no_longer",
+    "tests/pages/test_first_evening.py::test_friends_let_each_other_in_and_ask_a_first_question",
+)
 @pytest.mark.long
 def test_chat_invitation_shares_a_link_that_is_valid_until_tomorrow(named: RunningHall, browser: Browser) -> None:
     with Phones(browser, named.url) as phones:

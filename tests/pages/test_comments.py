@@ -38,6 +38,13 @@ def test_member_agrees_and_withdraws_the_agreement(phones: Phones, hall: Running
     expect(phone.get_by_role("heading", name="Do you agree with the text by")).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/web/pages/test_discussions.py::test_reply_leads_to_an_old_message_and_never_quotes_a_hidden_one",
+    "tests/pages/test_main_pages.py::test_objection_and_reply_appear_in_the_discussion",
+    "tests/pages/test_composer.py::test_every_chosen_or_pasted_photo_is_sent_once",
+    "tests/pages/test_changed_texts.py::test_a_suggestion_survives_a_new_text",
+    "tests/pages/test_browser_differences.py::test_iphone_hides_notices_explains_the_time_zone_and_rotates_photos",
+)
 @pytest.mark.long
 def test_replying_sending_a_photo_and_suggesting_take_three_presses_each(
     phones: Phones, hall: RunningHall, tmp_path: Path
@@ -150,7 +157,12 @@ def test_mention_under_a_vote_is_new_for_its_reader_who_finds_it_a_good_point(
 
 
 @pytest.mark.long
-@covered_by("tests/pages/test_strongly_affected.py::test_author_learns_who_is_affected_and_asks_again_after_a_change")
+@covered_by(
+    "tests/unit/views/messages/test_strongly_affected.py::test_affected_members_are_shown_with_the_proposal_and_its_ballot",
+    "tests/unit/cli/test_strongly_affected.py::test_strongly_affected_members_are_shown_to_the_others",
+    "tests/pages/test_live_updates.py::test_error_is_shown_on_the_next_page",
+    "tests/pages/test_main_pages.py::test_objection_and_reply_appear_in_the_discussion",
+)
 def test_comment_with_the_box_ticked_is_read_before_the_others_answer(phones: Phones, hall: RunningHall) -> None:
     address, ben, cleo = hall.proposes(ADA, "A drum circle", "On Sundays."), phones.of(BEN), phones.of(CLEO)
     ben.goto(address)

@@ -96,6 +96,10 @@ def test_vote_under_each_rule_is_stored_as_entered(phones: Phones, hall: Running
         assert cast_of(hall, addresses[rule], "Ben")["choice"] == choice
 
 
+@covered_by(
+    "tests/pages/test_live_updates.py::test_a_hidden_vote_can_only_be_repeated_by_the_phone_that_stores_it",
+    "tests/pages/test_signed_votes.py::test_hidden_vote_is_sealed_to_the_tellers_whatever_the_draft_says",
+)
 def test_hidden_vote_is_shown_only_on_the_voters_phone(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we ask Ali to leave?", hidden=True)
     phone = open_phone(phones, BEN, address)
@@ -107,6 +111,11 @@ def test_hidden_vote_is_shown_only_on_the_voters_phone(phones: Phones, hall: Run
     assert "Ben" not in other.inner_text("main")
 
 
+@covered_by(
+    "tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically",
+    "tests/pages/test_vote_queue.py::test_simultaneous_votes_are_stored_and_shown_until_sent_or_dismissed",
+    "tests/pages/test_voting.py::test_vote_is_cast_and_changed",
+)
 def test_offline_vote_waits_and_is_sent_automatically(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we buy a boat?")
     phone = open_phone(phones, CLEO, address)
@@ -214,6 +223,10 @@ def test_options_can_be_ranked_by_keyboard_and_by_dragging(phones: Phones, hall:
     assert cast_of(hall, address, "Cleo")["choice"] == [[2], [0], [1]]
 
 
+@covered_by(
+    "tests/pages/test_teller_offers.py::test_members_sign_and_follow_an_overtaken_offer",
+    "tests/pages/test_changing_forms.py::test_a_vote_takes_one_press_while_others_vote_and_comment",
+)
 def test_votes_from_another_node_appear_without_a_reload(browser: Browser, hall: RunningHall, tmp_path: Path) -> None:
     with run_adas_node(tmp_path / "ada", hall) as own, Phones(browser, own.url, copies=0) as phones:
         ada = open_phone(phones, ADA, f"{own.path}/proposals")

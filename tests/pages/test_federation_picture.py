@@ -150,6 +150,12 @@ def test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall(bro
             expect(phone.locator("[data-act=recall]")).to_contain_text("You have voted yes.")
 
 
+@covered_by(
+    "tests/unit/web/pages/test_federation_margin.py::test_delegates_suspend_restore_and_remove_a_quiet_seat_and_allow_more_time",
+    "tests/unit/web/pages/test_rules.py::test_a_delegate_names_a_reviewer_and_members_read_it",
+    "tests/pages/test_rule_form.py::test_a_rule_is_proposed_only_with_its_difference_on_the_screen",
+    "tests/pages/test_shown_motions.py::test_honest_motions_are_signed",
+)
 def test_margin_page_signs_a_pause_and_more_time(browser: Browser, site: Site) -> None:
     hall, valley, _ = site
     with Phones(browser, hall.url, copies=0) as phones:

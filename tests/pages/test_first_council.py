@@ -13,6 +13,7 @@ from tests.pages.halls import BROKEN, Phones, drop_response, find_barriers, inte
 from tests.pages.tabs import open_tab
 from tests.support.councils.small_councils import Person
 from tests.support.files.recovery_words import reveals_key
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.local_browser import Browser as Here
 from tests.support.pages.local_browser import run_empty_node
 from tests.warm_moot import PreloadedMoot
@@ -67,6 +68,15 @@ def test_a_founders_browser_sends_no_secret_key(evening: Phones) -> None:
     assert ana.evaluate(is_extractable) is False
 
 
+@covered_by(
+    "tests/unit/web/admin/test_first_council.py::test_a_person_at_the_computer_founds_its_only_council",
+    "tests/unit/web/admin/test_first_council.py::test_the_founder_signs_the_rules_that_the_page_shows",
+    "tests/unit/web/admin/test_first_council.py::test_a_newcomer_is_told_of_a_quorum_of_one",
+    "tests/unit/web/admin/test_start_over.py::test_starting_over_keeps_the_old_home_and_creates_new_node_keys",
+    "tests/pages/test_first_council.py::test_a_founders_browser_sends_no_secret_key",
+    "tests/pages/test_first_council.py::test_second_computer_joins_with_an_invitation",
+    "tests/pages/test_sign_in.py::test_new_member_joins_with_an_invitation",
+)
 def test_a_council_is_founded_despite_mishaps_and_invites_two_neighbours(evening: Phones) -> None:
     private = evening.new()
     private.add_init_script(_PRIVATE_WINDOW)

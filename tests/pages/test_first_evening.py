@@ -12,6 +12,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.pages.halls import Phones, find_barriers
+from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.hosts import DOMAIN, HostHome
 from tests.warm_moot import PreloadedMoot
 
@@ -127,6 +128,10 @@ def test_group_can_be_started_again_on_its_first_day(phones: Phones, warm_moot: 
     assert not ana.url.startswith(room)
 
 
+@covered_by(
+    "tests/pages/test_linked_fields.py::test_a_line_is_repeated_while_it_does_not_fit",
+    "tests/pages/test_first_evening.py::test_friends_let_each_other_in_and_ask_a_first_question",
+)
 def test_a_name_from_a_link_is_repeated_while_it_does_not_fit(phones: Phones) -> None:
     group = "The-friends-of-the-yard-and-of-the-stairs-and-of-the-kitchen"
     ana = create_phone(phones)

@@ -79,9 +79,11 @@ def read_decided(garden: RunningHall, proposal: str) -> dict:
 
 
 @covered_by(
-    "tests/pages/test_garden_rules.py::test_offline_suggestions_and_an_agreement_move_to_a_newer_text",
-    "tests/pages/test_editor.py::test_pasted_rules_become_a_draft_that_takes_suggestions_in",
+    "tests/unit/web/pages/test_proposal_texts.py::test_an_agreement_stays_with_its_version_and_every_change_is_listed",
+    "tests/pages/test_changed_texts.py::test_a_suggestion_survives_a_new_text",
     "tests/pages/test_editor.py::test_a_paragraph_in_force_is_amended_in_six_presses",
+    "tests/pages/test_shown_motions.py::test_rare_honest_forms_are_signed",
+    "tests/pages/test_editor.py::test_pasted_rules_become_a_draft_that_takes_suggestions_in",
     "tests/unit/web/pages/test_proposal_texts.py::test_a_conflict_is_asked_and_an_answer_never_applies_to_other_wordings",
 )
 def test_nine_people_revise_their_rules_and_decide_them(browser: Browser, garden: RunningHall) -> None:
@@ -148,6 +150,12 @@ def test_nine_people_revise_their_rules_and_decide_them(browser: Browser, garden
     assert read_decided(garden, proposal)["text"] == expected
 
 
+@covered_by(
+    "tests/unit/web/pages/test_proposal_texts.py::test_an_agreement_stays_with_its_version_and_every_change_is_listed",
+    "tests/pages/test_changed_texts.py::test_a_suggestion_survives_a_new_text",
+    "tests/pages/test_editor.py::test_a_paragraph_in_force_is_amended_in_six_presses",
+    "tests/pages/test_shown_motions.py::test_rare_honest_forms_are_signed",
+)
 def test_offline_suggestions_and_an_agreement_move_to_a_newer_text(phones: Phones, hall: RunningHall) -> None:
     council = hall.world.council.id
     proposal = hall.node.say(BEN, council, "proposal.open", {"title": 0, "text": 1}, ["Plot rules", RULES])
@@ -197,6 +205,12 @@ def press_on_first_screen(page: Page, name: str, *changes: str) -> None:
     expect(page.get_by_text("You agree.").first).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/web/pages/test_proposal_answers.py::test_an_amendment_opens_with_change_reason_objection_count_and_buttons",
+    "tests/unit/web/pages/test_proposal_answers.py::test_an_overtaken_amendment_is_asked_again_as_a_merge_without_any_yes",
+    "tests/pages/test_shown_motions.py::test_rare_honest_forms_are_signed",
+    "tests/pages/test_shown_texts.py::test_agreement_is_signed_only_for_the_text_on_the_page",
+)
 def test_agreeing_to_an_amendment_and_agreeing_again_take_one_press_each(browser: Browser, garden: RunningHall) -> None:
     council = garden.others["Linden Garden"].council.id
 

@@ -8,9 +8,14 @@ from playwright.sync_api import Browser, expect
 
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall, wait_until_idle
 from tests.pages.tabs import open_tab, press_row
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.offline_phones import phone_with_worker, restart_node, wait_until_cached
 
 
+@covered_by(
+    "tests/unit/features/test_lists_pages.py::test_shopping_list_counts_what_is_left_and_leads_to_the_bill",
+    "tests/pages/test_lists.py::test_ticks_and_items_wait_for_a_connection",
+)
 @pytest.mark.long
 def test_members_add_and_tick_off_items_on_a_shared_list(phones: Phones, hall: RunningHall) -> None:
     cleo, ben = phones.of(CLEO), phones.of(BEN)

@@ -110,6 +110,13 @@ def test_member_starts_a_vote(phones: Phones) -> None:
     expect(phone.locator(".answer", has_text="A pump")).to_contain_text("1,250")
 
 
+@covered_by(
+    "tests/unit/web/pages/test_settings.py::test_us_has_two_lines_of_faces_with_the_readers_among_them",
+    "tests/unit/web/pages/test_members.py::test_only_the_member_can_set_and_erase_their_contact_details",
+    "tests/pages/test_motions.py::test_member_can_be_away_until_a_future_date",
+    "tests/pages/test_outbox.py::test_refused_file_stays_until_it_is_sent_again",
+    "tests/pages/test_offline.py::test_member_signs_out_while_the_hall_is_off",
+)
 @pytest.mark.long
 def test_us_page_lists_members_and_me_page_manages_the_account(phones: Phones) -> None:
     phone = phones.of(CLEO)

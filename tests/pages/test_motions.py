@@ -11,6 +11,7 @@ from tests.pages.other_councils import IDA, JON, KIM, LEA
 from tests.pages.shortcuts import open_phone
 from tests.pages.signatures import sign_assents, split_address
 from tests.pages.tabs import find_row, press_row
+from tests.support.harness.repetitions import covered_by
 
 ADMISSION_STATUS = """async () => {
   const [{ kept }, { wait }] = await Promise.all(["browser_storage", "admission_pending"].map((name) => import(`${STATIC}/${name}.js`)));
@@ -37,6 +38,15 @@ def pass_motion(hall: RunningHall, phone: Page, question: str) -> None:
     expect(phone.get_by_text("We decided this")).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/web/pages/test_leaving.py::test_the_others_read_a_departed_members_farewell",
+    "tests/unit/web/pages/test_rules.py::test_each_form_changes_its_own_rule_and_nothing_until_it_is_touched",
+    "tests/unit/web/auth/test_removal_notice.py::test_only_devices_that_were_valid_at_the_removal_are_told",
+    "tests/pages/test_motions.py::test_task_and_paper_voter_forms_work_by_keyboard",
+    "tests/pages/test_translated_pages.py::test_translated_form_signs",
+    "tests/pages/test_rule_form.py::test_a_rule_is_proposed_only_with_its_difference_on_the_screen",
+    "tests/pages/test_returning_member.py::test_former_member_loses_the_copy_and_returns_with_the_recovery_words",
+)
 @pytest.mark.long
 def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones, hall: RunningHall) -> None:
     lane = hall.place(hall.others["Ash Lane"])

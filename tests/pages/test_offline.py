@@ -170,8 +170,10 @@ def test_answers_given_while_the_hall_is_off_are_sent_automatically(browser: Bro
 @covered_by(
     "tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically",
     "tests/pages/test_offline.py::test_member_signs_out_while_the_hall_is_off",
-    "tests/pages/test_offline.py::test_two_windows_send_waiting_answers_once_and_keep_drafts",
-    "tests/pages/test_counting_rules.py::test_offline_vote_waits_and_is_sent_automatically",
+    "tests/pages/test_outbox.py::test_other_tabs_finish_overtake_and_cancel_an_upload",
+    "tests/pages/test_live_updates.py::test_comment_is_posted_once_despite_a_lost_answer",
+    "tests/pages/test_vote_queue.py::test_simultaneous_votes_are_stored_and_shown_until_sent_or_dismissed",
+    "tests/pages/test_voting.py::test_vote_is_cast_and_changed",
 )
 def test_offline_answers_are_sent_automatically_and_signing_out_leaves_no_pages(
     phones: Phones, hall: RunningHall, question: Ask
@@ -349,6 +351,11 @@ def test_queued_answer_is_dropped_after_a_newer_one_or_when_its_question_ends(
     assert "No one has answered." in fetch_text(hall, BEN, f"{hall.path}/quick/{over}")
 
 
+@covered_by(
+    "tests/pages/test_outbox.py::test_messages_wait_in_order_while_the_hall_hangs",
+    "tests/pages/test_outbox.py::test_next_day_only_what_the_hall_never_got_needs_confirming",
+    "tests/pages/test_offline.py::test_queued_answer_is_dropped_after_a_newer_one_or_when_its_question_ends",
+)
 def test_waiting_answer_is_shown_in_place_and_can_be_undone(phones: Phones, hall: RunningHall, question: Ask) -> None:
     ask = question("Pizza", "Soup")
     ben = open_phone(phones, BEN, f"{hall.path}/quick/{ask}")
@@ -448,6 +455,11 @@ def test_stored_page_shows_its_date_and_hides_expired_items(phones: Phones, hall
     expect(ben.get_by_role("button", name="Vote", exact=True)).to_have_count(0)
 
 
+@covered_by(
+    "tests/pages/test_outbox.py::test_other_tabs_finish_overtake_and_cancel_an_upload",
+    "tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically",
+    "tests/pages/test_live_updates.py::test_comment_is_posted_once_despite_a_lost_answer",
+)
 def test_two_windows_send_waiting_answers_once_and_keep_drafts(
     phones: Phones, hall: RunningHall, question: Ask
 ) -> None:

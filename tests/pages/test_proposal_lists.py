@@ -7,8 +7,14 @@ from tests.pages.halls import ADA, BEN, Phones, find_barriers
 from tests.pages.other_councils import EVE
 from tests.pages.tabs import open_tab
 from tests.pages.topics import find_topic
+from tests.support.harness.repetitions import covered_by
 
 
+@covered_by(
+    "tests/unit/web/pages/test_search.py::test_a_proposal_and_a_vote_say_where_they_stand",
+    "tests/unit/web/test_search_index.py::test_search_matches_all_words_in_any_case_and_order",
+    "tests/pages/test_voting.py::test_result_shows_a_sentence_the_count_and_the_proof",
+)
 @pytest.mark.long
 def test_decision_is_found_by_its_title(phones: Phones) -> None:
     phone = phones.of(BEN)
@@ -25,6 +31,10 @@ def test_decision_is_found_by_its_title(phones: Phones) -> None:
     assert find_barriers(phone) == []
 
 
+@covered_by(
+    "tests/unit/web/pages/test_new_ballot_or_proposal.py::test_vote_form_shows_and_names_exactly_the_requested_version",
+    "tests/pages/test_voted_texts.py::test_two_changes_and_a_block_are_on_the_screen_on_which_one_votes",
+)
 @pytest.mark.long
 def test_a_proposal_is_put_to_a_vote(phones: Phones) -> None:
     phone = phones.of(ADA)

@@ -39,7 +39,7 @@ from tests.pages.votes import expect_sent
 from tests.pages.waiting import wait_until
 from tests.pages.webkit import Page as WebKitPage
 from tests.support.councils.small_councils import Person, World, seed, small_charter
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by, repetitions
 from tests.support.nodes.hosts import HostHome, host_council
 from tests.support.nodes.node_processes import NodeProcess
 from tests.support.pages.rescues import enrol_device
@@ -338,6 +338,11 @@ def test_phones_carry_a_council_from_a_deleted_host_to_another(trusting_browser,
         assert stranger.exchange("/rescue/api/start", encode(request), origin) == {"refused": "host-link"}
 
 
+@covered_by(
+    "tests/unit/web/test_rescue_elsewhere.py::test_older_copy_counts_a_signer_with_a_new_phone_but_not_a_revoked_one",
+    "tests/unit/web/test_rescue_elsewhere.py::test_late_signatures_let_older_copies_move_after_someone_has_joined",
+    "tests/pages/test_rescue.py::test_phones_carry_a_council_from_a_deleted_host_to_another",
+)
 @pytest.mark.xdist_group("engines")
 @pytest.mark.skipif(not shutil.which("firefox-esr"), reason="firefox-esr is not installed")
 @pytest.mark.skipif(not shutil.which("WebKitWebDriver"), reason="WebKitWebDriver is not installed")

@@ -7,6 +7,7 @@ import pytest
 from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, expect, find_barriers, run_hall
 from tests.pages.tabs import open_tab
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.discussions import DAY, Street
 
 RULES = """# 1. Quiet
@@ -39,6 +40,10 @@ def write_history(world):
     )
 
 
+@covered_by(
+    "tests/unit/web/pages/test_home_news.py::test_returning_member_learns_what_changed_until_it_is_opened",
+    "tests/unit/web/pages/test_home_news.py::test_marking_all_as_read_spares_what_arrived_after_the_page",
+)
 @pytest.mark.long
 def test_decisions_of_18_days_take_no_press_and_one_screen(tmp_path, browser):
     with run_hall(tmp_path / "hall", past=write_history) as hall, Phones(browser, hall.url, copies=0) as phones:

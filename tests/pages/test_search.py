@@ -12,6 +12,7 @@ from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
 from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.pages.shortcuts import fetch_text, open_phone, sign_text_on
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.phone_proposals import HOSTILE
 
 
@@ -26,6 +27,11 @@ def build_png(width: int, height: int) -> bytes:
     return b"\x89PNG\r\n\x1a\n" + chunk(b"IHDR", head) + chunk(b"IDAT", rows) + chunk(b"IEND", b"")
 
 
+@covered_by(
+    "tests/unit/web/test_search_index.py::test_search_matches_all_words_in_any_case_and_order",
+    "tests/unit/web/test_search_index.py::test_a_version_is_found_as_its_page_shows_it_until_a_part_is_erased",
+    "tests/unit/web/pages/test_search.py::test_talks_and_their_comments_are_found_until_they_are_hidden",
+)
 @pytest.mark.long
 def test_search_finds_texts_and_comments(phones: Phones, hall: RunningHall) -> None:
     address = hall.proposes(ADA, "A well", "Behind the barn.")
@@ -45,6 +51,11 @@ def test_search_finds_texts_and_comments(phones: Phones, hall: RunningHall) -> N
     assert "Nothing found." in fetch_text(hall, BEN, ben.url)
 
 
+@covered_by(
+    "tests/pages/test_composer.py::test_pictures_stay_readable_or_are_refused",
+    "tests/pages/test_editor.py::test_pasted_rules_become_a_draft_that_takes_suggestions_in",
+    "tests/pages/test_talks.py::test_a_talk_becomes_a_proposal_with_its_file",
+)
 @pytest.mark.long
 def test_pictures_are_reduced_and_keep_their_names(phones: Phones, hall: RunningHall) -> None:
     ada = open_phone(phones, ADA, f"{hall.path}/new?what=proposal")

@@ -11,6 +11,7 @@ from tests.pages.editor import sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.pages.votes import expect_sent
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.phone_proposals import HOSTILE
 
 QUESTION, HOW = "Does this strongly affect you?", "How, and what would help?"
@@ -23,6 +24,12 @@ def mark_strongly_affected(phone: Page, words: str) -> None:
     expect(phone.get_by_role("heading", name="This strongly affects you.")).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/views/messages/test_strongly_affected.py::test_affected_members_are_shown_with_the_proposal_and_its_ballot",
+    "tests/unit/cli/test_strongly_affected.py::test_strongly_affected_members_are_shown_to_the_others",
+    "tests/pages/test_live_updates.py::test_error_is_shown_on_the_next_page",
+    "tests/pages/test_main_pages.py::test_objection_and_reply_appear_in_the_discussion",
+)
 @pytest.mark.long
 def test_author_learns_who_is_affected_and_asks_again_after_a_change(phones: Phones, hall: RunningHall) -> None:
     address = hall.proposes(ADA, "Bins by the door", "They go to the door.")
@@ -47,6 +54,12 @@ def test_author_learns_who_is_affected_and_asks_again_after_a_change(phones: Pho
     expect(ada.get_by_text("is strongly affected")).to_have_count(0)
 
 
+@covered_by(
+    "tests/unit/views/messages/test_strongly_affected.py::test_earlier_voters_are_asked_to_look_again",
+    "tests/unit/views/messages/test_strongly_affected.py::test_affected_members_are_shown_with_the_proposal_and_its_ballot",
+    "tests/pages/test_live_updates.py::test_a_hidden_vote_can_only_be_repeated_by_the_phone_that_stores_it",
+    "tests/pages/test_live_updates.py::test_error_is_shown_on_the_next_page",
+)
 @pytest.mark.long
 def test_affected_members_come_first_and_earlier_voters_review_their_vote(phones: Phones, hall: RunningHall) -> None:
     address = hall.asks("Do we move the bins?")

@@ -11,6 +11,7 @@ from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, admit_member, find_barriers, request_to_join, run_hall
 from tests.pages.valleys import press_button
 from tests.support.councils.small_councils import Person, World
+from tests.support.harness.repetitions import covered_by
 from tests.vectors.council_histories import decide
 from tests.vectors.share_rules import build_owners_charter, build_rekey, build_shares
 from tests.warm_moot import PreloadedMoot
@@ -19,6 +20,14 @@ pytestmark = pytest.mark.long
 ANA, BO, CLEO, DAN, EVA = PEOPLE = [Person(name, 1) for name in ("Ana", "Bo", "Cleo", "Dan", "Eva")]
 
 
+@covered_by(
+    "tests/unit/web/pages/test_twins.py::test_twins_are_shown_and_withdrawn_as_one_motion",
+    "tests/unit/web/pages/test_twins.py::test_several_applicants_are_answered_together",
+    "tests/unit/web/pages/test_twins.py::test_pages_say_when_shares_are_missing",
+    "tests/life/test_last_assents.py::test_now_and_the_page_ask_until_he_answers_once",
+    "tests/pages/test_shown_texts.py::test_withdrawal_is_of_the_own_agreement_to_what_is_shown",
+    "tests/pages/test_founding_group.py::test_a_founding_group_is_admitted_with_one_press",
+)
 def test_owners_decide_with_twins_and_shares(browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot) -> None:
     charter = build_owners_charter("Oak House", NEWEST_RULES)
     world = World(ANA, charter, clock=time.time_ns() // 1_000_000 - 3_600_000, named=True)

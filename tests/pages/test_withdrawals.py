@@ -8,6 +8,7 @@ from playwright.sync_api import expect
 from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away, wait_until_done
 from tests.pages.shortcuts import open_phone, sign_in_phone
+from tests.support.harness.repetitions import covered_by
 
 
 @pytest.mark.long
@@ -72,6 +73,10 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
     expect(ben.get_by_role("button", name="Create an address")).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/web/pages/test_cancellations.py::test_everyone_sees_that_the_opener_asks_to_cancel",
+    "tests/pages/test_withdrawals.py::test_every_action_can_be_undone",
+)
 @pytest.mark.long
 def test_a_member_asks_to_cancel_a_lot(phones: Phones, hall: RunningHall) -> None:
     ben = open_phone(phones, BEN, hall.asks("Which tree do we fell?", "sortition/1", ["Oak", "Elm"]))
