@@ -8,6 +8,7 @@ from playwright.sync_api import expect
 from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.test_sign_in import create_invitation
 from tests.support.councils.small_councils import Person
+from tests.support.harness.repetitions import covered_by
 
 pytestmark = pytest.mark.long
 
@@ -28,6 +29,7 @@ BROWSERS = [
 """The user agent of each browser, a script that imitates it further, and whether it belongs to an app."""
 
 
+@covered_by("tests/pages/test_app_browsers.py::test_the_invitation_goes_along_to_the_browser")
 def test_only_apps_get_the_advice(phones: Phones, hall: RunningHall) -> None:
     phone = phones.new()
     session = phone.context.new_cdp_session(phone)

@@ -246,6 +246,10 @@ while (await say("note", `Word ${(await list()).length + 1}`));</script>"""
     expect(question).to_be_hidden()
 
 
+@covered_by(
+    "tests/unit/web/test_pasted_lists.py::test_a_pasted_list_loses_its_bullets_or_numbering_but_no_sign_before_a_number",
+    "tests/pages/test_quick_questions.py::test_quick_question_is_asked_answered_and_summed_up",
+)
 @in_every_engine(ci=["webkit"])
 def test_a_pasted_list_loses_its_bullets_once_and_gets_them_back(phones: Phones, hall: RunningHall) -> None:
     """Only WebKit sends `beforeinput` for the text that the page itself inserts."""

@@ -22,7 +22,7 @@ from tests.pages.signatures import sign_votes, split_address
 from tests.pages.votes import expect_sent
 from tests.support.councils.small_councils import Person
 from tests.support.harness.clocks import use_clock
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by, repetitions
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = pytest.mark.long
@@ -161,6 +161,7 @@ PLANTED = [
 """The clause that has to notice, the story, and what is replaced by what in the page's script."""
 
 
+@covered_by("tests/pages/test_changing_forms.py::test_what_is_signed_is_what_the_page_shows")
 @pytest.mark.parametrize("planted", repetitions(PLANTED, quick=0, long=1), ids=lambda one: one[0])
 def test_the_law_notices_a_planted_fault(browser, tmp_path, warm_moot, planted):
     clause, story, *fault = planted
@@ -268,6 +269,10 @@ def prepare_first_idea(us: Stage) -> Scene:
     return Scene(path, "[data-act=suggest]", {"[name=idea]": "Earplugs"}, change, "topic.idea", bool, True, True, "")
 
 
+@covered_by(
+    "tests/pages/test_changing_forms.py::test_a_vote_takes_one_press_while_others_vote_and_comment",
+    "tests/pages/test_changing_forms.py::test_input_does_not_move_to_another_question",
+)
 @pytest.mark.parametrize("prepare", repetitions([prepare_first_idea, prepare_ideas], quick=0, long=1))
 def test_other_members_ideas_do_not_block_an_answer(browser, tmp_path, warm_moot, prepare):
     with open_scene(browser, tmp_path / "home", warm_moot, prepare) as play:

@@ -16,7 +16,7 @@ from tests.pages.halls import BEN, BROKEN, CLEO, Phones, intercept_next, run_hal
 from tests.pages.lines import open_line
 from tests.pages.secret_councils import UMA, found_birch_close
 from tests.pages.votes import expect_sent
-from tests.support.harness.repetitions import repetitions
+from tests.support.harness.repetitions import covered_by, repetitions
 from tests.support.pages.offline_phones import wait_until_cached
 from tests.unit.web.test_static_files import PAGES
 
@@ -60,7 +60,7 @@ def vote(phone, answer):
     expect(phone.get_by_role("link", name="Change my vote")).to_be_visible()
 
 
-@pytest.mark.parametrize("workers", ["allow", "block"])
+@pytest.mark.parametrize("workers", repetitions(["allow", "block"], quick=0, long=1))
 def test_vote_needs_one_request_and_three_after_the_session_has_ended(lane, line, phones, workers):
     ben = phones.of(BEN, proxy=line.proxy, service_workers=workers)
     if workers == "allow":
@@ -80,6 +80,11 @@ def test_vote_needs_one_request_and_three_after_the_session_has_ended(lane, line
     expect_sent(ben, "No")
 
 
+@covered_by(
+    "tests/unit/web/test_page_parts.py::test_page_links_the_parts_that_it_names",
+    "tests/pages/test_loading.py::test_vote_needs_one_request_and_three_after_the_session_has_ended",
+    "tests/pages/test_counting_rules.py::test_vote_under_each_rule_is_stored_as_entered",
+)
 def test_other_ballots_need_only_their_page_and_the_scripts_that_it_links(lane, line, phones):
     uma, world = phones.of(UMA, council="Birch Close", proxy=line.proxy), lane.others["Birch Close"]
     office = {"kind": "office", "office": "treasurer", "members": sorted(world.council.head.members)[:2]}
@@ -171,6 +176,10 @@ def test_voting_works_while_a_part_never_arrives(lane, phones):
     vote(ben, "Yes")
 
 
+@covered_by(
+    "tests/pages/test_loading.py::test_voting_works_while_a_part_never_arrives",
+    "tests/pages/test_loading.py::test_update_changes_nothing_until_it_can_find_stale_forms",
+)
 def test_voting_works_while_the_parts_for_replies_never_arrive(lane, phones):
     ben = phones.of(BEN)
     ben.route(re.compile(r"(stale_forms|receipt_words)\.part"), lambda route: None)

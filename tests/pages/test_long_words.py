@@ -25,6 +25,7 @@ from tests.support.assemblies.assembly_pages import ROOF
 from tests.support.assemblies.small_assemblies import ADA, BEN, MINUTE, AssemblyCouncil
 from tests.support.councils import small_councils
 from tests.support.federations import federations
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import cast_in_ballot
 
@@ -120,6 +121,10 @@ async def render_pages(home):
     return pages
 
 
+@covered_by(
+    "tests/pages/test_demo.py::test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk",
+    "tests/pages/test_main_pages.py::test_pages_are_accessible_at_every_width_in_both_colour_schemes",
+)
 def test_no_page_is_wider_than_a_phone(browser, tmp_path):
     with ThreadPoolExecutor() as threads:  # Playwright's event loop runs in this thread.
         pages = threads.submit(trio.run, render_pages, tmp_path).result()

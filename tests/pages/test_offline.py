@@ -75,6 +75,10 @@ def question(hall: RunningHall) -> Iterator[Ask]:
         hall.node.say(CLEO, council, "quick.end", {"ask": parse_operation_id(one), "back": True}, needs=[one])
 
 
+@covered_by(
+    "tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically",
+    "tests/pages/test_offline.py::test_stored_pages_of_other_people_and_old_scripts_are_not_shown",
+)
 def test_page_that_did_not_pass_through_the_worker_is_stored_too(phones: Phones, hall: RunningHall) -> None:
     phone = open_stored_page(phones, f"{hall.path}/begin")
     tools = phone.context.new_cdp_session(phone)
@@ -220,6 +224,7 @@ def test_stored_pages_of_other_people_and_old_scripts_are_not_shown(phones: Phon
     expect(ben.get_by_text("This page is not saved on this phone")).to_be_visible()
 
 
+@covered_by("tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically")
 def test_stored_pages_are_refreshed_after_a_decision(phones: Phones, hall: RunningHall) -> None:
     """Otherwise one stored page would mention the decision, and the stored list of decisions would lack it."""
     text, ben = hall.proposes(ADA, "Lanterns", "Along the path."), phone_with_worker(phones)
@@ -235,6 +240,10 @@ def test_stored_pages_are_refreshed_after_a_decision(phones: Phones, hall: Runni
     wait_until(ben, kept % f"{hall.path}/decided")
 
 
+@covered_by(
+    "tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically",
+    "tests/pages/test_live_updates.py::test_comment_is_posted_once_despite_a_lost_answer",
+)
 def test_quick_question_written_offline_is_kept_as_a_draft(phones: Phones, hall: RunningHall) -> None:
     """A quick question is urgent, so the phone does not queue it. The page says so, and keeps the text."""
     ben = phone_with_worker(phones)
@@ -265,6 +274,7 @@ def test_shared_computer_stores_no_pages_with_data(phones: Phones, hall: Running
     wait_until(ben, ONLY_BASIC_PAGES)
 
 
+@covered_by("tests/pages/test_outbox.py::test_refused_file_stays_until_it_is_sent_again")
 def test_text_that_the_hall_rejects_later_returns_to_its_field(
     phones: Phones, hall: RunningHall, question: Ask
 ) -> None:
@@ -509,6 +519,7 @@ def answer_as_proxy(hall: RunningHall, status: int) -> Iterator[None]:
             thread.join()
 
 
+@covered_by("tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically")
 def test_stored_page_opens_while_a_proxy_answers_for_the_node(browser: Browser, own: RunningHall) -> None:
     vote = own.asks("Do we heat with wood?")
     phone = open_stored_page(Phones(browser, own.url, copies=0), vote)

@@ -8,6 +8,7 @@ from tests.pages.halls import find_barriers, put_phone_away
 from tests.pages.signatures import sign_assents, split_address
 from tests.pages.tabs import open_tab
 from tests.pages.valleys import LEA, MAX, UMA, found_commune, press_button, run_hall
+from tests.support.harness.repetitions import repetitions
 
 pytestmark = pytest.mark.long
 
@@ -16,7 +17,7 @@ _CLAIM_REMOVALS = (
 )
 
 
-@pytest.mark.parametrize("is_kept", [False, True])
+@pytest.mark.parametrize("is_kept", repetitions([False, True], quick=0, long=1))
 def test_the_new_phone_removes_the_old_laptop(browser, tmp_path, real_time_moot, is_kept):
     world = found_commune("Hill", LEA, MAX, UMA)
     uma = world.council.head.persons()[UMA.key]

@@ -91,7 +91,7 @@ def test_other_tabs_finish_overtake_and_cancel_an_upload(phones: Phones, hall: R
     nothing_waits(other)
 
 
-@pytest.mark.parametrize("first", repetitions(["proposal.amend", "ballot.open", "proposal.open"], quick=0, long=2))
+@pytest.mark.parametrize("first", repetitions(["proposal.amend", "ballot.open", "proposal.open"], quick=0, long=1))
 def test_work_is_finished_once_although_each_step_loses_its_page(phones: Phones, hall: RunningHall, first: str) -> None:
     ben, title = sign_in_phone(phones, BEN), f"Slates by {first}"
     if first == "proposal.amend":

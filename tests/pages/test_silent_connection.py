@@ -7,6 +7,7 @@ from tests.pages.halls import BEN, BROKEN, CLEO, Phones, RunningHall, intercept_
 from tests.pages.shortcuts import sign_in_phone
 from tests.pages.signatures import sign_votes, split_address
 from tests.pages.test_outbox import write_message
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.intercepted_requests import take
 
 pytestmark = pytest.mark.long
@@ -57,6 +58,10 @@ def swallow_next_request(phone: Page, address: str) -> list[Route]:
     return held
 
 
+@covered_by(
+    "tests/pages/test_silent_connection.py::test_page_catches_up_after_an_update_that_is_never_answered",
+    "tests/pages/test_interrupted_requests.py::test_updates_go_on_after_the_browser_has_stopped_one",
+)
 def test_updates_go_on_after_the_browser_has_timed_one_out(phones: Phones, hall: RunningHall) -> None:
     """Chromium reports this to an XMLHttpRequest as `timeout`, and not as `error`."""
     address = hall.asks("Do we sell the plough?")

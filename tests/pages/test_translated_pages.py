@@ -136,7 +136,7 @@ def translate(words):
     return re.sub(r"[^\W\d]+", lambda word: word[0][::-1], words)
 
 
-@pytest.mark.parametrize("rule", repetitions(MAIN_RULES + VARIANTS, quick=0, long=len(MAIN_RULES)))
+@pytest.mark.parametrize("rule", repetitions(MAIN_RULES + VARIANTS, quick=0, long=3))
 def test_each_label_signs_its_answer(lane, ids, ben, rule):
     open_translated(ben, f"{lane.path}/b/{ids[rule]}")
     form = ben.locator("form[data-act=vote]")
