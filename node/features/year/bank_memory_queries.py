@@ -12,7 +12,7 @@ from typing import Final
 import msgspec
 
 from node.engine.home.config import Config
-from node.engine.home.payers_file import MAX_PAYERS, PAYERS_FILE
+from node.engine.home.import_answers import BANKS_FILE, MAX_ANSWERS, PAYERS_FILE
 from node.features.year.bank_numbers_queries import KnownNumber
 from node.support import private_files
 from node.support.text_decoding import split_encodings
@@ -20,13 +20,7 @@ from protocol.council.accounting.accounts import PLACE_ACCOUNT, Account
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
 
-_LAYOUTS_FILE: Final = "banks.json"
 _NUMBERS: Final = "account numbers"
-_MAX_LAYOUTS: Final = 200
-"""The maximum number of banks' file formats to remember, for all councils together.
-
-Beyond that, the oldest ones are forgotten, and users are asked about them again.
-"""
 
 
 def load_file_meaning(config: Config, council: Council, signature: str) -> str | None:
@@ -34,7 +28,7 @@ def load_file_meaning(config: Config, council: Council, signature: str) -> str |
 
     signature: identifies the files of that bank by their column headings.
     """
-    return _load_answers(config, _LAYOUTS_FILE).get(_build_key(council, signature))
+    return _load_answers(config, BANKS_FILE).get(_build_key(council, signature))
 
 
 def save_file_meaning(config: Config, council: Council, signature: str, layout: str) -> None:
@@ -43,12 +37,12 @@ def save_file_meaning(config: Config, council: Council, signature: str, layout: 
     signature: identifies the files of that bank by their column headings.
     layout: the chosen layout (`TableInterpretation.layout_text`).
     """
-    _save_answers(config, _LAYOUTS_FILE, {_build_key(council, signature): layout}, _MAX_LAYOUTS)
+    _save_answers(config, BANKS_FILE, {_build_key(council, signature): layout})
 
 
 def load_encoding(config: Config, council: Council, place: str) -> str | None:
     """Return the text encoding that a user chose for the files of the bank account `place`, or None."""
-    return _load_answers(config, _LAYOUTS_FILE).get(_build_encoding_key(council, place)) or None
+    return _load_answers(config, BANKS_FILE).get(_build_encoding_key(council, place)) or None
 
 
 def save_encoding(config: Config, council: Council, place: str, encoding: str) -> None:
@@ -59,13 +53,13 @@ def save_encoding(config: Config, council: Council, place: str, encoding: str) -
     names = split_encodings(encoding)
     earlier = (load_encoding(config, council, place) or "").split(",")
     remaining = [name for name in names if name in earlier] or names
-    _save_answers(config, _LAYOUTS_FILE, {_build_encoding_key(council, place): ",".join(remaining)}, _MAX_LAYOUTS)
+    _save_answers(config, BANKS_FILE, {_build_encoding_key(council, place): ",".join(remaining)})
 
 
 def forget_encoding(config: Config, council: Council, place: str) -> None:
     """Forget the text encoding of a bank account's files, so that the next one asks again."""
     if load_encoding(config, council, place) is not None:
-        _save_answers(config, _LAYOUTS_FILE, {_build_encoding_key(council, place): ""}, _MAX_LAYOUTS)
+        _save_answers(config, BANKS_FILE, {_build_encoding_key(council, place): ""})
 
 
 def _build_encoding_key(council: Council, place: str) -> str:
@@ -74,7 +68,7 @@ def _build_encoding_key(council: Council, place: str) -> str:
 
 def load_numbers(config: Config, council: Council) -> list[KnownNumber]:
     """Return the numbers that this computer knows for the council's bank accounts. Empty if they are damaged."""
-    saved = _load_answers(config, _LAYOUTS_FILE).get(_build_key(council, _NUMBERS), "[]")
+    saved = _load_answers(config, BANKS_FILE).get(_build_key(council, _NUMBERS), "[]")
     try:
         return msgspec.json.decode(saved, type=list[KnownNumber])
     except msgspec.DecodeError:
@@ -84,7 +78,7 @@ def load_numbers(config: Config, council: Council) -> list[KnownNumber]:
 def save_numbers(config: Config, council: Council, numbers: Sequence[KnownNumber]) -> None:
     """Replace the numbers of the council's bank accounts."""
     saved = msgspec.json.encode(numbers).decode()
-    _save_answers(config, _LAYOUTS_FILE, {_build_key(council, _NUMBERS): saved}, _MAX_LAYOUTS)
+    _save_answers(config, BANKS_FILE, {_build_key(council, _NUMBERS): saved})
 
 
 def load_payers(config: Config, council: Council, names: Iterable[str]) -> Mapping[str, str]:
@@ -105,20 +99,18 @@ def save_payers(config: Config, council: Council, accounts: Mapping[str, str]) -
     accounts: a payer's name in the bank statement -> the name of the account that they pay for.
     """
     if accounts:
-        _save_answers(
-            config, PAYERS_FILE, {_build_key(council, name): account for name, account in accounts.items()}, MAX_PAYERS
-        )
+        _save_answers(config, PAYERS_FILE, {_build_key(council, name): account for name, account in accounts.items()})
 
 
 def _build_key(council: Council, identifier: str) -> str:
     return f"{format_operation_id(council.id)} {sha256(identifier.encode()).hexdigest()[:32]}"
 
 
-def _save_answers(config: Config, file: str, updates: Mapping[str, str], limit: int) -> None:
+def _save_answers(config: Config, file: str, updates: Mapping[str, str]) -> None:
     saved = _load_answers(config, file)
     if any(saved.get(key) != value for key, value in updates.items()):
         merged = {**{key: value for key, value in saved.items() if key not in updates}, **updates}
-        private_files.write(config.home / file, json.dumps(dict([*merged.items()][-limit:])).encode())
+        private_files.write(config.home / file, json.dumps(dict([*merged.items()][-MAX_ANSWERS[file] :])).encode())
 
 
 def _load_answers(config: Config, file: str) -> dict[str, str]:

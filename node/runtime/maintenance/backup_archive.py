@@ -19,6 +19,7 @@ from node.errors import Refused
 from node.runtime.maintenance.backup_encryption import (
     DecryptingReader,
     EncryptingWriter,
+    Secret,
     is_encrypted,
     make_damaged_refusal,
 )
@@ -61,11 +62,11 @@ def write_archive(
     small_files: dict[str, bytes],
     large_files: dict[str, Path],
     earlier: Path | None,
-    passphrase: bytes | None,
+    secret: Secret | None,
 ) -> int:
     descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
     with os.fdopen(descriptor, "wb") as out:
-        writer = None if passphrase is None else EncryptingWriter(out, passphrase)
+        writer = None if secret is None else EncryptingWriter(out, secret)
         with tarfile.open(fileobj=writer or out, mode="w", format=tarfile.PAX_FORMAT) as tar:
             seconds = manifest.made // 1000
             for name, data in {MANIFEST: msgspec.json.encode(manifest), **small_files}.items():
@@ -109,14 +110,14 @@ def is_receipt(name: str) -> bool:
 
 
 @contextmanager
-def open_archive(file: Path, passphrase: bytes | None) -> Iterator[tarfile.TarFile]:
-    """Open a backup's tar archive. Raise `Refused` if it is none, or is encrypted and `passphrase` does not open it."""
+def open_archive(file: Path, secret: Secret | None) -> Iterator[tarfile.TarFile]:
+    """Open a backup's tar archive. Raise `Refused` if it is none, or is encrypted and `secret` does not open it."""
     with file.open("rb") as opened:
         content: BinaryIO = opened
         if is_encrypted(file):
-            if passphrase is None:
-                raise Refused("backup-passphrase", f"{file} is encrypted, and needs its passphrase.")
-            content = io.BufferedReader(DecryptingReader(opened, passphrase, str(file)))
+            if secret is None:
+                raise Refused("backup-passphrase", f"{file} is encrypted, and needs its passphrase or its secret key.")
+            content = io.BufferedReader(DecryptingReader(opened, secret, str(file)))
         if not MANIFEST.encode().startswith(content.read(len(MANIFEST))):
             raise _make_not_backup_refusal(file)
         content.seek(0)

@@ -9,11 +9,11 @@ from pathlib import Path
 from typing import Final
 
 from node.engine.home.keystore import find_key_owner, has_same_keys
-from node.engine.home.payers_file import PAYERS_FILE
 from node.engine.storage.store import Store
 from node.errors import Refused, StoreFailed
 from node.runtime.hosting.saved_lists import SavedLists, find_newer_facts
 from node.runtime.hosting.start_link import LINK_FACT
+from node.runtime.maintenance.backup_answers import list_lost_answers
 from node.runtime.maintenance.backup_archive import (
     DATABASE_FILE,
     SETTINGS_FILE,
@@ -25,7 +25,7 @@ from node.runtime.maintenance.backup_archive import (
     read_manifest,
     read_small_file,
 )
-from node.runtime.maintenance.backup_payers import has_lost_payers
+from node.runtime.maintenance.backup_encryption import Secret
 from node.runtime.maintenance.lost_records import find_lost_records
 from node.runtime.maintenance.repair import REPAIR_FACT
 
@@ -34,7 +34,7 @@ _EMPTY_DIGEST: Final = sha256().hexdigest()
 
 
 def list_losses(
-    file: Path, passphrase: bytes | None, new: Manifest, small_files: dict[str, bytes], database: Path
+    file: Path, secret: Secret | None, new: Manifest, small_files: dict[str, bytes], database: Path
 ) -> tuple[str, ...]:
     """Describe what only the backup `file` has, in phrases such as `2 operations`. Raise `OSError` if a disk fails.
 
@@ -44,7 +44,7 @@ def list_losses(
     """
     losses: list[str] = []
     try:
-        with open_archive(file, passphrase) as tar, open_folder_beside(database) as folder:
+        with open_archive(file, secret) as tar, open_folder_beside(database) as folder:
             old = read_manifest(tar.next(), tar, file)
             losses += _compare_manifests(old, new)
             losses += _compare_keys(tar, old, small_files)
@@ -113,8 +113,8 @@ def _compare_records(older: Store, newer: Store) -> Iterator[str]:
     was_repaired = older.load_fact(REPAIR_FACT) != newer.load_fact(REPAIR_FACT)
     if was_repaired and older.petnames().keys() - newer.petnames().keys():
         yield "names that you gave people"
-    if has_lost_payers(older, newer):
-        yield f"entries of {PAYERS_FILE}"
+    for name in list_lost_answers(older, newer):
+        yield f"entries of {name}"
 
 
 def _compare_lists(older: Store, newer: Store) -> Iterator[str]:

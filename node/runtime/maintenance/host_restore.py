@@ -35,19 +35,22 @@ class HostRestore:
     refusals: list[Refused]
 
 
-def restore_host(config: Config, folder: Path, report: Callable[[str], None] = lambda _: None) -> HostRestore:
+def restore_host(
+    config: Config, folder: Path, report: Callable[[str], None] = lambda _: None, key: bytes | None = None
+) -> HostRestore:
     """Restore a server and its councils from `folder`, with its kept backups. This can be repeated.
 
     Raise `Refused` if the server's own node cannot be restored. If a council cannot, the others still are.
 
     report: gets a sentence about each kept backup, each closed or blocked council, and whatever was not restored.
+    key: the text of the secret key, if the backups are encrypted.
     """
     server_file = find_server_backup(folder)
-    _restore_file(config, server_file, report)
-    _add_kept_backups(config, server_file, report)
+    _restore_file(config, server_file, key, report)
+    _add_kept_backups(config, server_file, key, report)
     with lock_home(config):
         files = list_room_files(folder, SUFFIX)
-        _list_deleted_again(config, server_file, files.keys())
+        _list_deleted_again(config, server_file, key, files.keys())
         rooms = load_rooms(config)
         for label, file in list_room_files(folder, DELETED_SUFFIX).items():
             if label in rooms:
@@ -67,12 +70,12 @@ def restore_host(config: Config, folder: Path, report: Callable[[str], None] = l
         for label, file in files.items():
             home = Config(config.home / "rooms" / label)
             try:
-                _check_same_history(home, file)
-                has_added = _restore_file(home, file, report)
+                _check_same_history(home, file, key)
+                has_added = _restore_file(home, file, key, report)
             except Refused as refused:
                 refusals.append(refused)
                 has_added = False
-            has_added |= _add_kept_backups(home, folder / f"{label}{SUFFIX}", report)
+            has_added |= _add_kept_backups(home, folder / f"{label}{SUFFIX}", key, report)
             if has_added:
                 forget_wake_record(home.home)  # The added records may have votes that end earlier.
                 with closing(Store(config.database_path)) as store:
@@ -96,9 +99,9 @@ def needs_confirmation(config: Config) -> bool:
         return is_database_restored(config, store)
 
 
-def _restore_file(config: Config, file: Path, report: Callable[[str], None]) -> bool:
+def _restore_file(config: Config, file: Path, key: bytes | None, report: Callable[[str], None]) -> bool:
     """Restore one backup, and return whether it had records that the data folder lacked."""
-    result = restore_backup(config, file)
+    result = restore_backup(config, file, key)
     if result.differing:
         report(
             f"These files in {config.home} differ from those in {file}, and were not replaced: {', '.join(result.differing)}. If one of them is damaged or wrong here, move it to another folder, and restore again."
@@ -106,13 +109,13 @@ def _restore_file(config: Config, file: Path, report: Callable[[str], None]) -> 
     return result.restored_operations != 0
 
 
-def _add_kept_backups(config: Config, file: Path, report: Callable[[str], None]) -> bool:
+def _add_kept_backups(config: Config, file: Path, key: bytes | None, report: Callable[[str], None]) -> bool:
     """Add what only the kept backups of `file` have, and return whether there were records among it."""
     has_added = False
     for kept in reversed(list_kept_backups(file)):
         try:
-            _check_same_history(config, kept.path)
-            has_added |= _restore_file(config, kept.path, report)
+            _check_same_history(config, kept.path, key)
+            has_added |= _restore_file(config, kept.path, key, report)
         except (Refused, StoreFailed) as error:
             report(f"{kept.path} was not restored. {error}")
         else:
@@ -120,32 +123,32 @@ def _add_kept_backups(config: Config, file: Path, report: Callable[[str], None])
     return has_added
 
 
-def _check_same_history(config: Config, file: Path) -> None:
-    if _has_other_decisions(config, file):
+def _check_same_history(config: Config, file: Path, key: bytes | None) -> None:
+    if _has_other_decisions(config, file, key):
         raise Refused(
             "restore-other",
             f"A council has made other decisions here than in {file}, and restoring that file would give it two histories. Copy the file to another folder if the members want it.",
         )
 
 
-def _has_other_decisions(config: Config, file: Path) -> bool:
+def _has_other_decisions(config: Config, file: Path, key: bytes | None) -> bool:
     """Return whether the teller has signed one epoch in the data folder, and another in its place in the backup."""
     if is_blank(config.database_path):
         return False
     try:
-        with closing(Store(config.database_path, read_only=True)) as store, _open_database(config, file) as saved:
+        with closing(Store(config.database_path, read_only=True)) as store, _open_database(config, file, key) as saved:
             shared = saved.list_signed_epochs() & store.list_signed_epochs()
             return any(saved.load_signed_epoch(*place) != store.load_signed_epoch(*place) for place in shared)
     except (Refused, StoreFailed):
         return False  # Restoring replaces a database that cannot be read, or says what is wrong.
 
 
-def _list_deleted_again(config: Config, server_file: Path, labels: Set[str]) -> None:
+def _list_deleted_again(config: Config, server_file: Path, key: bytes | None, labels: Set[str]) -> None:
     """Put councils that were deleted since the backup on the list again, so that blocked and moved ones stay closed."""
     missing = labels - load_rooms(config).keys()
     if not missing:
         return
-    with _open_database(config, server_file) as saved, closing(Store(config.database_path)) as store:
+    with _open_database(config, server_file, key) as saved, closing(Store(config.database_path)) as store:
         registry = RoomRegistry(config.home / "gate" / "rooms.json", store)
         for label, room in SavedLists(saved).rooms.holds.items():
             if label in missing:
@@ -153,10 +156,10 @@ def _list_deleted_again(config: Config, server_file: Path, labels: Set[str]) -> 
 
 
 @contextmanager
-def _open_database(config: Config, file: Path) -> Iterator[Store]:
+def _open_database(config: Config, file: Path, key: bytes | None) -> Iterator[Store]:
     with open_folder_beside(config.database_path) as folder:
         try:
-            unpack_archive(file, folder, lambda folder, manifest: None)
+            unpack_archive(file, folder, lambda folder, manifest: None, key)
         except tarfile.TarError as error:
             raise make_damaged_refusal(file) from error
         except OSError as error:

@@ -18,7 +18,6 @@ from node.engine.councils.orphaned_operations import move_bundles
 from node.engine.councils.replay import ReportProgress
 from node.engine.home.config import Config
 from node.engine.home.keystore import Keystore
-from node.engine.home.payers_file import PAYERS_FILE
 from node.engine.home.replace_home import serves_other_groups
 from node.engine.home.start_record import FILE_FACT, RESTORE_FACT, check_database_present, find_node_key, read_node_key
 from node.engine.storage.database import is_unused
@@ -27,6 +26,7 @@ from node.engine.storage.snapshot_store import SnapshotStore
 from node.engine.storage.store import Store, StoreBatch
 from node.errors import Refused, StoreFailed
 from node.runtime.hosting.surviving_list import keep_names_ended, keep_rooms_closed
+from node.runtime.maintenance.backup_answers import unpack_answers
 from node.runtime.maintenance.backup_archive import (
     DATABASE_FILE,
     GATE_FILES,
@@ -38,7 +38,6 @@ from node.runtime.maintenance.backup_archive import (
     unpack_archive,
 )
 from node.runtime.maintenance.backup_encryption import make_damaged_refusal
-from node.runtime.maintenance.backup_payers import unpack_payers
 from node.runtime.maintenance.backup_summary import Backup, list_people
 from node.runtime.maintenance.lost_records import find_lost_records
 from node.runtime.maintenance.merge_databases import merge_databases
@@ -58,7 +57,7 @@ def restore_backup(config: Config, file: Path, passphrase: bytes | None = None) 
     the database lacks is restored, and missing or damaged files. A file that merely differs is reported, since either
     version may be the damaged one. A backup without a node also adds its keys to a data folder that is in use.
 
-    passphrase: needed if the file is encrypted.
+    passphrase: needed if the file is encrypted. If it is encrypted to a public key, the text of the secret key.
     """
     config.prepare()
     with lock_home(config):
@@ -126,8 +125,7 @@ def _merge_node(config: Config, unpacked: Path, manifest: Manifest, summary: Bac
     merged = merge_databases(unpacked / DATABASE_FILE, config.database_path, unpacked)
     move_bundles(unpacked, config.home)
     missing, differing = _compare_files(config, unpacked, manifest)
-    if unpack_payers(config.home, unpacked / DATABASE_FILE):
-        missing.append(PAYERS_FILE)
+    missing += unpack_answers(config.home, unpacked / DATABASE_FILE)
     if missing:
         config.database_path.touch()  # A host's backup skips a council whose database has the same time as before.
     _restore_files(config, unpacked, missing)
@@ -156,10 +154,9 @@ def _add_restored_files(summary: Backup, names: Sequence[str]) -> Backup:
 
 def _restore_node(config: Config, unpacked: Path, manifest: Manifest, summary: Backup, unused: bool) -> Backup:
     """Restore a whole node into a data folder that has no database, or an unreadable or unused one."""
-    last_files = []
+    last_files = list[str]()
     if DATABASE_FILE in manifest.files:
-        if unpack_payers(config.home, unpacked / DATABASE_FILE):
-            last_files.append(PAYERS_FILE)
+        last_files += unpack_answers(config.home, unpacked / DATABASE_FILE)
         with contextlib.closing(Store(unpacked / DATABASE_FILE)) as store:
             councils, operations = store.count()
             store.save_facts({FILE_FACT: b"restored", RESTORE_FACT: b"%d %d" % (manifest.made, read_wall_clock())})
@@ -194,7 +191,7 @@ def _compare_files(config: Config, unpacked: Path, manifest: Manifest) -> tuple[
 def verify_backup(config: Config, file: Path, passphrase: bytes | None = None) -> None:
     """Raise `Refused` if the backup `file` could not be restored into an unused data folder. The node may be running.
 
-    passphrase: needed if the file is encrypted.
+    passphrase: needed if the file is encrypted. If it is encrypted to a public key, the text of the secret key.
     """
     with open_folder_beside(config.home / "restore") as folder:
         _, manifest = _unpack_backup(config, file, folder, lambda folder, manifest: None, passphrase)

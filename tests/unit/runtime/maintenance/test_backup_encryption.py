@@ -70,7 +70,7 @@ def test_every_cut_change_and_reordering_is_noticed() -> None:
             decrypt(whole[:place] + bytes([whole[place] ^ 1]) + whole[place + 1 :])
 
 
-@pytest.mark.parametrize(("ours", "theirs"), [(b" 2\n", b" 40\n"), (b"scrypt", b"X25519"), (b"/v1", b"/v2")])
+@pytest.mark.parametrize(("ours", "theirs"), [(b" 2\n", b" 40\n"), (b"scrypt", b"ssh-rsa"), (b"/v1", b"/v2")])
 def test_other_kinds_of_age_files_are_refused_at_once(ours: bytes, theirs: bytes) -> None:
     with pytest.raises(Refused, match="Decrypt it with 'age --decrypt'"):
         decrypt(encrypt(b"").replace(ours, theirs, 1))

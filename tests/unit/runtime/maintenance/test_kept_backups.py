@@ -278,7 +278,7 @@ def test_an_encrypted_backup_is_checked(tmp_path):
     spoil(home.config.database_path, 3)
     file = tmp_path / "stick" / "tuesday.backup"
     with pytest.raises(Refused, match="was written, but is not complete"):
-        create_backup(home.config, file, 1, passphrase=b"oak and ash")
+        create_backup(home.config, file, 1, secret=b"oak and ash")
     assert is_encrypted(file)
 
 

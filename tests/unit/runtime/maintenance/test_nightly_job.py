@@ -13,7 +13,18 @@ import pytest
 
 from protocol.time_units import DAY_SECONDS
 from tests.simulation.restores.computer import replace_folder
-from tests.support.backups.home_scenes import MILL, held_in, ids, ok, start, store, talk, used_host
+from tests.support.backups.home_scenes import (
+    MILL,
+    PUBLIC_KEY,
+    SECRET_KEY,
+    held_in,
+    ids,
+    ok,
+    start,
+    store,
+    talk,
+    used_host,
+)
 from tests.support.nodes.hosts import HostHome
 
 pytestmark = [
@@ -52,6 +63,8 @@ class Server:
         block = block.replace("backup.example.org:", f"{self.elsewhere}/")
         block = block.replace("find ", f"find {self.elsewhere}/")
         block = block.replace("DATE-TIME", dated_folder)
+        block = block.replace("PUBLIC-KEY", PUBLIC_KEY)
+        block = block.replace("moot restore", f"echo {SECRET_KEY} | moot restore --passphrase-fd 0")
         # These nights can be less than a second apart, and rsync compares whole seconds by default.
         script = f"""
             rsync() {{ command rsync --modify-window=-1 "$@"; }}
@@ -94,7 +107,7 @@ def test_the_job_fails_if_either_step_does_and_still_takes_the_other(tmp_path: P
     (tmp_path / "away").rename(server.elsewhere)
     assert ids(server.world) <= held_in(server.folder)
     store(server.room, talk(server.world, "Before a backup by hand."))
-    ok(server.host.moot("gate", "backup", str(server.folder)))
+    ok(server.host.moot("gate", "backup", str(server.folder), "--encrypt-to", PUBLIC_KEY))
     shutil.rmtree(server.room)
     assert server.run_night() == 1
     assert ids(server.world) <= held_in(server.elsewhere / "folkmoot")

@@ -94,17 +94,18 @@ def test_a_key_that_differs_is_reported_and_comes_back_as_advised(tmp_path, name
     assert key.read_bytes() == good
 
 
-def test_payers_come_back_from_a_backup_that_has_no_file_unknown_to_older_versions(tmp_path):
+@pytest.mark.parametrize("name", ["banks.json", "payers.json"])
+def test_answers_come_back_from_a_backup_that_has_no_file_unknown_to_older_versions(tmp_path, name):
     home, _ = used_home(tmp_path, people=())
     file = str(tmp_path / "stick" / "mill.backup")
-    private_files.write(home.path / "payers.json", b'{"a": "Flat 1", "b": "Flat 2"}')
+    private_files.write(home.path / name, b'{"a": "Flat 1", "b": "Flat 2"}')
     ok(home.moot("backup", file))
     with tarfile.open(file) as tar:
         assert tar.getnames() == ["backup.json", "node.key", "settings.toml", "folkmoot.db", RECEIPT]
-    private_files.write(home.path / "payers.json", b'{"b": "Flat 3"}')
+    private_files.write(home.path / name, b'{"b": "Flat 3"}')
     for target, account in ((Home(tmp_path / "new"), "Flat 2"), (home, "Flat 3")):
         ok(target.moot("restore", file))
-        assert json.loads(private_files.read(target.path / "payers.json")) == {"a": "Flat 1", "b": account}
+        assert json.loads(private_files.read(target.path / name)) == {"a": "Flat 1", "b": account}
 
 
 def test_a_withdrawn_confirmation_does_not_come_back(tmp_path):
