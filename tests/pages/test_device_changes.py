@@ -4,11 +4,12 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from node.engine.home.recovery_words import seed_to_words
-from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away, unfold
+from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away, set_page_hidden, unfold
 from tests.pages.other_councils import LEA, MAX, NOA
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.pages.signatures import sign_assents, split_address
 from tests.pages.tabs import open_settings, open_tab
+from tests.pages.votes import expect_queued
 from tests.support.pages.phone_proposals import propose
 
 
@@ -77,21 +78,31 @@ def test_confirming_a_new_phone_revokes_the_lost_one(phones: Phones, hall: Runni
     expect(second.get_by_role("heading", name="What you agreed to")).to_have_count(0)
     put_phone_away(second)
     first.reload()
-    expect(first.get_by_role("heading", name="This page is for members.")).to_be_visible()
+    expect(first.get_by_role("heading", name="This device can no longer act for you.")).to_be_visible()
     phones.aside(first)
+    second.goto(hall.asks("Do we hang it up?"))
+    second.get_by_role("radio", name="Yes").check()
+    second.route("**/operations", lambda route: route.abort())
+    second.locator(".send .do").click()
+    expect_queued(second)
     # People can remove their other phones from any phone that they still have.
     ben, others, before = find_other_phones(phones, hall)
     others.first.click()
     ben.get_by_role("button", name="Remove").first.click()
     expect(ben.get_by_text("Type the 24 words as proof of identity.")).to_be_visible()
+    ben.get_by_label("Your 24 recovery words").first.fill(seed_to_words(CLEO.seed))
+    ben.get_by_role("button", name="Remove").first.click()
+    expect(ben.get_by_text("These are not the right 24 words.")).to_be_visible()
     ben.get_by_label("Your 24 recovery words").first.fill(seed_to_words(BEN.seed))
     ben.get_by_role("button", name="Remove").first.click()
     expect(ben.get_by_text("Removed on")).to_be_visible()
     open_settings(ben)
     expect(ben.get_by_role("heading", name="My devices")).to_be_visible()
     expect(others).to_have_count(before - 1)
-    second.reload()
-    expect(second.get_by_role("heading", name="This page is for members.")).to_be_visible()
+    # The removed phone's open page finds out by itself, although a vote waits there.
+    set_page_hidden(second, False)
+    expect(second.get_by_role("heading", name="This device can no longer act for you.")).to_be_visible()
+    expect(second.get_by_text("It was removed from your devices")).to_be_visible()
 
 
 @pytest.mark.long

@@ -18,6 +18,8 @@ from tests.warm_moot import PreloadedMoot
 
 FAKE_SHARE = "self.shared = []; navigator.share = async (what) => { shared.push(what); };"
 """A script that stands in for the share dialog of phones, which the headless browser lacks."""
+SAFARI = 'Object.defineProperty(navigator, "vendor", { value: "Apple Computer, Inc." });'
+IPHONE = SAFARI + 'Object.defineProperty(navigator, "standalone", { value: false });'
 NARROW = {"width": 360, "height": 740}
 
 
@@ -143,3 +145,35 @@ def test_a_name_from_a_link_is_repeated_while_it_does_not_fit(phones: Phones) ->
     )
     ana.goto(f"{address}/#group={group}")
     expect(ana.locator("[data-full-text]")).to_have_attribute("data-full-text", group)
+
+
+@pytest.mark.long
+def test_a_browser_that_forgets_keys_shows_the_words_at_once(phones: Phones) -> None:
+    ana = create_phone(phones)
+    ana.add_init_script(SAFARI)
+    ana.goto(phones.url)
+    expect(ana.get_by_text("Have pen and paper ready")).to_be_visible()
+    ana.get_by_label("Council’s name").fill("Larch House")
+    ana.get_by_label("Your name").fill("Ana")
+    ana.get_by_role("button", name="Start").click()
+    expect(ana.locator("#words li")).to_have_count(24)
+    # She leaves without writing them down, so every page reminds her.
+    ana.goto(ana.url.removesuffix("words"))
+    expect(ana.get_by_role("link", name="Write down your 24 recovery words.")).to_be_visible()
+    with share_link(ana, "Send the link") as (link,):
+        ben = create_phone(phones)
+    ben.add_init_script(IPHONE)
+    ben.goto(link)
+    expect(ben.get_by_text("Add to Home Screen")).to_be_visible()
+    ben.get_by_label("Your name").fill("Ben")
+    ben.get_by_role("button", name="Ask to join").click()
+    expect(ben.locator("#words li")).to_have_count(24)
+    ben.goto(ben.url.partition("words")[0])
+    reminder = ben.get_by_role("link", name="Write down your 24 recovery words.")
+    reminder.click()
+    expect(ben.get_by_role("button", name="Yes, I have")).to_be_enabled()
+    number = int(re.findall(r"what is word (\d+)", ben.locator("#paper").inner_text())[0])
+    ben.locator("#word").fill(ben.locator("#words li").nth(number - 1).inner_text())
+    ben.get_by_role("button", name="Yes, I have").click()
+    expect(ben.get_by_role("heading", name="Thank you, Ben.")).to_be_visible()
+    expect(reminder).to_be_hidden()

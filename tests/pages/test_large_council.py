@@ -404,7 +404,7 @@ def replace_lost_phone(hall: Phones, people: MemberPhones, supper: str) -> Page:
     press_button(people.dora, german("Yes, confirm it"))
     expect_text(new, "does not count: its device was removed.")
     people.ben.reload()
-    expect_text(people.ben, "This page is for members.")
+    expect_text(people.ben, "This device can no longer act for you.")
     people.ben.close()
     put_away(people.dora)
     assert find_barriers(new) == []

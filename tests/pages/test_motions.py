@@ -128,7 +128,7 @@ def test_members_fill_an_office_change_rules_expel_and_leave(phones: Phones, hal
     other.on("response", lambda answer: refused.append(answer.url) if answer.status == 403 else None)
     jon.get_by_role("link", name="Leave Ash Lane").click()
     jon.get_by_label("A last message to the others").fill("I move to Hamburg.")
-    jon.get_by_label("Your 24 recovery words").fill("1 2 3")
+    jon.get_by_label("Your 24 recovery words").fill(seed_to_words(KIM.seed))
     jon.get_by_role("button", name="Leave Ash Lane").click()
     expect(jon.get_by_text("These are not the right 24 words.")).to_be_visible()
     jon.get_by_label("Your 24 recovery words").fill(seed_to_words(JON.seed))

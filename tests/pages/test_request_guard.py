@@ -63,7 +63,7 @@ def test_revoked_phone_is_signed_out(phones: Phones, hall: RunningHall) -> None:
     # The session is still valid, but the hall checks the roll each time.
     while phone.goto(hall.path).status != 403:  # type: ignore[union-attr]  # the teller signs the epoch shortly
         pass
-    expect(phone.get_by_role("heading", name="This page is for members.")).to_be_visible()
+    expect(phone.get_by_role("heading", name="This device can no longer act for you.")).to_be_visible()
     # 'moot hall' signs in with a new key, and the removed phone stays removed.
     door = client.post("/v1/hall/doors", DoorAsked(person=format_did_key(CLEO.key), name="Cleo"), DoorAnswer)
     phone.goto(door.url)

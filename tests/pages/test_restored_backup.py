@@ -197,7 +197,7 @@ def test_restored_council_counts_again_after_one_press(
             debt = cleo.get_by_text(re.compile(r"You owe .* €10\.00\."))
             expect(debt).to_be_visible()
             ben.goto(url)
-            expect(ben.get_by_role("heading", name="This page is for members.")).to_be_visible()
+            expect(ben.get_by_role("heading", name="This device can no longer act for you.")).to_be_visible()
 
         with run_empty_node(tmp_path / "new", port, warm=real_time_moot):
             new = restore_backup(phones, copy, "La\u0308rche")

@@ -100,7 +100,7 @@ def test_each_person_signs_in_with_a_pin(phones: Phones, hall: RunningHall) -> N
     computer.evaluate(
         "import(STATIC + '/browser_storage.js').then(({ change }) => change('device', (device) => ({ ...device, until: Infinity })))"
     )
-    list_keys = "import(STATIC + '/browser_storage.js').then(({ names }) => names()).then((all) => all.filter((name) => !/^(shut|end) /.test(name)))"
+    list_keys = "import(STATIC + '/browser_storage.js').then(({ names }) => names()).then((all) => all.filter((name) => !/^(shut |end |idle$)/.test(name)))"
     assert computer.evaluate(list_keys) == []
 
 

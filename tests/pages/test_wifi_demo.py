@@ -112,7 +112,7 @@ def test_phone_in_the_same_network_decides_and_gets_no_advice_to_install(lab: La
             phone.goto(link)
             button = phone.get_by_role("button", name="Yes, it’s me")
             expect(button).to_be_visible()
-            expect(phone.locator("[data-forgets]")).to_have_js_property("hidden", True)
+            expect(phone.locator("[data-forgets]:not([hidden])")).to_have_count(0)
             button.click()
             expect(phone.locator("#turns .turn[open]")).to_contain_text("A ferry for the valley")
             council = phone.url

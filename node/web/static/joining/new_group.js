@@ -8,6 +8,7 @@ import { foundCouncil } from "./founding.js";
 import { lasting } from "./new_member_keys.js";
 import { inWords } from "../sending/submit_operation.js";
 import { adviseBrowser } from "../frame/app_browser.js";
+import { needsWordsNow, tellForgetful } from "../frame/storage_warning.js";
 import "../frame/page_loaded.js";
 
 const form = document.getElementById("begin"), params = new URLSearchParams(location.hash.slice(1));
@@ -20,12 +21,13 @@ form.addEventListener("submit", (event) => {
     const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
     await foundCouncil(form, { name: form.elements.group.value }, { zone: timeZone });
     await keep("start", params.get("start") ?? "");
-    await leaveFor("/");
+    await leaveFor(needsWordsNow ? "/words" : "/");
   }).catch((error) => {
     show();
     statusLine.textContent = inWords(form, error);
   });
 });
+tellForgetful();
 button.disabled = false;
 for (const name of ["group", "name"]) form.elements[name].value = params.get(name) ?? "";
 history.replaceState(null, "", location.pathname);

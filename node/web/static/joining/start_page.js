@@ -2,6 +2,7 @@
 import { leaveFor, onSubmit } from "../frame/form_submit.js";
 import { call } from "../sending/submit_operation.js";
 import { adviseBrowser } from "../frame/app_browser.js";
+import { tellForgetful } from "../frame/storage_warning.js";
 import "../frame/page_loaded.js";
 
 const form = document.getElementById("start"), params = new URLSearchParams(location.hash.slice(1));
@@ -13,5 +14,6 @@ onSubmit(form, async () => {
 });
 // A group that starts again brings its names along.
 for (const name of ["group", "name"]) form.elements[name].value ||= params.get(name) ?? "";
+tellForgetful();
 await adviseBrowser();
 form.querySelector("button").disabled = false;

@@ -6,6 +6,7 @@ import { onSubmit } from "../frame/form_submit.js";
 import { createAnswer, showSheet } from "../frame/question_sheet.js";
 import { figuresOf, lockKey } from "./pin_lock.js";
 import { endSession } from "./session_end.js";
+import { forgetLockedDrafts } from "../base/locked_drafts.js";
 import { isGone } from "../base/shared_computer.js";
 
 /** @type {(id: string, label: string) => HTMLElement} */
@@ -43,6 +44,7 @@ function choosePin(device, button, notes) {
 /** @type {(device: Key & { shut?: string }, button: HTMLElement, notes?: HTMLElement[]) => Promise<boolean>} */
 export async function signOut(device, button, notes = []) {
   if (!device.shut && !(await choosePin(device, button, notes))) return false;
+  if (device.shut) await forgetLockedDrafts(device.shut).catch(() => {});  // the key has to be locked anyway
   if (!(await isGone(device))) await endSession();  // the next user's key may have no PIN
   return true;
 }

@@ -4,7 +4,8 @@
 // picked: [name, value] for each ticked box.
 // start: what the form was opened for (`startOf`). Drafts of earlier releases lack it, and have only the changed fields.
 // base: the form's `data-` values that `data-draft-base` names. They say which version of a text the draft changes.
-import { forget, keep, listEntries, names } from "../base/browser_storage.js";
+import { forget, keep, listEntries } from "../base/browser_storage.js";
+import { keepLockedDraft, listLockedDrafts } from "../base/locked_drafts.js";
 import { hex } from "../base/ids.js";
 import { gettext } from "../base/phone_words.js";
 
@@ -36,8 +37,9 @@ let queue = Promise.resolve();
 const enqueue = (task) => (queue = queue.then(task).catch(() => {}));
 
 // A page may be closed before IndexedDB has stored the last characters, or deleted a draft that was sent. Until it has,
-// the draft is also kept in sessionStorage, which is written synchronously.
+// the draft is also kept in sessionStorage, which is written synchronously. That would expose one behind a PIN.
 function saveDraft(key, draft) {
+  if (author?.shut) return enqueue(() => keepLockedDraft(author, key, draft));
   const text = JSON.stringify(draft);
   try {
     sessionStorage.setItem(key, text);
@@ -57,9 +59,12 @@ async function persist(key, text) {
 
 export const write = (owner, draft) => saveDraft(createKey(placeOf(owner, draft)), draft);
 
+// Return an author's drafts whose keys begin with `prefix` as [key, draft], or none if the storage fails.
+const listDrafts = async (owner, prefix) => (await enqueue(() => (owner.shut ? listLockedDrafts(owner, prefix) : listEntries(prefix)))) ?? [];
+
 // Return the first changed text of each of an author's drafts.
 export const listDraftTexts = async (owner) =>
-  ((await enqueue(() => listEntries(`${PREFIX}${hex(owner.publicKey)} `))) ?? []).map(([, draft]) => listChanged(draft).find(([, value]) => value.trim())?.[1]).filter(Boolean);
+  (await listDrafts(owner, `${PREFIX}${hex(owner.publicKey)} `)).map(([, draft]) => listChanged(draft).find(([, value]) => value.trim())?.[1]).filter(Boolean);
 
 // Delete the draft that is in a form.
 export function said(owner, form) {
@@ -148,9 +153,9 @@ function offer(form, key, draft, onUse) {
   unfold(form);
 }
 
-// Return the drafts of a place as [key, draft], newest first, or none if the storage fails.
+// Return the drafts of a place as [key, draft], newest first.
 const loadDrafts = async (place) =>
-  ((await enqueue(() => listEntries(place))) ?? []).filter(([key]) => `${key} `.startsWith(`${place} `)).reverse();
+  (await listDrafts(author, place)).filter(([key]) => `${key} `.startsWith(`${place} `)).reverse();
 
 // Put the newest draft that fits back into a form, unless something else is typed there, and offer the others.
 // isRelated: whether to offer a draft that has another start. By default, that is so if both concern the same item.
@@ -201,7 +206,11 @@ export async function begin(owner, queued = []) {
   await enqueue(async () => {
     for (const key of Object.keys(sessionStorage)) if (key.startsWith(PREFIX)) await persist(key, sessionStorage.getItem(key));
   });
-  for (const key of await names()) if (key.startsWith(PREFIX) && !key.startsWith(ownPrefix)) await forget(key);
+  for (const [key, draft] of await listEntries(PREFIX)) {
+    const isOwn = key.startsWith(ownPrefix);
+    if (isOwn && owner.shut) await keepLockedDraft(owner, key, draft);  // earlier releases did not encrypt it
+    if (!isOwn || owner.shut) await forget(key);
+  }
   await deleteQueued(owner, await queued);
   for (const form of forms) await restore(form);
 }
