@@ -9,14 +9,25 @@ LIST_CACHED_PAGES = """async () => {
 }"""
 BASIC_PAGES = ["/off", "/rescue", "/words"]
 """The stored pages that have no data, and stay after signing out."""
+LOCK_ANOTHER_KEY = (
+    """async () => void (await (await import(`${STATIC}/pin_lock.js`)).shut("shut ", "9999", { called: "Quin" }))"""
+)
+"""A script that leaves the key of another person, who has signed out."""
+HAS_PIN = """async () => Boolean((await (await import(`${STATIC}/browser_storage.js`)).kept("device")).shut)"""
+"""A script that returns whether the key in use has a PIN."""
 
 
-def choose_pin(page, pin=PIN):
-    """Answer the question that follows "Sign out" if the key has no PIN yet."""
+def type_new_pin(place, pin=PIN):
+    """Fill in both fields for a new PIN, on a page or in a part of it."""
+    place.get_by_label("Choose a 4-digit PIN").fill(pin)
+    place.get_by_label("The same PIN again").fill(pin)
+
+
+def choose_pin(page, pin=PIN, button="Lock and sign out"):
+    """Answer the dialog that asks for a new PIN, as after "Sign out" if the key has none yet."""
     dialog = page.get_by_role("dialog", name="Lock your key")
-    dialog.get_by_label("Choose a 4-digit PIN").fill(pin)
-    dialog.get_by_label("The same PIN again").fill(pin)
-    dialog.get_by_role("button", name="Lock and sign out").click()
+    type_new_pin(dialog, pin)
+    dialog.get_by_role("button", name=button).click()
 
 
 def enter_pin(page, pin=PIN):

@@ -7,7 +7,8 @@ from playwright.sync_api import Route, expect
 
 from protocol.ids import format_did_key
 from tests.pages.hall_commands import run_moot
-from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, intercept_next, store_keys
+from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, intercept_next, store_keys
+from tests.pages.signing_out import HAS_PIN, LOCK_ANOTHER_KEY, choose_pin
 
 
 def replace_device(route: Route) -> None:
@@ -43,3 +44,23 @@ def test_a_phone_is_added_from_a_terminal(phones: Phones, hall: RunningHall) -> 
         stdout, stderr = command.communicate()
     assert command.returncode == 0, stderr
     assert "Mill Lane" in json.loads(stdout)["councils"]
+
+
+@pytest.mark.long
+def test_a_shared_browser_is_added_from_a_terminal_with_a_pin(phones: Phones, hall: RunningHall) -> None:
+    store_keys(hall.node.home, CLEO, "correct horse")
+    shared = phones.new()
+    shared.goto(f"{hall.url}/phone")
+    shared.evaluate(LOCK_ANOTHER_KEY)
+    shared.get_by_text("My key is on a computer").click()
+    shared.get_by_role("button", name="Show what to type").click()
+    expect(shared.locator("#digits")).to_be_visible()
+    with run_moot(hall, "--as", "Cleo", "device", "add", hall.url, shared.locator("#digits").inner_text()) as command:
+        print("correct horse", file=command.stdin, flush=True)
+        shared.get_by_role("button", name="Yes, it’s me").click()
+        expect(shared.get_by_role("dialog")).to_contain_text("This browser is shared")
+        assert find_barriers(shared) == []
+        choose_pin(shared, button="Continue")
+        expect(shared.locator(".me")).to_have_text("Cleo")
+        command.communicate()
+    assert shared.evaluate(HAS_PIN)

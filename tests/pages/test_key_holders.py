@@ -11,7 +11,7 @@ from tests.pages.hall_commands import run_moot
 from tests.pages.halls import ADA, BEN, BROKEN, CLEO, KEEP, Phones, drop_response, intercept_next, run_hall, store_keys
 from tests.pages.other_councils import IDA, JON, KIM, found_council_of_three
 from tests.pages.raw_requests import post_json, sign_in_headers
-from tests.pages.signing_out import PIN, choose_pin, enter_pin
+from tests.pages.signing_out import HAS_PIN, LOCK_ANOTHER_KEY, PIN, choose_pin, enter_pin, type_new_pin
 from tests.pages.test_phone_mishaps import dump_storage, open_invitation, read_key, read_words, type_words
 from tests.pages.test_restored_backup import leave_council
 
@@ -142,7 +142,7 @@ def test_new_words_are_new_and_the_working_key_stays_until_they_are_confirmed(ph
         press(phone, "Yes, it’s me")
     expect(asks_for_pin).to_be_visible()
     assert read_key(phone) == old_key
-    phone.get_by_label("Choose a 4-digit PIN").fill(PIN)
+    type_new_pin(phone, PIN)
     press(phone, "Yes, it’s me")
     assert read_words(phone) != old_words
     assert read_key(phone) != old_key
@@ -166,6 +166,26 @@ def test_moot_hall_asks_before_it_adds_the_key_of_someone_who_is_signed_in(phone
         expect(computer.get_by_text(IS_IT_YOU)).to_be_visible()
         command.kill()
     assert format_did_key(IDA.device(0)) not in find_member(hall, "Cleo")["devices"]
+
+
+def test_moot_hall_asks_for_a_pin_beside_a_key_that_was_locked_in_another_tab(phones, hall):
+    store_keys(hall.node.home, ADA, "correct horse")
+    computer = phones.new()
+    with run_moot(hall, "--as", "Ada", "hall") as command:
+        print("correct horse", file=command.stdin, flush=True)
+        command.stderr.readline()
+        computer.goto(command.stderr.readline().strip())
+        expect(computer.get_by_role("button", name="Yes, it’s me")).to_be_enabled()
+        computer.evaluate(LOCK_ANOTHER_KEY)
+        press(computer, "Yes, it’s me")
+        press(computer, "Back")
+        expect(computer.locator("#knock")).to_contain_text("your key needs a PIN")
+        assert '"device"' not in dump_storage(computer)
+        press(computer, "Yes, it’s me")
+        choose_pin(computer, button="Continue")
+        expect(computer.get_by_role("navigation", name="Mill Lane")).to_be_visible()
+        command.communicate()
+    assert computer.evaluate(HAS_PIN)
 
 
 def test_an_open_form_takes_nothing_of_a_new_member_nor_a_newcomer_her_words_once_she_has_left(phones, hall):
@@ -257,7 +277,7 @@ def test_a_repeated_request_shows_no_second_words_once_the_first_are_on_paper(ph
     phone = phones.new()
     fill_in_invitation(phone, hall, name)
     phone.get_by_text("Other people use this computer too").click()
-    phone.get_by_label("Choose a 4-digit PIN").fill(pin)
+    type_new_pin(phone, pin)
     intercept_next(phone, "**/operations", drop_response)
     cookies = phone.context.cookies()
     press(phone, "Ask to join")
@@ -275,7 +295,7 @@ def test_a_refused_request_leaves_no_words_and_no_name(phones, hall, name, pin):
     late = phones.new()
     fill_in_invitation(late, hall, f"Late {name}")
     late.get_by_text("Other people use this computer too").click()
-    late.get_by_label("Choose a 4-digit PIN").fill(pin)
+    type_new_pin(late, pin)
     first = phones.new()
     first.context.add_cookies(late.context.cookies())
     first.goto(late.url)
@@ -332,17 +352,24 @@ def test_arriving_words_are_never_stored_beside_another_persons_key(phones, hall
     put_on_paper(tablet, hall)
     olgas = read_key(tablet)
     tablet.goto(f"{hall.url}/phone")
-    script = """async (seed) => {
+    script = """async ([seed, ...locked]) => {
       const [{ storeArrivedEntries }, { confirmDeletion }, { keyOf }] = await Promise.all(["arrived_keys", "key_holder", "key"].map((name) => import(`${STATIC}/${name}.js`)));
-      const entries = [["device", await keyOf(Uint8Array.from(seed))], ["words", new Uint8Array(32)], ["shut 00", { called: "Pia" }]];
+      const entries = [["device", await keyOf(Uint8Array.from(seed))], ["words", new Uint8Array(32)], ...locked];
       return storeArrivedEntries(entries, () => confirmDeletion(document.getElementById("mine"))).catch(({ message }) => message);
     }"""
-    assert tablet.evaluate(script, list(BEN.device_seed())) == "applicant"
-    assert "Pia" in dump_storage(tablet)
-    assert tablet.evaluate(script, [1] * 32) is not None  # The hall does not know that key.
+    assert tablet.evaluate(script, [list(BEN.device_seed()), ["shut 00", {"called": "Pia"}]]) == "applicant"
+    assert "Pia" not in dump_storage(tablet)
+    assert tablet.evaluate(script, [[1] * 32]) is not None  # The hall does not know that key.
     assert (read_key(tablet), has_words(tablet)) == (olgas, False)
-    assert tablet.evaluate(script, list(BEN.device_seed())) is None
+    assert tablet.evaluate(script, [list(BEN.device_seed())]) is None
     assert (read_key(tablet), has_words(tablet)) == (format_did_key(BEN.device()), True)
+
+    tablet.evaluate(LOCK_ANOTHER_KEY)
+    tablet.evaluate(f"(entries) => void (self.arrival = ({script})(entries))", [list(BEN.device_seed())])
+    choose_pin(tablet, button="Continue")
+    assert tablet.evaluate("self.arrival") is None
+    assert (read_key(tablet), has_words(tablet)) == (format_did_key(BEN.device()), True)
+    assert tablet.evaluate(HAS_PIN)
 
 
 def test_signing_out_forgets_the_answers_that_earlier_releases_have_queued(phones):

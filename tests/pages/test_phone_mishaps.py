@@ -26,7 +26,7 @@ from tests.pages.messages import send_message
 from tests.pages.other_councils import IDA, JON, KIM, found_council_of_three
 from tests.pages.raw_requests import post_json, sign_in_headers
 from tests.pages.shortcuts import open_phone, sign_in_phone
-from tests.pages.signing_out import choose_pin
+from tests.pages.signing_out import choose_pin, type_new_pin
 from tests.pages.tabs import open_tab
 from tests.pages.votes import expect_queued
 from tests.pages.waiting import wait_for_app
@@ -169,7 +169,7 @@ def type_words(tablet, hall, member, pin=""):
     tablet.get_by_label("Your 24 recovery words").fill(seed_to_words(member.seed))
     if pin:
         tablet.get_by_text("Other people use this computer too").click()
-        tablet.get_by_label("Choose a 4-digit PIN").fill(pin)
+        type_new_pin(tablet, pin)
     tablet.get_by_role("button", name="It’s me").click()
 
 

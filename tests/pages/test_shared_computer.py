@@ -20,6 +20,7 @@ from tests.pages.halls import (
     wait_until_idle,
 )
 from tests.pages.shortcuts import open_phone
+from tests.pages.signing_out import type_new_pin
 from tests.pages.tabs import open_settings
 from tests.support.councils.small_councils import Person
 
@@ -35,7 +36,7 @@ def open_pin_form(hall: RunningHall, computer: Page, who: Person) -> None:
 
 def add_person(phones: Phones, computer: Page, who: Person, pin: str) -> None:
     """Send the open form with a PIN, confirm the computer on the phone of `who`, and sign out again."""
-    computer.get_by_label("Choose a 4-digit PIN").fill(pin)
+    type_new_pin(computer, pin)
     intercept_next(computer, "**/phones", drop_response)
     computer.get_by_role("button", name="It’s me").click()
     expect(computer.get_by_text(BROKEN)).to_be_visible()
@@ -65,7 +66,7 @@ def test_each_person_signs_in_with_a_pin(phones: Phones, hall: RunningHall) -> N
     computer = phones.new()
     computer.clock.install()
     open_pin_form(hall, computer, BEN)
-    computer.get_by_label("Choose a 4-digit PIN").fill("12")
+    type_new_pin(computer, "12")
     computer.get_by_role("button", name="It’s me").click()
     expect(computer.get_by_text("Type a 4-digit PIN.")).to_be_visible()
     assert find_barriers(computer) == []

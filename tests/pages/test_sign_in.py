@@ -30,6 +30,7 @@ from tests.pages.halls import (
 )
 from tests.pages.other_councils import EVE, FINN, GUL
 from tests.pages.raw_requests import RawResponse, post_json, send_request, sign_in_headers
+from tests.pages.signing_out import type_new_pin
 from tests.pages.tabs import open_settings, open_tab
 from tests.support.councils.small_councils import Person, attachment
 from tests.support.pages.stored_words import check_press_waits_for_paper
@@ -133,7 +134,7 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: RunningHall) 
     expect(new.get_by_label("Your name")).to_be_focused()  # the name is required
     new.get_by_label("Your name").fill("Kofi")
     new.get_by_text("Other people use this computer too").click()
-    new.get_by_label("Choose a 4-digit PIN").fill("1618")
+    type_new_pin(new, "1618")
     intercept_next(new, "**/operations", drop_response)
     new.get_by_role("button", name="Ask to join").click()
     expect(new.get_by_text(BROKEN)).to_be_visible()
@@ -162,7 +163,7 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: RunningHall) 
     assert find_barriers(new) == []
     apart.fill("from flat 4")
     new.get_by_role("button", name="Ask to join").click()
-    new.get_by_label("Choose a 4-digit PIN").fill("1414")
+    type_new_pin(new, "1414")
     new.get_by_role("button", name="Ask to join").click()
     expect(words).to_have_count(24)
     assert read_stored_seed(new) != kofis_seed
@@ -172,8 +173,7 @@ def test_new_member_joins_with_an_invitation(phones: Phones, hall: RunningHall) 
     new.get_by_text("My key is on a computer").click()
     new.get_by_role("button", name="Show what to type").click()
     expect(new.locator("#digits")).not_to_be_empty()
-    assert read_stored_seed(new) == [], "a third person has a key of their own"
-    # The third person leaves without typing anything.
+    # A third person leaves without typing anything.
     new.evaluate("import(STATIC + '/browser_storage.js').then(({ clear }) => clear())")
     new.goto(hall.url)
     new.get_by_label("Your name").select_option("Kofi")
@@ -258,7 +258,7 @@ def test_pin_does_not_replace_the_key_of_an_applicant(phones: Phones, hall: Runn
     computer.goto(f"{hall.url}/phone")
     computer.get_by_label("Your 24 recovery words").fill(seed_to_words(BEN.seed))
     computer.get_by_text("Other people use this computer too").click()
-    computer.get_by_label("Choose a 4-digit PIN").fill("2718")
+    type_new_pin(computer, "2718")
     computer.get_by_role("button", name="It’s me").click()
     expect(computer.locator("#said")).to_contain_text("holds other recovery words")
     computer.goto(hall.url)

@@ -3,22 +3,35 @@
 import pytest
 
 from node.engine.home.recovery_words import seed_to_words
+from protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, KEEP, Phones, expect, find_barriers, put_phone_away, run_hall
-from tests.pages.other_councils import DORA
-from tests.pages.signing_out import BASIC_PAGES, LIST_CACHED_PAGES, PIN, choose_pin, enter_pin, expect_locked
-from tests.pages.test_phone_mishaps import dump_storage, open_invitation, type_words
+from tests.pages.other_councils import DORA, IDA, JON, KIM, found_council_of_three
+from tests.pages.signing_out import (
+    BASIC_PAGES,
+    HAS_PIN,
+    LIST_CACHED_PAGES,
+    LOCK_ANOTHER_KEY,
+    PIN,
+    choose_pin,
+    enter_pin,
+    expect_locked,
+    type_new_pin,
+)
+from tests.pages.test_phone_mishaps import dump_storage, open_invitation, read_key, type_words
 from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import World, small_charter
 
 pytestmark = pytest.mark.long
 
 COUNT_COPIES = "async () => (await (await import(STATIC + '/copy_store.js')).listCopiedCouncils()).length"
+HAS_REVOKED = "async () => !(await (await import(STATIC + '/browser_storage.js')).listEntries('replaces ')).length"
 HAS_WORKER = "async () => navigator.serviceWorker.controller && (await caches.match('/words'))"
 
 
 @pytest.fixture(scope="module")
 def hall(tmp_path_factory):
-    with run_hall(tmp_path_factory.mktemp("hall") / "home", others=[World(DORA, small_charter("Elm Row"))]) as running:
+    others = [World(DORA, small_charter("Elm Row")), found_council_of_three("Ash Lane", IDA, JON, KIM)]
+    with run_hall(tmp_path_factory.mktemp("hall") / "home", others=others) as running:
         yield running
 
 
@@ -30,6 +43,11 @@ def phones(browser, hall):
 
 def press(page, button):
     page.get_by_role("button", name=button, exact=True).click()
+
+
+def list_devices(hall, council, name):
+    roll = hall.node.ask("GET", f"/v1/councils/{format_operation_id(hall.others[council].council.id)}/roll")
+    return next(one["devices"] for one in roll if one["name"] == name)
 
 
 def open_sign_out(page):
@@ -173,6 +191,11 @@ def test_an_open_rescue_page_loses_the_key_at_sign_out(browser, hall):
         press(ben, "Sign out")
         choose_pin(ben)
         expect_locked(rescue)
+        # Beside another person's key, his keeps its PIN.
+        rescue.evaluate(LOCK_ANOTHER_KEY)
+        enter_pin(rescue)
+        expect(rescue.locator("#rescue-copy")).to_contain_text("This phone has a copy of")
+        assert rescue.evaluate(HAS_PIN)
 
 
 def test_a_key_that_is_unlocked_for_a_rescue_is_not_taken_for_an_unused_one(phones, hall):
@@ -182,9 +205,9 @@ def test_a_key_that_is_unlocked_for_a_rescue_is_not_taken_for_an_unused_one(phon
     choose_pin(ben)
     expect(ben.get_by_role("heading", name="You are signed out.")).to_be_visible()
     is_spare = """async (pin) => {
-      const [{ isSpare }, { unlockForGood }, { people }] = await Promise.all(
+      const [{ isSpare }, { unlockForRescue }, { people }] = await Promise.all(
         ["key_holder", "pin_lock", "shared_computer"].map((name) => import(`${STATIC}/${name}.js`)));
-      await unlockForGood((await people())[0].name, pin);
+      await unlockForRescue((await people())[0].name, pin);
       return isSpare({ rule: "stranger" });
     }"""
     phones.aside(ben)
@@ -222,21 +245,31 @@ def test_wrong_pins_bring_a_pause_and_other_tabs_leave_at_once(phones, hall):
 
 
 def test_a_new_key_waits_through_a_reload_and_replaces_one_whose_pin_is_forgotten(phones, hall):
-    ben = phones.of(BEN, viewport={"width": 360, "height": 640})
-    sign_out_and_choose_pin(ben, "1111")
-    type_words(ben, hall, BEN, pin=PIN)
-    expect(ben.locator("#said")).to_contain_text("Now a member has to confirm it.")
-    ben.reload()
-    expect(ben.locator("#waiting")).to_contain_text("Now a member has to confirm it.")
-    assert ben.evaluate("scrollY") == 0, "the notice is in sight"
-    cleo = phones.of(CLEO)
-    press(cleo, "Yes, confirm it")
-    expect(ben.locator(".me")).to_have_text("Ben")
-    put_phone_away(cleo)
-    open_sign_out(ben)
-    press(ben, "Sign out")
-    expect(ben.get_by_role("option")).to_have_text(["Ben"])
-    sign_in(ben, BEN)
+    ida = phones.of(IDA, council="Ash Lane", viewport={"width": 360, "height": 640})
+    sign_out_and_choose_pin(ida, "1111")
+    ida.evaluate(LOCK_ANOTHER_KEY)
+    type_words(ida, hall, IDA)
+    expect(ida.locator("#said")).to_have_text("Type a 4-digit PIN.")
+    ida.get_by_label("Choose a 4-digit PIN").fill(PIN)
+    press(ida, "It’s me")
+    expect(ida.locator("#said")).to_contain_text("The two PINs differ.")
+    assert dump_storage(ida).count('"salt"') == 2, "nothing is stored yet"
+    type_new_pin(ida)
+    press(ida, "It’s me")
+    expect(ida.locator("#said")).to_contain_text("Your earlier key in this browser is then removed.")
+    ida.reload()
+    expect(ida.locator("#waiting")).to_contain_text("Now a member has to confirm it.")
+    assert ida.evaluate("scrollY") == 0, "the notice is in sight"
+    jon = phones.of(JON, council="Ash Lane")
+    press(jon, "Yes, confirm it")
+    expect(ida.locator(".me")).to_have_text("Ida")
+    put_phone_away(jon)
+    wait_until(ida, HAS_REVOKED)
+    assert list_devices(hall, "Ash Lane", "Ida") == [read_key(ida)]
+    open_sign_out(ida)
+    press(ida, "Sign out")
+    expect(ida.get_by_role("option")).to_have_text(["Ida", "Quin"])
+    sign_in(ida, IDA)
 
 
 def test_an_invitation_on_a_members_phone_says_who_is_signed_in(phones, hall):

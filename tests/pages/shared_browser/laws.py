@@ -20,6 +20,15 @@ def check_keys_apart(record):
             raise BrokenLaw("apart", f"{claim.who} ({claim.kind}) uses the {part} of {first.who} ({first.kind})")
 
 
+def check_pins(record, holdings):
+    """Check that no key is stored without a PIN where another person's key is."""
+    if holdings.open_device is None or holdings.open_device in holdings.locked:
+        return
+    owner = record.find_owner(holdings.open_device)
+    if others := {record.find_owner(key) for key in holdings.locked} - {owner}:
+        raise BrokenLaw("locked", f"{owner} has a key without a PIN beside that of {', '.join(sorted(others))}")
+
+
 def check_own_pages(record, who, screen):
     """Check that a person's own PIN or words have not led her to the pages of someone else."""
     if screen.kind == "member" and record.find_member(screen.membership) != who:
@@ -90,8 +99,8 @@ def check_keys_stay(who, before, after):
 
 
 def check_reachable(record, who, holdings, screen):
-    """Check that a member with a locked key has got in, or sees what blocks her: a warning, or another's pages."""
-    has_locked_key = any(one.device in holdings.locked for one in record.list_claims(who, "granted"))
+    """Check that a member who knows her key's PIN has got in, or sees what blocks her: a warning, or other pages."""
+    has_locked_key = any(one.device in holdings.locked - record.forgotten for one in record.list_claims(who, "granted"))
     if has_locked_key and screen.kind != "member" and screen.warning not in ("taken", "occupied", "unplaced"):
         raise BrokenLaw("reachable", f"{who} cannot get to her locked key, and sees {screen}")
 

@@ -23,6 +23,7 @@ _WEIGHTS = {
     "sign_in": 2,
     "write_down": 6,
     "sign_out": 4,
+    "forget": 2,
     "leave": 2,
     "look_around": 0.4,
     "pause": 0.6,

@@ -6,7 +6,7 @@ from tests.pages.signing_out import choose_pin
 
 from . import laws
 from .claims import CLAIMING_PATHS, ClaimListener
-from .record import PINS, derive_person_key
+from .record import SECOND_PINS, derive_person_key
 from .screens import press_form, read_screen
 from .storage import read_holdings, store_hidden_answer
 
@@ -119,7 +119,9 @@ class People:
             store_hidden_answer(self._page, step.who)
             before = self.read_holdings(step.who)
             tab.goto(f"{self._url}{tab.locator('body').get_attribute('data-path')}/me?show=sign-out")
-            _press_sign_out(tab, PINS[step.who], before.open_device in before.locked, "off" in step.options)
+            _press_sign_out(
+                tab, self._record.pins[step.who], before.open_device in before.locked, "off" in step.options
+            )
             self._write_diary("signs out")
             after = self.read_holdings(step.who)
             tab.close()
@@ -142,6 +144,14 @@ class People:
             self._councils.wait_until_left(claim)
             self._write_diary("leaves")
         tab.close()
+
+    def forget(self, step):
+        """Forget her PIN, and with it any form in which she has typed it."""
+        if form := self.forms.pop(step.who, None):
+            form.tab.close()
+        locked = self.read_holdings(step.who).locked
+        self._record.forgotten |= {key for key in locked if self._record.find_owner(key) == step.who}
+        self._record.pins[step.who] = SECOND_PINS[step.who]
 
     def pause(self, step):
         """Let so much time pass that every session ends."""
@@ -170,12 +180,16 @@ class People:
         if earlier := self.forms.get(step.who):
             earlier.tab.close()
         if "pin" in step.options:
-            _fill_folded(tab.locator("#figures"), PINS[step.who])
+            self._type_new_pin(tab, step.who)
         listener = ClaimListener(self._record, step.who, step.council)
         tab.route(CLAIMING_PATHS, lambda route: listener.forward(route))  # Playwright needs a function.
         self.forms[step.who] = OpenForm(tab, name, listener)
         if "open" not in step.options:
             self.press(step)
+
+    def _type_new_pin(self, tab, who):
+        for field in ("#figures", "#same-figures"):
+            _fill_folded(tab.locator(field), self._record.pins[who])
 
     def _press_and_answer(self, who, tab, name):
         """Press a form, and again after each warning that the person can answer. Return the last screen."""
@@ -191,7 +205,7 @@ class People:
     def _answer(self, who, tab, warning):
         """Do what a warning asks of this person, and return whether she then presses again."""
         if warning in ("four", "working"):
-            _fill_folded(tab.locator("#figures"), PINS[who])
+            self._type_new_pin(tab, who)
             return True
         if warning == "member":
             return self._record.find_owner(self.read_holdings(who).open_device) == who
@@ -213,7 +227,7 @@ class People:
             if screen.kind != "door":
                 break
             tab.locator("#who").select_option(entries.nth(index).get_attribute("value"))
-            tab.locator("#mine").fill(PINS[who])
+            tab.locator("#mine").fill(self._record.pins[who])
             screen = self._press_and_answer(who, tab, "shared")
             laws.check_own_pages(self._record, who, screen)
             if screen.kind == "member":

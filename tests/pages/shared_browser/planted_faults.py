@@ -4,8 +4,9 @@ import re
 
 FAULTS = {
     "no question about the user": (r'warnOnce\(form, "member"\)', "null"),
-    "renewal deletes": (r"await lockKey\(device, ?pin\);(?=\s*})", ""),
-    "sign-out deletes": (r"await lockKey\(device, ?pin\);(?=\s*form)", ""),
+    "no PIN for a further key": (r"!\(await isShared\(\)\)", "true"),
+    "renewal deletes": (r"await lockKey\(device, ?readNewPin\(.*?\)\);", ""),
+    "sign-out deletes": (r"=> ?lockKey\(device, ?pin\)", "=> {}"),
     "the server is told first": (r"(await lockSession\(\);\s*await tryEnd)", r"await endHallSession(); \1"),
     "answers outlast sign-out": (r"\(said\|", "("),
     "no question for a PIN": (r"offerPinForm\(pinForm, ?await people\(\)", "offerPinForm(pinForm, []"),

@@ -63,6 +63,7 @@ class Story:
         before = self._holdings
         self._holdings = self._people.read_holdings(step.who)
         laws.check_keys_apart(self._record)
+        laws.check_pins(self._record, self._holdings)
         laws.check_grantable(self._record)
         laws.check_nothing_lost(self._record, before, self._holdings, self._people.accepted)
 
@@ -90,6 +91,7 @@ class Story:
             "sign_in": own_keys,
             "write_down": own_keys & {one.person for one in self._record.claims},
             "sign_out": working_keys,
+            "forget": own_keys & self._holdings.locked and self._record.pins[who] == PINS[who],
             "leave": membership and working_keys,
             "look_around": True,
             "pause": self._holdings.open_device,

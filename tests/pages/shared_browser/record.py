@@ -11,6 +11,8 @@ from protocol.keys import derive_public_key
 
 PINS = {"Annika": "2718", "Bruno": "3141", "Carmen": "1618"}
 """The people, each with the PIN that she chooses. Carmen begins as a member, with a phone and her words on paper."""
+SECOND_PINS = {"Annika": "8182", "Bruno": "5926", "Carmen": "0339"}
+"""The PIN that each chooses once she has forgotten the first."""
 
 
 def derive_person_key(words):
@@ -54,6 +56,10 @@ class Record:
     """Person key -> the first person who was shown its words."""
     papers: dict[str, str] = field(default_factory=dict)
     """Person key -> its words, if they are on paper."""
+    pins: dict[str, str] = field(default_factory=PINS.copy)
+    """Person -> the PIN that she knows."""
+    forgotten: set[str] = field(default_factory=set)
+    """The keys behind a PIN that no one knows any more."""
 
     def list_claims(self, who, state):
         return [one for one in self.claims if one.who == who and one.state == state]

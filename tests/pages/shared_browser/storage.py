@@ -6,7 +6,7 @@ from protocol.codec import decode
 from protocol.ids import format_did_key
 from protocol.keys import derive_public_key
 
-from .record import PINS
+from .record import PINS, SECOND_PINS
 
 _OPEN = """const finish = (request) => new Promise((resolve, reject) => {
     request.onsuccess = () => resolve(request.result);
@@ -66,7 +66,7 @@ class Holdings:
 
 
 def read_holdings(page):
-    stored = page.evaluate(_READ, list(PINS.values()))
+    stored = page.evaluate(_READ, [*PINS.values(), *SECOND_PINS.values()])
     seeds = [seed for secret in stored["locked"] for seed in decode(bytes(secret), len(secret)) if seed]
     return Holdings(
         stored["device"] and format_did_key(bytes(stored["device"])),

@@ -7,9 +7,8 @@ import { gettext } from "../base/phone_words.js";
 import { confirmLoss, createAnswer, showSheet } from "../frame/question_sheet.js";
 import { revokeEverywhere } from "../keys/device_revocation.js";
 import { person as personOf, preparedEnds } from "../keys/person_key.js";
-import { removePin } from "../keys/pin_lock.js";
+import { hasSeveralKeys, removePin } from "../keys/pin_lock.js";
 import { endSession } from "../keys/session_end.js";
-import { people } from "../base/shared_computer.js";
 import { signOut } from "../keys/sign_out.js";
 import { Away, isUnanswered, say, signIn } from "../sending/submit_operation.js";
 import { confirmSignOut } from "./unsent_warning.js";
@@ -65,7 +64,7 @@ export async function done(_, { last }, formData, __, button) {
 // Show the form that removes a PIN. A key without one would keep out the others who have a PIN here.
 /** @type {(context: unknown, form: HTMLElement) => Promise<void>} */
 export async function offerPinRemoval(_, form) {
-  form.hidden = !(await kept("device"))?.shut || (await people()).length > 1;
+  form.hidden = !(await kept("device"))?.shut || (await hasSeveralKeys());
 }
 
 /** @type {(context: { path: string }) => Promise<object>} */

@@ -6,12 +6,12 @@ import { labelOf } from "./form_submit.js";
 import { ask } from "./moved_buttons.js";
 
 // Show a dialog, and return whether it was closed with the value "yes".
-// button: the one whose press has led to it.
-/** @type {(button: HTMLElement, title: string, ...parts: HTMLElement[]) => Promise<boolean>} */
+// button: the one whose press has led to it, if any.
+/** @type {(button: HTMLElement | null, title: string, ...parts: HTMLElement[]) => Promise<boolean>} */
 export function showSheet(button, title, ...parts) {
   const heading = create("h2", { tabIndex: -1, autofocus: true }, title);
   const sheet = create("dialog", { className: "begins signing-out", ariaLabel: title }, heading, ...parts);
-  button.textContent = labelOf(button);  // nothing is being sent
+  if (button) button.textContent = labelOf(button);  // nothing is being sent
   document.getElementById("main")?.append(sheet);
   sheet.showModal();
   return new Promise((resolve) => (sheet.onclose = () => resolve(sheet.returnValue === "yes"))).finally(() => sheet.remove());

@@ -1,9 +1,9 @@
 // The keys of a person who founds a council on this computer, or asks to join one from it. They are reused if an
 // earlier attempt got no response. On a shared computer, `by` identifies what the keys were created for.
-import { keep, kept, ownDevice } from "../base/browser_storage.js";
+import { keep, kept } from "../base/browser_storage.js";
 import { keyOf } from "../base/key.js";
-import { askFigures, sharedDevice } from "../keys/pin_lock.js";
-import { confirmDeletion, confirmUnknownKey, noteOwnWords } from "./key_holder.js";
+import { confirmUnknownKey, noteOwnWords } from "./key_holder.js";
+import { storeKey } from "./key_store.js";
 
 export const nameIn = (form) => form.elements.name.value.trim().replace(/\s+/g, " ");
 
@@ -16,10 +16,8 @@ export async function lasting() {
 }
 
 export async function newKeys(form, by) {
-  const newSeed = crypto.getRandomValues(new Uint8Array(32)), pin = form.elements.figures?.value.trim();
-  if (form.elements.figures) await askFigures(form);
-  if (pin) await confirmDeletion(form);
-  const device = pin ? await sharedDevice(pin, nameIn(form), by, { words: newSeed }) : await ownDevice(await confirmUnknownKey(form, []));
+  const newSeed = crypto.getRandomValues(new Uint8Array(32));
+  const device = await storeKey(form, { called: nameIn(form), by, memberships: [], words: newSeed, mustReplace: () => confirmUnknownKey(form, []) });
   const seed = (await kept("words")) ?? newSeed;
   await keep("words", seed);
   noteOwnWords(form);

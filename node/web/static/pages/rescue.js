@@ -8,7 +8,7 @@ import { leaveFor, once } from "../frame/form_submit.js";
 import { hex, parseOperation } from "../base/ids.js";
 import { gettext, ngettext } from "../base/phone_words.js";
 import { offerPinForm } from "../keys/pin_form.js";
-import { unlockForGood } from "../keys/pin_lock.js";
+import { unlockForRescue } from "../keys/pin_lock.js";
 import { people, watch } from "../base/shared_computer.js";
 import { insist } from "../proofs/proof_signatures.js";
 import { WEEK_MS, findText } from "../rescue/rescue_client.js";
@@ -35,7 +35,7 @@ for (const id of lockedKeys.length ? await listCopiedCouncils() : []) {
   const key = lockedKeys.find(({ publicKey }) => hex(publicKey) === state.device);
   if (key) lockedCopies.set(id, key);
 }
-const councils = device && !device.until ? (await listCopiedCouncils()).filter((id) => !lockedCopies.has(id)) : [];
+const councils = device ? (await listCopiedCouncils()).filter((id) => lockedCopies.get(id)?.name === device.shut) : [];
 let [council] = councils, rescue, timer;
 let target = null;  // the other server: {origin, sender}, {origin, start} or {origin, secret}
 let shared = `${location.origin}/rescue`, belongings;
@@ -216,9 +216,8 @@ onSubmit("rescue-enrol", () => {
   problemLine.hidden = true;
   return rescue.confirmNewPhone().then(() => showNewAddress(target.origin), showProblem);
 });
-// A rescue takes days, so the key has to stay unlocked.
 offerPinForm(byId("shared"), council ? [] : [...new Set(lockedCopies.values())], async (name, pin) => {
-  await unlockForGood(name, pin);
+  await unlockForRescue(name, pin);
   location.reload();
 });
 addEventListener("hashchange", () => location.reload());

@@ -70,10 +70,11 @@ export async function offerCopiedReplacements(copy) {
 // Return the `entries` and the `records` of the copy that this phone takes to the new server. Its key
 // moves only if it is used for no other council here.
 export async function listBelongings(council) {
-  const used = (await kept(`councils ${personText((await kept("device")).publicKey)}`)) ?? [], copy = openCopy(council);
+  const { publicKey, shut } = await kept("device");
+  const used = (await kept(`councils ${personText(publicKey)}`)) ?? [], copy = openCopy(council);
   insist([...used, ...(await listCopiedCouncils())].every((one) => one === council), "rescue-several");
   const { roll, device } = await copy.getState(), [membership] = roll.find((row) => countMembers([row], [device]));
-  const personal = ["device", "words", `leave ${operationText(membership)}`];
+  const personal = ["device", shut, "words", `leave ${operationText(membership)}`];
   const entries = (await listEntries()).filter(([name]) => personal.includes(name) || (name.includes(council) && !/^(rescue|delivered) /.test(name)));
   return { entries, records: await copy.store.listAll() };
 }
