@@ -160,6 +160,7 @@ def test_a_browser_that_forgets_keys_shows_the_words_at_once(phones: Phones) -> 
     # She leaves without writing them down, so every page reminds her.
     ana.goto(ana.url.removesuffix("words"))
     expect(ana.get_by_role("link", name="Write down your 24 recovery words.")).to_be_visible()
+    assert find_barriers(ana) == []
     with share_link(ana, "Send the link") as (link,):
         ben = create_phone(phones)
     ben.add_init_script(IPHONE)

@@ -95,9 +95,9 @@ async def test_offer_of_secret_votes_names_the_host_and_has_no_jargon(tmp_path: 
 async def test_recovery_words_are_not_requested_until_the_second_day(tmp_path: Path) -> None:
     world = World(named=True)
     async with open_pages(tmp_path / "home", world) as hall:
-        assert "24 recovery words" not in await hall.page(ADA)
+        assert "data-unwritten" not in await hall.page(ADA)
         world.clock += 20 * _HOUR
-        assert "Write down your 24 recovery words." in await hall.page(ADA)
+        assert "data-unwritten" in await hall.page(ADA)
 
 
 @pytest.mark.parametrize("path", ["/new?what=vote", "/rules?notice=2", "/assembly/rules?kind=coop-de"])
