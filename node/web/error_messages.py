@@ -257,6 +257,9 @@ REFUSAL_MESSAGES: Final = {
     "people": gettext_noop(
         "A council has 3 to 50 people. If there are more of you, start with those who know each other best."
     ),
+    "restored": gettext_noop(
+        "This server was restored from a backup, and takes no new texts until someone has confirmed it. Send this again afterwards."
+    ),
     "seat-early": gettext_noop("That council has not decided to join yet. Ask for the file again once it has."),
     "signature": _PHONE_NOT_ALLOWED,
     "size": gettext_noop("That is too much to send. Shorten the text, or choose a smaller file."),

@@ -186,7 +186,14 @@ class Hall:
             self._device_cache[council.id] = (council.head, devices)
         if device in devices and is_lost_in_group(self.service.councils, council, device):
             return None
-        return devices.get(device)
+        return None if device not in devices or self._is_withheld(council, device) else devices[device]
+
+    def _is_withheld(self, council: Council, device: bytes) -> bool:
+        """Return whether a decision that a restore has lost keeps a device out of a council."""
+        service = self.local.service
+        homes = service.councils.values() if council.charter.chooses else ()
+        removals = service.lost_removals
+        return removals.is_withheld(council, device) or any(removals.is_lost(home, device) for home in homes)
 
     def are_devices_valid(self, council: Council, member: bytes, devices: Collection[bytes]) -> bool:
         """Return whether a member is in a council, and all of these devices still act for them there.
@@ -243,7 +250,8 @@ class Hall:
 
         Its key can never be added to that council again, so its browser has to create a new one.
         """
-        return device in council.head.devices_ever and not self.list_device_memberships(device)
+        is_unused = device in council.head.devices_ever and not self.list_device_memberships(device)
+        return is_unused and not self._is_withheld(council, device)  # The administrator may still let it in.
 
     def is_device_retired(self, device: bytes) -> bool:
         """Return whether a device was removed from any council here, and is in use in none."""

@@ -14,7 +14,7 @@ from litestar import post
 from litestar.params import RawBody
 
 from node import kind_hooks
-from node.api.routes.signed_operations import check_signed, raise_if_rejected
+from node.api.routes.signed_operations import check_signed, is_text_held, raise_if_rejected
 from node.engine.councils import submission_result
 from node.plugins.own_kinds import is_own_kind
 from node.views.schemas import Accepted
@@ -79,6 +79,8 @@ async def _repeat_operation(visit: Visit, data: bytes, stored: _StoredOperations
         _note_replacement(visit, operation, twin)
         return RepeatedOperation("here")
     outcome = check_signed(visit.service, envelope) or visit.service.predict_outcome(data)
+    if outcome is None and is_text_held(visit.hall.local, operation):
+        return RepeatedOperation("later")
     if outcome is None:
         await submit_from_browser(visit.hall, [data])
         return RepeatedOperation("here")
@@ -122,6 +124,7 @@ async def _replace_once(visit: Visit, body: bytes) -> Accepted:
         raise AccessDenied  # Only a new operation counts against its author's quota, which has to limit the facts too.
     if not old.operation.signed() or _normalize_content(old, replaced) != _normalize_content(new, {}):
         raise AccessDenied
+    _save_replacements(visit, {})  # From now on no late copy is taken, even after a crash.
     raise_if_rejected(*await submit_from_browser(visit.hall, envelopes[1:]))
     _note_replacement(visit, old.operation, new.operation.id)
     return Accepted()

@@ -15,6 +15,7 @@ from node.api.routes.signed_operations import raise_if_rejected, submit_history,
 from node.engine.home.hosted_room import hash_council
 from node.errors import Refused
 from node.views.queries.node_key_proofs import build_key_proofs
+from node.web.late_copies import can_take_copy, find_last_restore, note_lost_removals, take_copy
 from node.web.late_signatures import add_late_signature, list_grants, list_late_signatures
 from node.web.log_copies import is_copied, list_roll
 from node.web.open_rescue import RESCUE_MS, OpenRescue, find_past_rescue
@@ -34,12 +35,13 @@ from protocol.council.council import Council
 from protocol.council.epoch.signatures import count_needed_signers, pack_signatures
 from protocol.council.operations.kinds import TellerKeys
 from protocol.ids import digest
-from protocol.log.operation import Content, decode_envelope
+from protocol.log.operation import Content, Envelope, decode_envelope
 
 _MAX_EPOCH_BYTES: Final = 512 * 1024
 _WANTED_AT_ONCE: Final = 2000
 _ORIGIN: Final = re.compile(r"https?://[a-z0-9.:\[\]-]{1,260}")
 _MAX_ADDRESSES: Final = 8
+_MAX_REMOVALS: Final = 1000
 _Key = Annotated[bytes, msgspec.Meta(min_length=32, max_length=32)]
 _Number = Annotated[int, msgspec.Meta(ge=0, lt=2**53)]
 
@@ -51,6 +53,7 @@ class RescueRequest(msgspec.Struct, frozen=True):
     epoch, digest: the latest epoch that it has verified.
     secret: that of the link for the first upload.
     later, roll: epochs that this node lacks, and the roll of the last one, which lists the phone.
+    removals: epochs with removals, if its latest epoch is missing on a restored server (`late_copies.py`).
     ids: operations about which it asks whether they are missing here.
     envelopes: operations to add, in the order of the log.
     heads: after the phone's last upload, its newest operations.
@@ -72,6 +75,7 @@ class RescueRequest(msgspec.Struct, frozen=True):
     secret: str = ""
     later: list[bytes] = []
     roll: list[Any] = []
+    removals: Annotated[list[bytes], msgspec.Meta(max_length=_MAX_REMOVALS)] = []
     ids: list[bytes] = []
     envelopes: list[bytes] = []
     heads: list[bytes] | None = None
@@ -90,6 +94,9 @@ def name_delivery(hall: Hall, council: Council) -> str:
     if is_waiting_for_copies(hall.local, council):
         return f"restored {hall.local.started}"
     rescue = find_past_rescue(hall.local.service, council.id)
+    restored_at = find_last_restore(hall, council)
+    if restored_at is not None and (rescue is None or rescue[0] < restored_at):
+        return f"resumed {restored_at}"
     return "" if rescue is None else f"rescued {rescue[0]}"
 
 
@@ -218,16 +225,22 @@ async def _answer_with_council(hall: Hall, request: RescueRequest) -> dict[str, 
     rescue = hall.storage.rescue
     council = service.councils.get(request.council)
     is_restored = council is not None and is_waiting_for_copies(hall.local, council)
-    if council is None or not is_copied(council) or not (is_restored or is_on_roll(council, request.key)):
+    restored_at = None if council is None else find_last_restore(hall, council)
+    may_be_behind = is_restored or restored_at is not None
+    if council is None or not is_copied(council) or not (may_be_behind or is_on_roll(council, request.key)):
         raise Refused("rescue-none", "No rescue is going on here for this phone.")
+    if restored_at is not None:
+        note_lost_removals(service, council, request.removals)
+    wants_lost = restored_at is not None and not has_epoch(council, request.epoch, request.digest)
     if not _may_upload(rescue, council, request):
-        return {"stage": "unlisted", "epoch": council.head.number}
+        return {"stage": "unlisted", "epoch": council.head.number, "wantsLost": wants_lost}
     is_rescued = find_past_rescue(service, council.id) is not None
     upload = [one.bare() for one in read_upload(council.id, request.envelopes, council)]
     erasures = [one for one in upload if (one.operation.kind, one.operation.author) == ("talk.erase", request.key)]
+    takes_copy = wants_lost and not is_restored and await _take_late_copy(hall, request, upload)
     if is_restored:
         await submit_upload(service, council.id, [one for one in upload if not is_replacement(one)], request.key)
-    elif is_rescued:
+    elif is_rescued and not takes_copy:
         late = list_late_entries(council, upload, load_signed_again(service, council.id))
         if hall.space is not None:
             hall.space.reserve(service.councils, late)
@@ -237,7 +250,8 @@ async def _answer_with_council(hall: Hall, request: RescueRequest) -> dict[str, 
     await submit_upload(service, council.id, erasures, request.key)
     council = service.get_council(council.id)
     reply: dict[str, Any] = {"stage": "restored" if is_restored else "here", "lacking": _list_lacking(council, request)}
-    reply["takesLate"] = is_rescued
+    reply["takesLate"] = is_rescued or takes_copy
+    reply["wantsLost"] = wants_lost
     if is_restored and request.heads is not None and has_epoch(council, request.epoch, request.digest):
         rescue.delivered.setdefault(council.id, set()).add(request.key)
     if not is_on_roll(council, request.key):
@@ -256,6 +270,18 @@ async def _answer_with_council(hall: Hall, request: RescueRequest) -> dict[str, 
     return reply | _list_newer_epochs(
         council, request, lambda id: service.load_envelopes(request.council, [id], with_texts=False)[0]
     )
+
+
+async def _take_late_copy(hall: Hall, request: RescueRequest, upload: list[Envelope]) -> bool:
+    """Add an upload after a restore, if the phone has shown epochs that continue the log. Return whether it did."""
+    async with hall.storage.signing_again_lock:
+        council = hall.local.service.get_council(request.council)
+        restored_at = find_last_restore(hall, council)
+        is_ahead = _is_listed_later(hall.storage.rescue, council, request)
+        if not is_ahead or restored_at is None or not can_take_copy(hall.local.service, council, restored_at):
+            return False
+        take_copy(hall, council, upload)
+        return True
 
 
 async def _confirm_new_phone(hall: Hall, council: Council, request: RescueRequest) -> list[bytes] | None:
@@ -288,8 +314,11 @@ async def _add_attachments(hall: Hall, council: Council, request: RescueRequest)
 
 def _may_upload(rescue: OpenRescue, council: Council, request: RescueRequest) -> bool:
     """Return whether the phone is on the roll, or has shown that it will be once its copy is added."""
-    if is_on_roll(council, request.key):
-        return True
+    return is_on_roll(council, request.key) or _is_listed_later(rescue, council, request)
+
+
+def _is_listed_later(rescue: OpenRescue, council: Council, request: RescueRequest) -> bool:
+    """Return whether the phone has shown epochs that continue the council's, and whose last roll lists it."""
     number = find_later_listing(council, request.later, request.roll, request.key)
     if number is not None:
         rescue.later_devices[council.id, request.key] = number

@@ -76,6 +76,11 @@ async def test_a_restored_host_counts_nothing_while_the_old_one_may_run(
     with new.running(warm_moot):  # a restart does not count as confirmation
         assert fetch_host_status(new)["problems"][0] == problem
         assert new.moot("gate", "restored", "--yes").code == 0
+        phone = new.phone(MILL, ADA)
+        assert phone.sign_in() == 200
+        assert b"until we confirm it" in phone.ask(f"/c/{format_operation_id(world.council.id)}")[1]
+        assert new.moot("gate", "restored", "nowhere", "--yes").code == 1
+        assert new.moot("gate", "restored", MILL, "--yes").code == 0
         wait_for_two_people(new)
     with new.running(warm_moot):
         assert problem not in fetch_host_status(new)["problems"]

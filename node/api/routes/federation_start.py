@@ -8,7 +8,7 @@ from litestar.params import FromPath, FromQuery, RawBody
 
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.log import CborOperation, get_cbor_body
-from node.api.routes.signed_operations import check_signed, raise_if_rejected
+from node.api.routes.signed_operations import check_signed, check_takes_texts, raise_if_rejected
 from node.engine.context import NodeContext
 from node.views.queries.federation.federation_start import ask_for_offered_keys, plan_start
 from node.views.queries.federation.start_checks import check_start
@@ -32,6 +32,8 @@ def submit_start(local: NodeContext, council: Council, envelopes: Sequence[bytes
     raise_if_rejected(*(check_signed(local.service, envelope) for envelope in batch))
     if batch and all(envelope.operation.id in council for envelope in batch):
         return  # The client sends it again if the answer was lost.
+    for envelope in batch:
+        check_takes_texts(local, envelope.operation)
     check_start(local, council, batch)
     outcomes = local.service.submit_at_once(batch)
     local.arrival_counts.note_submitted(outcomes)

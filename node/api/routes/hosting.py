@@ -3,7 +3,7 @@
 from urllib.parse import urlsplit
 
 from litestar import post
-from litestar.params import JSONBody
+from litestar.params import FromQuery, JSONBody
 
 from node.api.routes.dependencies import NodeDependency
 from node.engine.context import HostInterface, NodeContext
@@ -61,10 +61,21 @@ async def allow_move(local: NodeDependency, data: JSONBody[MoveRequest]) -> Host
     return build_hosted_council(await host.allow_move(label, invitation))
 
 
-@post("/v1/host/restored", status_code=200, sync_to_thread=False)
-def confirm_restored(local: NodeDependency) -> Accepted:
-    """Reopen the hosted councils after a restore from backup, by confirming that the old server is off for good."""
-    _get_host(local).confirm_restored()
+@post("/v1/host/restored", status_code=200)
+async def confirm_restored(
+    local: NodeDependency, name: FromQuery[str] = "", dismiss: FromQuery[bool] = False
+) -> Accepted:
+    """Reopen the hosted councils after a restore from backup, by confirming that the old server is off for good.
+
+    Each council then counts nothing and takes no new texts, until two members confirm it, or a request names it.
+
+    name: the address of a council that should stop waiting. Nothing else is confirmed then.
+    dismiss: whether that council should instead let the keys read again that its lost decisions had removed.
+    """
+    if name:
+        await _get_host(local).answer_restore(name, "dismiss" if dismiss else "confirm")
+    else:
+        _get_host(local).confirm_restored()
     return Accepted()
 
 

@@ -11,7 +11,7 @@ from litestar.response import ServerSentEvent, Stream
 
 from node.api.routes.dependencies import NodeDependency
 from node.api.routes.openapi import EVENT_RESPONSE, EVENT_STREAM
-from node.api.routes.signed_operations import check_signed, submit_signed
+from node.api.routes.signed_operations import check_signed, check_takes_texts, submit_signed
 from node.api.routes.strict_errors import PreferHeader, prefers_strict
 from node.api.streaming import build_event_stream, build_stream, stream_attachment, stream_in_chunks
 from node.engine.councils.council_service import CouncilService
@@ -80,6 +80,7 @@ async def submit(
     """
     envelope = get_cbor_body(request, body)
     if dry:
+        check_takes_texts(local, decode_envelope(envelope).operation)
         outcome = _predict_outcome(local.service, envelope)
     else:
         decode_envelope(envelope)  # Answer with status 400 if the body is not an operation at all.

@@ -52,6 +52,7 @@ class StartRoom(Message, frozen=True):
     was_founded, council: as in the host's list, with which the process finds out whether the council is lost.
     is_clock_confirmed: whether the administrator has recently confirmed the clock, which overrules members' clocks.
     listening: how the host has listened for the council so far.
+    restore_answer: what the administrator has just said about a restore, as for `settle_hosted_restore`.
     """
 
     label: str
@@ -65,6 +66,7 @@ class StartRoom(Message, frozen=True):
     council: str = ""
     is_clock_confirmed: bool = False
     listening: HostListening | None = None
+    restore_answer: str = ""
 
 
 class CreateRoom(Message, frozen=True):

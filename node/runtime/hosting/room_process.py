@@ -50,6 +50,7 @@ from node.runtime.hosting.wake_record import WakeRecord, load_wake_record, save_
 from node.runtime.hosting.wake_schedule import MAX_LEAD_SECONDS
 from node.runtime.run import Node, open_node
 from node.support.isolated_tasks import IsolatedNursery
+from node.web.hosted_restore import settle_hosted_restore
 from protocol.time_units import DAY_SECONDS
 
 log: Final = logging.getLogger("folkmoot.hosting")
@@ -339,12 +340,11 @@ def _accept_node(
 def _confirm_home(node: Node, start: StartRoom) -> None:
     """Confirm to a hosted council's node that no other computer has newer data, and that the clock is right.
 
-    An ordinary node asks its administrator these two questions. Here the first answer is certain, because a restored
-    host starts no council until its own administrator has confirmed it. The clock is only confirmed if the host trusts
-    it. A jump that the host has seen is passed on, so call this before the teller first runs.
+    An ordinary node asks its administrator these two questions. After a restore, the first is left to the host or the
+    members. The clock is only confirmed if the host trusts it. A jump that the host has seen is passed on, so call this
+    before the teller first runs.
     """
-    for council in node.teller.list_councils():
-        node.teller.confirm_no_newer_copy(council)
+    settle_hosted_restore(node.service, node.teller, start.restore_answer)
     if start.is_clock_confirmed:
         node.teller.confirm_clock()
     elif start.is_clock_right:

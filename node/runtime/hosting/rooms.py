@@ -169,6 +169,7 @@ class Rooms:
         self._lost: set[str] = set()
         self._disputes: dict[str, bool] = {}
         """Label -> whether that council disputed the server's clock in its last report."""
+        self._restore_answers: dict[str, str] = {}
         self._removals: list[str] = []
         """The label of each call of `remove_room` that has not returned yet."""
         self._changed = trio.Event()
@@ -327,6 +328,21 @@ class Rooms:
             await self._send(KillRoom(label))
             await room.ended.wait()
 
+    async def answer_restore(self, label: str, answer: str) -> None:
+        """Restart a hosted council with the administrator's answer about a restore, and wait until it has started."""
+        if label not in self.registry.by_label:
+            raise Refused(
+                "gate-room", f"This host has no council at {label}: 'moot gate list' shows those that it has."
+            )
+        self._restore_answers[label] = answer
+        await self.end_room(label)
+        room = await self._wake(label)
+        if room is None:
+            self._restore_answers.pop(label, None)
+            raise Refused("gate-room", f"{label} cannot start now: 'moot gate list' says why.")
+        with trio.move_on_after(_START_SECONDS):
+            await room.answered.wait()
+
     def wake_soon(self, label: str) -> None:
         """Start a hosted council whose settings have changed, so that it plans its tasks and its deletion again."""
         self._schedule_wake(label, WakeRecord(running=False, later=round(1000 * self._now())))
@@ -443,6 +459,7 @@ class Rooms:
                 record.council,
                 self._start_page.administration.is_clock_confirmed(),
                 self._last_minute.measure_for_rooms(),
+                self._restore_answers.pop(label, ""),
             )
             await self._send(start, theirs)
         self._tasks.start_isolated(self._follow_room, label, room)

@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from node.engine.home.config import Config
-from node.engine.home.start_record import FILE_FACT, is_database_restored
+from node.engine.home.start_record import FILE_FACT, RESTORE_FACT, is_database_restored
 from node.engine.storage.database import is_blank
 from node.engine.storage.store import Store
 from node.errors import Refused, StoreFailed
@@ -21,6 +21,7 @@ from node.runtime.maintenance.host_backup_folder import DELETED_SUFFIX, SUFFIX, 
 from node.runtime.maintenance.kept_backups import list_kept_backups
 from node.runtime.maintenance.restore import restore_backup
 from node.runtime.startup.home_lock import lock_home
+from node.support.system import read_wall_clock
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,6 +103,10 @@ def needs_confirmation(config: Config) -> bool:
 def _restore_file(config: Config, file: Path, key: bytes | None, report: Callable[[str], None]) -> bool:
     """Restore one backup, and return whether it had records that the data folder lacked."""
     result = restore_backup(config, file, key)
+    if result.restored_operations and config.home.parent.name == "rooms":
+        # The council was behind its backup, so it may lack still later decisions, and has to wait for its members.
+        with closing(Store(config.database_path)) as store:
+            store.save_facts({FILE_FACT: b"restored", RESTORE_FACT: b"%d %d" % (result.made, read_wall_clock())})
     if result.differing:
         report(
             f"These files in {config.home} differ from those in {file}, and were not replaced: {', '.join(result.differing)}. If one of them is damaged or wrong here, move it to another folder, and restore again."

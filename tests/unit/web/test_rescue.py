@@ -482,7 +482,7 @@ async def test_restored_hall_takes_copies_while_it_waits_but_no_rival(tmp_path, 
         pages.node.teller.confirm_no_newer_copy(world.council.id)
         assert pages.node.teller.find_silence_reason(world.council.id) is None
         assert pages.node.service.list_rivals(world.council.id) == []
-        assert "data-delivery" not in await pages.page(members[0].who)
+        assert 'data-delivery="resumed ' in await pages.page(members[0].who), "late phones still offer their copies"
 
 
 async def test_roll_of_an_old_backup_cannot_replace_the_waiting_teller(tmp_path, new_member):

@@ -75,6 +75,10 @@ export async function answerStaysOn({ path }, { answer }) {
   await call(`${path}/stays-on`, { stays_on: answer === "yes" });
 }
 
+export async function confirmRestore({ path }) {
+  await call(`${path}/restored`, {});
+}
+
 // Enrol the hall's computer as the member's own node, because its administrator has left the council.
 export async function lookAfter({ path, say }) {
   const { node, possession, addresses } = await call(`${path}/computers/keep`, {});

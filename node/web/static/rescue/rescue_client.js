@@ -12,6 +12,7 @@ import { insist, readPart } from "../proofs/proof_signatures.js";
 
 export const WEEK_MS = 7 * 86400000;
 const UPLOAD_BYTES = 256 * 1024, MAX_PROOF_BYTES = 900000, MAX_INLINE_BYTES = 65536, ASKED_AT_ONCE = 2000;
+const REMOVALS = ["remove", "leave", "rekey", "revoke-device", "revoke-node"];
 const FALSE_REPLY = "rescue-false";
 const pack = ({ header, signature, contents }, keeps = () => false) => encode([header, signature, contents.map((content, index) => (content?.[0].length && !keeps(index) ? null : content))]);
 // Return null if reading a server's reply fails.
@@ -50,7 +51,8 @@ export class RescueClient {
     await this.#resetChain();
     if (isBack && !(await this.#findReplacement())) return this.withdraw();
     let reply = await this.#ask();
-    if (reply.stage === "unlisted") reply = await this.#proveListing(reply.epoch);
+    if (reply.wantsLost) await this.#sendRemovals();
+    if (reply.stage === "unlisted" || reply.wantsLost) reply = (await this.#proveListing(reply.epoch)) ?? reply;
     if (reply.stage === "first") insist(await this.copy.hasAllDecisions(), "rescue-partial");
     if (["first", "signing", "restored"].includes(reply.stage)) reply = await this.#upload();
     else if (reply.takesLate) reply = await this.#upload().catch((error) => (this.isOldServerBack && /^host-/.test(error.message) ? reply : Promise.reject(error)));  // a full host must not keep the key from moving
@@ -190,15 +192,26 @@ export class RescueClient {
     return { flush, add };
   }
 
-  // Show the server the epochs after its latest one, since they have put this phone on the roll.
+  // Show the server the epochs after its latest one, which continue its log or have put this phone on the roll. Return
+  // null if there are none, or too many.
   async #proveListing(latest) {
     const { epoch, roll } = this.chain.state, later = [];
     for (let number = latest + 1, size = 0; number <= epoch.number; number++) {
       const [operation] = await this.copy.findOperations([(await this.copy.findEpoch(number)).operation]);
       later.push(pack(operation));
-      if ((size += later.at(-1).length) > MAX_PROOF_BYTES) return { stage: "unlisted" };
+      if ((size += later.at(-1).length) > MAX_PROOF_BYTES) return null;
     }
-    return later.length ? this.#ask({ later, roll }) : { stage: "unlisted" };
+    return later.length ? this.#ask({ later, roll }) : null;
+  }
+
+  // Show a restored server the epochs that removed people or keys, since it may be unable to take the whole copy.
+  async #sendRemovals() {
+    const ids = (await this.copy.readAll()).filter(({ kind }) => kind === "council.epoch").map(({ id }) => id), batch = this.#batch("removals");
+    for (const operation of await this.copy.findOperations(ids)) {
+      const hasRemoval = await attempt(() => decode(readPart(operation, operation.body.record)).effects.some(({ kind }) => REMOVALS.includes(kind)));
+      if (hasRemoval) await batch.add(pack(operation));
+    }
+    await batch.flush();
   }
 
   // Ask from the newest operation backwards. The server has all that an operation which it has builds on.

@@ -3,9 +3,10 @@
 import { withinSeconds } from "../base/browser_storage.js";
 import { Away, isUnanswered } from "./submit_operation.js";
 
-// The hall takes one upload of a member at a time, and may still count one that broke off.
+// The hall takes one upload of a member at a time, and may still count one that broke off. A restored hall takes
+// texts once someone has confirmed it.
 /** @type {(error: any) => boolean} */
-export const isTemporary = (error) => isUnanswered(error) || error.rule === "upload" || ["storage", "full"].includes(error.message);
+export const isTemporary = (error) => isUnanswered(error) || ["upload", "restored"].includes(error.rule) || ["storage", "full"].includes(error.message);
 
 // Return the result of a request, or throw `Away` if it takes too long, as on a connection that died unnoticed. Its
 // signal then frees the connection. So does `cancelled`.

@@ -1,0 +1,146 @@
+"""Tests: after a restore, whoever was removed since the backup reads nothing new, and late copies double nothing."""
+
+from contextlib import asynccontextmanager
+
+import pytest
+
+from node.engine.councils.lost_removals import LostRemovals
+from node.engine.home.start_record import RESTORE_FACT
+from node.web.hosted_restore import settle_hosted_restore
+from protocol.codec import encode
+from protocol.council.epoch.signatures import pack_signatures
+from protocol.ids import format_operation_id
+from protocol.log.operation import Content, Draft
+from tests.attacks.councils import found_with_members, membership, remove
+from tests.network.councils import keys_of
+from tests.support.councils.former_tellers import copy_world
+from tests.support.councils.small_councils import wire
+from tests.support.pages.page_client import open_pages
+from tests.support.pages.rescues import adopt, ask_directly, found, get_council, visit
+from tests.unit.web.test_rescue import mark_restored, new_member  # noqa: F401  # It is a fixture.
+
+pytestmark = pytest.mark.trio
+SECRET = "What we tell our lawyer"
+
+
+@pytest.fixture
+def expulsion(new_member):  # noqa: F811  # See the import.
+    """Return a council that expelled Cleo, its backup from before, and its members. Only Ben's copy knows of it."""
+    lost, (ada, ben, cleo) = found(new_member, 3)
+    backup = copy_world(lost)
+    remove(lost, cleo.who, ada.who, ben.who)
+    lost.epoch()
+    visit(ben)
+    return lost, backup, ada, ben, cleo
+
+
+@asynccontextmanager
+async def open_restored(tmp_path, backup):
+    async with open_pages(tmp_path / "hall", backup, keys=keys_of(backup.teller)) as pages:
+        mark_restored(pages)
+        yield pages
+
+
+async def propose(pages, author):
+    """Hand in a new proposal, and return its page's path and the server's answer."""
+    proposal = pages.world.proposal(author.who, SECRET)
+    _, answer = await pages.press(author.who, "//operations", wire(pages.world.said[-1]))
+    return f"/p/{format_operation_id(proposal)}", answer
+
+
+async def can_read(pages, reader, path):
+    return SECRET in (await pages.asks(reader.who, path))[1]
+
+
+async def test_a_waiting_server_takes_a_text_only_once_it_is_confirmed(tmp_path, expulsion):
+    _, backup, ada, _, cleo = expulsion
+    async with open_restored(tmp_path, backup) as pages:
+        path, answer = await propose(pages, ada)
+        proposal = wire(backup.said[-1])
+        assert answer["rule"] == "restored"
+        assert (await pages.press(ada.who, "/again", encode([proposal])))[1][0]["state"] == "later"
+        assert not await can_read(pages, cleo, path)
+        pages.node.teller.confirm_no_newer_copy(backup.council.id)
+        assert (await pages.press(ada.who, "//operations", proposal))[1]["state"] == "accepted"
+        assert await can_read(pages, ada, path)
+
+
+async def test_a_late_copy_brings_a_removal_back_if_nothing_was_signed_since(tmp_path, expulsion):
+    lost, backup, ada, ben, cleo = expulsion
+    bench = adopt(lost, [ada, ben], "A bench")
+    visit(ben)
+    async with open_restored(tmp_path, backup) as pages:
+        pages.node.teller.confirm_no_newer_copy(backup.council.id)
+        assert await ben.deliver(pages) == {"stage": "here"}
+        assert bench in get_council(pages).head.adopted
+        assert get_council(pages).head.digest == lost.council.head.digest
+        assert not await can_read(pages, cleo, (await propose(pages, ada))[0])
+        assert pages.node.teller.find_silence_reason(backup.council.id) is None
+
+
+@pytest.mark.parametrize("ending", ["repeated", "dismissed"])
+async def test_a_conflicting_copy_withholds_texts_from_the_keys_that_it_removes(tmp_path, expulsion, ending):
+    _, backup, ada, ben, cleo = expulsion
+    id = backup.council.id
+    adopt(backup, [ada, ben], "A fence")
+    async with open_restored(tmp_path, backup) as pages:
+        service = pages.node.service
+        pages.node.teller.confirm_no_newer_copy(id)
+        path, _ = await propose(pages, ada)
+        nodes = get_council(pages).head.members[membership(backup, cleo.who)].nodes
+        assert await can_read(pages, cleo, path)
+        assert await ben.deliver(pages) == {"stage": "conflict"}
+        assert [await can_read(pages, one, path) for one in (ben, cleo)] == [True, False]
+        assert [service.can_read_texts(id, node) for node in nodes] == [False]
+        assert not pages.hall.is_device_locked_out(cleo.who.device()), "her phone must keep its key"
+        assert "ended the membership of" in await pages.page(ada.who, "/restored")
+        assert (pages.node.teller.find_silence_reason(id), service.list_rivals(id)) == (None, [])
+        after_restart = LostRemovals(pages.node.store, service.signal_change)
+        assert after_restart.is_withheld(get_council(pages), cleo.who.device())
+        if ending == "repeated":
+            remove(backup, cleo.who, ada.who, ben.who)
+            backup.epoch()
+            await pages.hears()
+        else:
+            settle_hosted_restore(service, pages.node.teller, "dismiss")
+        await ben.deliver(pages)
+        assert list(service.lost_removals.list_withheld(get_council(pages))) == []
+        assert await can_read(pages, cleo, path) == (ending == "dismissed")
+
+
+async def test_a_removal_without_the_tellers_signature_withholds_nothing(tmp_path, expulsion):
+    lost, backup, ada, ben, cleo = expulsion
+    epoch = lost.said[-1].operation
+    parts = (lost.said[-1].get_content("record"), pack_signatures(0, [(lost.teller.key, bytes(64))]))
+    contents = tuple(Content(b"", part) for part in parts)
+    draft = Draft(
+        epoch.council, ben.who.device(), epoch.depth, epoch.deps, epoch.time, epoch.kind, epoch.body, contents
+    )
+    async with open_restored(tmp_path, backup) as pages:
+        pages.node.teller.confirm_no_newer_copy(backup.council.id)
+        path, _ = await propose(pages, ada)
+        await ask_directly(pages, ben.who, removals=[b"junk", wire(draft.signed(ben.who.device_seed()))])
+        assert await can_read(pages, cleo, path)
+        await ask_directly(pages, ben.who, removals=[wire(lost.said[-1])])
+        assert not await can_read(pages, cleo, path)
+
+
+async def test_a_late_copy_doubles_no_debt_under_rules_without_twin_entries(tmp_path, new_member):  # noqa: F811  # As above.
+    world, people = found_with_members("Ben", "Cleo", rules=["folkmoot/8"], durations={"discussion": 0, "notice": 0})
+    ada, ben, cleo = members = [new_member(world, who) for who in people]
+    async with open_restored(tmp_path, world) as pages:
+        adopt(world, members, "A bench")
+        persons = world.council.head.persons()
+        lines = [["member", persons[ada.who.key], 500], ["member", persons[ben.who.key], -500]]
+        world.say(ben.who, "book.entry", {"day": "2026-01-05", "unit": "EUR", "lines": sorted(lines)})
+        debt = world.said[-1]
+        visit(cleo)
+        pages.node.service.save_fact(RESTORE_FACT, b"%d %d" % (world.clock, world.clock))
+        pages.node.teller.confirm_no_newer_copy(world.council.id)
+        await pages.press(ben.who, "/again", encode([wire(debt)]))
+        heads = pages.node.service.get_heads(world.council.id)
+        old = debt.operation
+        again = Draft(old.council, old.author, heads.depth, heads.deps, old.time, old.kind, old.body)
+        await pages.post(ben.who, "/again/signed", encode([wire(debt), wire(again.signed(ben.who.device_seed()))]))
+        await cleo.deliver(pages)
+        assert max(get_council(pages).book.balances("EUR").values()) == 500
