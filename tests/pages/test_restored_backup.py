@@ -171,6 +171,7 @@ def test_restored_council_counts_again_after_one_press(
             put_phone_away(ben)
             unused = {"key": Person("letter").key, "uses": 1, "expires": None}
             hall.node.say(ADA, hall.world.council.id, "council.invite", unused)
+            swing = hall.proposes(ADA, "A porch swing", "Of oak.")
             download_backup(cleo, url, copy, "Lärche")
 
             # Changes that the backup does not include: Ben's phone was lost, and Dan has left.
@@ -208,7 +209,15 @@ def test_restored_council_counts_again_after_one_press(
             assert find_barriers(new) == []
             cleo.goto(url)
             expect(cleo.get_by_text("The server is waiting for its administrator.")).to_be_visible()
+            cleo.goto(swing)
+            with cleo.expect_response(f"{url}/operations") as refused:
+                cleo.get_by_label("Your comment").fill("In the shade, please")
+                cleo.get_by_role("button", name="Send").click()
+            assert refused.value.json()["rule"] == "restored"
+            expect(cleo.locator(".unsent")).to_contain_text("Saved on this phone")
             start_counting(new)
+            cleo.reload()
+            expect(cleo.locator(".msg .said")).to_have_text(["In the shade, please"])
 
             # Cleo's phone has confirmed again that Ben's old one is lost.
             ben.goto(url)

@@ -5,7 +5,7 @@ from contextlib import asynccontextmanager
 import pytest
 
 from node.engine.councils.lost_removals import LostRemovals
-from node.engine.home.start_record import RESTORE_FACT
+from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
 from node.web.hosted_restore import settle_hosted_restore
 from protocol.codec import encode
 from protocol.council.epoch.signatures import pack_signatures
@@ -135,7 +135,6 @@ async def test_a_late_copy_doubles_no_debt_under_rules_without_twin_entries(tmp_
         world.say(ben.who, "book.entry", {"day": "2026-01-05", "unit": "EUR", "lines": sorted(lines)})
         debt = world.said[-1]
         visit(cleo)
-        pages.node.service.save_fact(RESTORE_FACT, b"%d %d" % (world.clock, world.clock))
         pages.node.teller.confirm_no_newer_copy(world.council.id)
         await pages.press(ben.who, "/again", encode([wire(debt)]))
         heads = pages.node.service.get_heads(world.council.id)
@@ -144,3 +143,27 @@ async def test_a_late_copy_doubles_no_debt_under_rules_without_twin_entries(tmp_
         await pages.post(ben.who, "/again/signed", encode([wire(debt), wire(again.signed(ben.who.device_seed()))]))
         await cleo.deliver(pages)
         assert max(get_council(pages).book.balances("EUR").values()) == 500
+
+
+async def test_a_hosted_council_waits_for_two_members_who_were_not_removed(tmp_path, expulsion):
+    _, backup, ada, ben, cleo = expulsion
+    (tmp_path / "hall").mkdir(mode=0o700)
+    save_hosted_room(tmp_path / "hall", HostedRoom("https://hall.test", HostNotice("A host")))
+    async with open_restored(tmp_path, backup) as pages:
+        teller = pages.node.teller
+
+        def is_waiting_after_start():
+            settle_hosted_restore(pages.node.service, teller)
+            return teller.find_possible_sources(backup.council.id) is not None
+
+        assert 'data-act="confirmRestore"' in await pages.page(cleo.who, "/restored")
+        for _ in range(2):
+            await pages.press(cleo.who, "/restored", {})
+        assert is_waiting_after_start()
+        await ben.deliver(pages)
+        await pages.press(ben.who, "/restored", {})
+        assert is_waiting_after_start()
+        await pages.press(ada.who, "/restored", {})
+        assert teller.find_possible_sources(backup.council.id) is None
+        teller.recovery.begin(backup.council.id, restored=True)
+        assert not is_waiting_after_start(), "files that the host has only touched need no confirmation"
