@@ -24,6 +24,7 @@ from node.engine.federation.head_counts import (
     read_head_count,
 )
 from node.engine.federation.teller_messages import TellerTask
+from node.formats.parsing.head_count_limit import MIN_COUNTED_PEOPLE
 from node.support.isolated_tasks import FaultCounter
 from protocol.council.council import Council
 from protocol.council.epoch_entry import InstructEntry, LeadEntry
@@ -140,6 +141,10 @@ class HeadCountCarrier(TellerTask[_Report]):
         own = find_deciding_ballot(council, entry)
         if "record" in entry and (own is None or not _may_report(council, own, start)):
             return None
+        members = council.branch.links[point.number].members
+        voters = {who for who, member in members.items() if member.seat is None and member.has_vote}
+        if len(voters) < MIN_COUNTED_PEOPLE and not council.head.seats:
+            return None
         assert above.final is not None
         # The parent's clock may be behind, which must not leave out those whose answers it has counted.
         end = max(min(get_latest_end(above), above.final.time), get_epoch_time(council, point.number))
@@ -155,10 +160,19 @@ class HeadCountCarrier(TellerTask[_Report]):
             people -= {cast.voter for cast in casts}
             people |= {cast.voter for cast in casts if cast.choice in supporting}
             answering = [cast.voter for cast in casts if cast.choice in supporting and find_standpoint(own, cast)]
-            below = [self._read_figure(council, own, seat) for seat in answering]
-        members = council.branch.links[point.number].members
-        voters = {who for who, member in members.items() if member.seat is None and member.has_vote}
+            below = self._list_figures(council, own, answering) if answering else []
         return _add_up(len(people & voters), len(voters), below, count_seat_people(above, point.seat))
+
+    def _list_figures(self, council: Council, ballot: Ballot, answering: list[bytes]) -> list[HeadCount]:
+        """List the figures of the seats that gave a middle tier's answer.
+
+        Small ones are without a figure whatever they answered. Otherwise their sizes would show which of them agreed.
+        """
+        sizes = {seat: count_seat_people(ballot, seat) for seat, member in ballot.roll.items() if member.seat}
+        small: dict[bytes, HeadCount] = {
+            seat: HeadCount(0, size) for seat, size in sizes.items() if size < MIN_COUNTED_PEOPLE
+        }
+        return [*small.values(), *(self._read_figure(council, ballot, seat) for seat in answering if seat not in small)]
 
     def _read_figure(self, council: Council, ballot: Ballot, seat: bytes) -> HeadCount:
         return read_head_count(self._service, council, ballot, seat) or HeadCount(0, count_seat_people(ballot, seat))
@@ -220,6 +234,6 @@ def _list_whole_choices(entry: InstructEntry | LeadEntry) -> list[Any]:
 def _add_up(supporters: int, voters: int, below: list[HeadCount], claimed: int) -> HeadCount:
     """Add a council's own supporters to the figures from below, within the number of people that it has `claimed`."""
     # If all were reported, outsiders would know how each of them answered.
-    own = min(supporters, max(voters - 1, 0))
+    own = min(supporters, voters - 1) if voters >= MIN_COUNTED_PEOPLE else 0
     behind = min(own + sum(one.behind for one in below), claimed - 1)
     return HeadCount(behind, min(sum(one.unknown for one in below), claimed - behind))

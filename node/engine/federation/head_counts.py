@@ -28,7 +28,7 @@ class HeadCount(msgspec.Struct, frozen=True):
     """The people behind one council's answer.
 
     behind: at least so many gave it themselves.
-    unknown: the members of those communes below that gave it, but have no figure.
+    unknown: the members of those communes below that gave it but have no figure, and of all that are too small for one.
     """
 
     behind: Annotated[int, msgspec.Meta(ge=0)]

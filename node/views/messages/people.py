@@ -201,6 +201,13 @@ class PeopleNames:
             self._own_names[membership] = self._read_own_name(membership)
         return self._own_names[membership]
 
+    def is_name_missing(self, membership: bytes) -> bool:
+        """Return whether a member may have chosen a name that is erased, or has not reached this node."""
+        if self.own_name(membership) is not None:
+            return False
+        envelope = self._service.find_envelope(self._council.id, membership)
+        return envelope is None or None in envelope.contents
+
     def _read_own_name(self, operation: bytes) -> str | None:
         stored = _STORED_NAME_CACHE.setdefault(self._council, {})
         if operation in stored:

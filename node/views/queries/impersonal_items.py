@@ -10,6 +10,7 @@ from typing import Final
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.parsing.opened_ballots import elects_people, get_ballot_question
 from node.formats.parsing.pledges import read_pledge_question
+from node.views.messages.ballots.vote_counts import ANSWER_LABELS
 from node.views.messages.federation.referrals import find_referral
 from node.views.messages.people import PeopleNames
 from node.views.queries import hooks
@@ -23,13 +24,15 @@ from protocol.ids import parse_operation_id
 
 _IMPERSONAL_EFFECTS: Final = frozenset({"adopt", "charter"})
 """Kinds of changes that never name a member."""
+_STANDARD_ANSWERS: Final = frozenset(word.casefold() for pair in ANSWER_LABELS.items() for word in pair)
 
 
 def is_impersonal_ballot(council: Council, names: PeopleNames, ballot: Ballot) -> bool:
     """Return whether a ballot is impersonal, meaning that it is not about individual members.
 
     A ballot is about individuals if it gives someone an office, a post or a seat, draws lots among members, asks for
-    pledges, or has a member's name among its options.
+    pledges, or has a member's name among its options. If one of their names is erased, any option could be it, except
+    for the standard answers.
     """
     body = ballot.body
     question = get_ballot_question(body, ballot.charter)
@@ -38,8 +41,13 @@ def is_impersonal_ballot(council: Council, names: PeopleNames, ballot: Ballot) -
     is_personal_change = effect is not None and effect["kind"] not in _IMPERSONAL_EFFECTS
     if ballot.drawn or is_personal_change or elects_people(body) or read_pledge_question(question) is not None:
         return False
-    people = {name.casefold() for member in ballot.roll for name in _list_names(names, member)}
-    return people.isdisjoint(option.casefold() for option in question.options)
+    options = {option.casefold() for option in question.options}
+    if options <= _STANDARD_ANSWERS:
+        return True
+    members = ballot.whole.keys() | ballot.roll.keys()  # Those who leave during the vote drop off its roll.
+    if any(map(names.is_name_missing, members)):
+        return False
+    return options.isdisjoint(name.casefold() for member in members for name in _list_names(names, member))
 
 
 def _list_names(names: PeopleNames, membership: bytes) -> tuple[str, ...]:

@@ -27,7 +27,7 @@ class HeadLine(Answer, frozen=True):
     people: int
     """The number of people in all councils that were asked. Someone who is in two of them counts twice."""
     unknown: int
-    """The number of people in the communes that gave that answer, but sent no figure."""
+    """The number of people in the communes that gave that answer but sent no figure, and in the rows' `unknown`."""
     split: int = 0
     """The number of councils that split their vote between answers, if `answer` is not null."""
     of_federations: bool = False
@@ -67,7 +67,10 @@ class HeadRow(Answer, frozen=True):
     people: int
     """The number of people that the council claimed to have."""
     unknown: int = 0
-    """For a federation, the number of people in its communes that gave that answer, but sent no figure."""
+    """For a federation, the number of people in its communes that gave that answer, but sent no figure.
+
+    It includes all of its communes with fewer than ten members, whatever they answered.
+    """
     is_federation: bool = False
     """True if the council has shown that it has member councils itself."""
     councils: "list[HeadRow]" = field(default_factory=list)

@@ -3,10 +3,14 @@
 from functools import partial
 from unittest.mock import patch
 
+from node.engine.federation import head_count_delivery
 from node.engine.federation.head_count_delivery import START_FACT, HeadCountCarrier
 from node.views.queries.federation.member_answers import map_answers_to
 from tests.life.tiers.region import Region
 from tests.support.councils.small_councils import seed
+
+_MIN_COUNTED_PEOPLE = 5
+"""These communes are scaled down. With this limit, some of them send a figure, and others are too small."""
 
 
 async def report_head_counts(region: Region) -> None:
@@ -17,7 +21,10 @@ async def report_head_counts(region: Region) -> None:
         teller = tier.world.teller
         copy = service.councils[tier.council.id]
         task = HeadCountCarrier(service, seed("node", teller.name), teller.seed, partial(map_answers_to, service), 0)
-        with patch.object(service, "node", teller.node):
+        with (
+            patch.object(service, "node", teller.node),
+            patch.object(head_count_delivery, "MIN_COUNTED_PEOPLE", _MIN_COUNTED_PEOPLE),
+        ):
             for errand in list(task._list_errands(copy)):
                 await task._run_errand(copy, errand)
         above = tier.above

@@ -4,9 +4,10 @@ from collections.abc import Iterator
 from itertools import islice
 from typing import Final
 
-from node.engine.federation.head_counts import find_standpoint, list_counted_casts, read_head_count
+from node.engine.federation.head_counts import count_seat_people, find_standpoint, list_counted_casts, read_head_count
 from node.engine.federation.inner_seats import has_seats
 from node.formats.documents.tally_size import measure_tally
+from node.formats.parsing.head_count_limit import MIN_COUNTED_PEOPLE
 from node.views.messages.federation.referrals import needs_endorsement
 from node.views.messages.people import PeopleNames
 from protocol.council.council import Council
@@ -75,4 +76,6 @@ def _count_last_answers(council: Council, names: PeopleNames, seat: bytes) -> in
             return measure_tally(point.instruction).number
         if (heads := read_head_count(names.service, council, ballot, seat)) is not None:
             return heads.behind
+        if count_seat_people(ballot, seat) < MIN_COUNTED_PEOPLE:
+            return 0  # None will come, and an earlier one is not from last time.
     return 0

@@ -5,12 +5,15 @@ from copy import copy
 from typing import Final
 
 from node.formats.i18n.languages import Language, gettext_noop
+from node.formats.parsing.head_count_limit import MIN_COUNTED_PEOPLE
 from node.views.messages.federation.shared_votes import describe_shared_vote
 from node.views.schemas.ballots import ResultLine
 from node.views.schemas.head_counts import HeadLine, HeadRow
 
 OWN_FIGURES: Final = gettext_noop("Each commune supplies its own figures. They are minimums.")
-HEAD_NOTICE: Final = gettext_noop("The federation is told how many of us gave the answer that counts, without names.")
+HEAD_NOTICE: Final = gettext_noop(
+    "If we are ten or more, the federation is told how many gave the answer that counts, without names."
+)
 WEIGHTS_NOTE: Final = gettext_noop("The figures of this count are the communes’ weights, not numbers of votes.")
 TOO_FEW_ANSWERS: Final = gettext_noop("Too few of its members gave the same answer in time.")
 
@@ -151,7 +154,9 @@ def describe_row(row: HeadRow, language: Language) -> str:
     if row.source == "delegate":
         return answer
     people = language.number(row.people)
-    if row.behind is None:
+    if row.behind is None and row.people < MIN_COUNTED_PEOPLE:
+        figure = language.gettext("With fewer than ten members, it does not report how many.")
+    elif row.behind is None:
         figure = language.gettext("No figure came for its %(people)s members.", people=people)
     elif row.behind:
         behind = language.number(row.behind)

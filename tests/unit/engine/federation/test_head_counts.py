@@ -54,7 +54,7 @@ from tests.vectors.council_histories import build_listening_teller, run_tellers
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
-SIZES = {"Barn": 8, "Hill": 9, "Mill": 10}
+SIZES = {"Barn": 10, "Hill": 11, "Mill": 12}
 PEOPLE = sum(SIZES.values())
 RULES = [name for name, rule in COUNTING_RULES.items() if rule.takes is not Pool]
 APPROVAL = "an approval"
@@ -230,7 +230,7 @@ async def test_report_is_written_once_and_never_for_a_question_from_before_the_u
 
 
 async def test_answers_that_counted_are_reported_if_the_parents_clock_is_behind(tmp_path):
-    commune = Commune(8)
+    commune = Commune(10)
     question = Question(commune)
     commune.world.clock = question.top.world.clock + HOUR // 2
     for person in commune.people[:3]:
@@ -256,7 +256,7 @@ async def test_answer_in_overtime_is_in_the_head_count(tmp_path):
 
 
 async def test_teller_reports_although_another_has_given_the_same_figure(tmp_path):
-    commune = Commune(8, tellers=4)
+    commune = Commune(10, tellers=4)
     question = Question(commune)
     question.answer(range(3), "yes")
     set_clocks(question.tiers)
@@ -276,7 +276,7 @@ async def test_teller_reports_although_another_has_given_the_same_figure(tmp_pat
 
 @pytest.mark.parametrize("is_earlier", [True, False])
 async def test_new_teller_reports_only_on_questions_from_its_own_term(tmp_path, is_earlier):
-    barn = found_commune("Barn", 8)
+    barn = found_commune("Barn", 10)
     valley = federate(barn, name="Valley")
     hand_over(valley)
 
@@ -302,12 +302,12 @@ async def test_new_teller_reports_only_on_questions_from_its_own_term(tmp_path, 
 
 
 @pytest.mark.parametrize("rules", [WITHOUT_LEADS, LEAD_RULES])
-@pytest.mark.parametrize(("is_secret", "figures"), [(False, [{"behind": 5, "unknown": 0}]), (True, [])])
+@pytest.mark.parametrize(("is_secret", "figures"), [(False, [{"behind": 6, "unknown": 0}]), (True, [])])
 async def test_communes_own_vote_is_reported_without_its_noes_unless_it_is_secret(tmp_path, rules, is_secret, figures):
-    commune = Commune(8, version=rules)
+    commune = Commune(10, version=rules)
     question = Question(commune, (rules,))
     own = commune.open_ballot(question.build_answer("yes"), is_secret=is_secret)
-    for person, vote in zip(commune.people, ["yes"] * 5 + ["no"] * 2, strict=False):
+    for person, vote in zip(commune.people, ["yes"] * 6 + ["no"] * 2, strict=False):
         commune.cast(own, person, vote)
     assert commune.end(own)["kind"] == "instruct"
     assert question.count() == "yes"
@@ -319,15 +319,15 @@ async def test_communes_own_vote_is_reported_without_its_noes_unless_it_is_secre
     ("texts", "figure"),
     [
         (['{"behind":7,"unknown":0}', '{"behind":2,"unknown":0}'], HeadCount(2, 0)),
-        (['{"behind":8,"unknown":0}'], None),
-        (['{"behind":5,"unknown":4}'], None),
+        (['{"behind":10,"unknown":0}'], None),
+        (['{"behind":5,"unknown":6}'], None),
         (['{"behind":-1,"unknown":0}'], None),
         (["seven"], None),
         (['{"behind":2,"unknown":0}', None], None),
     ],
 )
 async def test_impossible_unreadable_and_ended_reports_give_no_figure(tmp_path, texts, figure):
-    commune = Commune(8)
+    commune = Commune(10)
     question = Question(commune)
     question.answer(range(3), "yes")
     question.count()
@@ -340,6 +340,33 @@ async def test_impossible_unreadable_and_ended_reports_give_no_figure(tmp_path, 
         service = hall.node.service
         council = service.councils[top.id]
         assert read_head_count(service, council, council.box.ballots[question.id], top.seats[0]) == figure
+
+
+@pytest.mark.parametrize("agreeing", [(0, 2), (0, 1)])
+async def test_small_commune_sends_no_figure_and_the_tier_above_does_not_tell_its_answer(tmp_path, capsys, agreeing):
+    sizes = {"Barn": 4, "Hill": 9, "Mill": 10}
+    valley = federate(*(found_commune(name, size) for name, size in sizes.items()), name="Valley")
+    region = federate(valley, found_commune("Quay", 4), name="Region")
+    hand_over(valley)
+    hand_over(region)
+    top = open_vote(region, PLAIN, place=1, hours=20)
+    valley.world.clock = region.world.clock
+    ballot = open_vote(valley, {"rule": "majority-absolute/1"}, effect=build_answer(region, top, "yes"))
+    for place, size in enumerate(sizes.values()):
+        give_answers(valley, place, top, range(size), "yes" if place in agreeing else "no")
+    give_answers(region, 1, top, range(4), "yes")
+    count_votes(valley, [ballot])
+    count_votes(region, [top], hours=21)
+    barn, hill, mill = [await write_reports(tmp_path, one, valley) for one in valley.below]
+    assert barn == hill == []
+    (report,) = await write_reports(tmp_path, valley, region, known=mill)
+    assert json.loads(report.contents[0].data) == {"behind": 9 if 2 in agreeing else 0, "unknown": 13}
+    async with open_pages(tmp_path / "hall", region.world) as hall:
+        service = hall.node.service
+        await service.submit([wire(report)])
+        council = service.councils[region.id]
+        show_ballot(build_ballot_answer(service, council, council.box.ballots[top]), Reader(0), BallotHints())
+    assert "Yes, its decision. With fewer than ten members, it does not" in " ".join(capsys.readouterr().out.split())
 
 
 def list_tree(rows):
@@ -378,8 +405,8 @@ async def test_figures_add_up_through_a_middle_tier_also_if_one_comes_late(tmp_p
         council = service.councils[region.id]
         await service.submit(list(map(wire, first + quay)))
         heads = build_head_counts(service, council, council.box.ballots[top])
-        assert list_tree(heads.councils) == [("Quay", "Yes", "lead", 4, 0), ("Valley", "Yes", "decision", 6, 10)]
-        assert (heads.total.behind, heads.total.unknown) == (10, 10)
+        assert list_tree(heads.councils) == [("Quay", "Yes", "lead", 4, 0), ("Valley", "Yes", "decision", 6, 12)]
+        assert (heads.total.behind, heads.total.unknown) == (10, 12)
         await service.submit([*list_logs(valley), *map(wire, early + hill + late + second)])
         heads = build_head_counts(service, council, council.box.ballots[top])
         below = [("Barn", "Yes", "decision", 6, 0), ("Hill", "No", "lead", 3, 0), ("Mill", "Yes", "decision", 7, 0)]
@@ -400,7 +427,7 @@ async def test_figures_add_up_through_a_middle_tier_also_if_one_comes_late(tmp_p
 
 @pytest.mark.parametrize("is_approval", [True, False])
 async def test_members_are_told_before_they_answer(tmp_path, is_approval):
-    commune = Commune(8)
+    commune = Commune(10)
     question = Question(commune, is_approval=is_approval)
     commune.world.clock = question.top.world.clock
     async with open_pages(tmp_path, commune.world) as hall:

@@ -11,7 +11,7 @@ from protocol.council.voting.certificate import read_certificate, verify_certifi
 from protocol.council.voting.decision_record import read_decision
 from protocol.council.voting.seal import compute_seal
 from protocol.ids import format_operation_id, parse_operation_id
-from tests.attacks.councils import new_tellers
+from tests.attacks.councils import leave, membership, new_tellers
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, Teller, World, small_charter
@@ -93,6 +93,37 @@ async def test_other_pages_and_votes_about_people_stay_closed(tmp_path: Path) ->
         assert "chair" not in feed
         own = ElementTree.fromstring(feed).find("{http://www.w3.org/2005/Atom}link[@rel='self']")
         assert own.get("href").endswith(f"/public/{format_operation_id(world.council.id)}.xml")
+
+
+async def test_a_vote_about_a_member_stays_closed_once_her_name_is_erased(tmp_path: Path) -> None:
+    world, pages = create_council()
+    key = hold_vote(world, "Who loses her key?", "approval/1", ("Bernadette", "Nobody"), [(ADA, [0]), (BEN, [1])])
+    gate = hold_vote(world, "A gate?", "approval/1", ("Yes", "No"), [(ADA, [0]), (BEN, [0])])
+    request = membership(world, BEN)
+    world.say(BEN, "talk.erase", {"operation": request, "attachments": [0]}, (request,))
+    async with open_pages(tmp_path / "home", world) as hall:
+        assert "Bernadette" not in await hall.page(ADA, "/us")
+        for path in (f"/b/{format_operation_id(key)}", f"/b/{format_operation_id(key)}/proof"):
+            assert CLOSED in (await read_as_guest(hall, path))[1]
+        for path in ("", "/decided", f"//public/{format_operation_id(world.council.id)}.xml"):
+            _, text = await hall.asks(None, path)
+            assert ("Who loses" in text, "A lamp" in text) == (False, True), path
+        for path in (pages["b"], f"/b/{format_operation_id(gate)}"):
+            assert (await read_as_guest(hall, path))[0] == 200
+
+
+async def test_a_vote_about_a_member_stays_closed_if_she_leaves_during_it(tmp_path: Path) -> None:
+    world, _ = create_council()
+    paths = []
+    for options in (["Bernadette", "Nobody"], ["Oak", "Ash"]):
+        question = {"rule": "approval/1", "options": options}
+        terms = {"epoch": world.council.head.digest, "question": question, "deadline": world.clock + 48 * HOUR}
+        ballot = world.say(ADA, "ballot.open", {"title": 0, **terms}, texts=("Which one?",))
+        paths.append(f"/b/{format_operation_id(ballot)}")
+    leave(world, BEN)
+    world.epoch()
+    async with open_pages(tmp_path / "home", world) as hall:
+        assert [CLOSED in (await read_as_guest(hall, path))[1] for path in paths] == [True, False]
 
 
 @pytest.mark.parametrize("visibility", ["members", "seats"])
