@@ -43,7 +43,6 @@ def test_another_member_becomes_the_administrator(
 
         ben.goto(phones.url)
         expect(ben.get_by_text("The computer that Ana ran still counts for us")).to_be_visible()
-        ben.get_by_role("link", name="Choose another computer").click()
         assert find_barriers(ben) == []
         ben.get_by_role("button", name="I’ll take charge").click()
         wait_until_done(ben, "I’ll take charge")

@@ -14,7 +14,6 @@ from node.engine.storage.metadata import SavedPeer
 from node.engine.storage.store import Store
 from node.errors import Refused
 from protocol.council.council import Council, Heads
-from protocol.council.epoch.teller_owners import is_only_counting
 from protocol.errors import Refusal
 from protocol.ids import OperationId, format_operation_id
 from protocol.log.operation import Content, Envelope
@@ -117,15 +116,6 @@ class CouncilReader:
         with_texts: whether to include small attachments, which contain what members wrote.
         """
         return self._stored[council].load_envelopes(operations, with_texts=with_texts)
-
-    def can_read_texts(self, council: bytes, node: bytes) -> bool:
-        """Return whether a node with access to a council's log may also get the texts that members wrote.
-
-        It may not if its last owner was removed from the council, or revoked the node. The node then gets only what it
-        needs to count votes.
-        """
-        state = self._councils.get(council)
-        return state is None or not is_only_counting(state.head, state.branch.links, node)
 
     def list_envelopes(self, council: bytes) -> Iterator[Envelope]:
         """Yield all stored operations of a council with their small attachments, in `(depth, id)` order."""

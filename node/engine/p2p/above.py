@@ -56,7 +56,7 @@ async def answer_member(
     stream: Stream,
 ) -> None:
     """Send a node that the council lists what `build` returns. Any other peer gets no frame,
-    even in a public council.
+    even in a public council. Nor does a node that only counts.
     """
     if (data := await stream.receive(_MAX_REQUEST, timeout=_TIMEOUT_SECONDS)) is None:
         return
@@ -67,6 +67,8 @@ async def answer_member(
         return
     home = service.councils.get(council)
     if home is None or stream.peer not in home.head.listed() - service.list_locked_out(home):
+        return
+    if not service.can_read_texts(council, stream.peer):
         return
     if (answer := await build(home, id)) is not None:
         await stream.send(answer)

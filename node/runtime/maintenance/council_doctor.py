@@ -199,6 +199,7 @@ def _examine_teller_keys(name: str, council: CouncilAnswer) -> Iterator[Finding]
 
 def examine_stray_tellers(name: str, council: CouncilAnswer) -> Iterator[Finding]:
     """Yield a finding for each teller that still counts or receives votes although its administrator has left."""
+    cut_off = "" if council.visibility == "public" else " Other computers send it no new texts."
     for teller in council.tellers:
         if teller.founding:
             message = f"{name}: {describe_abandoned_tellers([teller])}"
@@ -206,8 +207,8 @@ def examine_stray_tellers(name: str, council: CouncilAnswer) -> Iterator[Finding
         elif teller.formerly is not None:
             yield build_problem_finding(
                 "tellers",
-                f"{name}: the computer that {teller.formerly} looked after still does the counting, and can see how everyone votes, although no member lists it any more.",
-                f"Choose another counting computer. {describe_teller_replacement(council)}. If the old one does not put that into effect: moot council tellers replace{' OFFER' * len(council.tellers)}. If it should continue, a member has to type this on it: moot node enrol",
+                f"{name}: the computer that {teller.formerly} looked after still does the counting, and can see how everyone votes, although no member lists it any more.{cut_off}",
+                f"If it stays with you, a member has to open the pages on it and press “I’ll take charge”, or type there: moot node enrol. Otherwise, choose another counting computer. {describe_teller_replacement(council)}. If the old one does not put that into effect: moot council tellers replace{' OFFER' * len(council.tellers)}",
             )
     for teller in council.former:
         if teller.formerly is not None:

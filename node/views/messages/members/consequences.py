@@ -37,7 +37,7 @@ def list_leaving_consequences(
     if owned := [teller for teller in list_owned_tellers(next_state, membership) if teller.node not in head.carriers()]:
         text = (
             language.gettext(
-                "You run a computer that counts for us. After you leave, it would go on counting, and reading everything here. Choose another counting computer first."
+                "You run a computer that counts for us. After you leave, it would go on counting, and could still see how everyone votes. Choose another counting computer first."
             )
             if voluntary
             else language.gettext(

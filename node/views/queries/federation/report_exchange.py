@@ -72,6 +72,8 @@ class ReportExchange:
             return None
         if not below and peer not in council.head.listed():
             return None
+        if not self._service.can_read_texts(id, peer):
+            return None
         parts = [
             *(
                 part

@@ -26,11 +26,12 @@ from node.views.queries.federation.unheard_seats import list_believable_epochs
 from node.views.queries.node_key_proofs import build_key_proofs
 from node.views.queries.tellers.teller_replacements import find_reappointment
 from node.views.queries.tellers.teller_silence import SILENCE_MS, find_silence_start, get_last_seen
-from node.views.queries.tellers.tellers import find_former_administrator, is_founders_teller
+from node.views.queries.tellers.tellers import find_former_administrator
 from node.views.schemas.teller_exchange import TellerExchangeAnswer
 from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.council.epoch.state import list_carriers
+from protocol.council.epoch.teller_owners import is_founders_teller, list_disowned_tellers
 from protocol.council.operations.kinds import TellerKeys, TellersChange
 from protocol.ids import Membership
 from protocol.tellers.teller_profiles import TELLER_PROFILES
@@ -175,15 +176,15 @@ def _find_leaving(local: NodeContext, council: Council) -> dict[bytes, Reason]:
     head = council.head
     leaving = dict[bytes, Reason]()
     patience = _WEEK_MS if find_silence_start(local, council) is None else SILENCE_MS
-    owned = head.carriers() | {node for member in head.members.values() for node in member.nodes}
-    departed = list_carriers(head.gone) - owned
-    replaced = _find_replaced_nodes(council)
+    disowned = list_disowned_tellers(head, council.branch.links)
+    departed = disowned & list_carriers(head.gone)
+    replaced = _find_replaced_nodes(council) | (disowned - departed)
     contradicted = {one.node for one in head.tellers if _is_contradicted(local, council, one.key, one.node)}
     for node, seen in get_last_seen(local, council).items():
         if node in replaced:
             leaving[node] = "replaced"
         elif node in departed or find_former_administrator(council, node) is not None:
-            leaving[node] = "founder" if is_founders_teller(council, node) else "departed"
+            leaving[node] = "founder" if is_founders_teller(head, council.branch.links, node) else "departed"
         elif node in contradicted:
             leaving[node] = "contradicted"
         elif seen is not None and local.clock() - seen >= patience:

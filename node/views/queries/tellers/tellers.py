@@ -8,7 +8,7 @@ from node.views.messages.tellers.key_checks import judge_key
 from node.views.queries.cache import cached_by_epochs
 from node.views.schemas import TellerAnswer
 from protocol.council.council import Council
-from protocol.council.epoch.teller_owners import FormerOwner, find_former_owner
+from protocol.council.epoch.teller_owners import FormerOwner, find_former_owner, is_founders_teller
 from protocol.council.membership.roll import Teller
 from protocol.ids import format_did_key, format_node_key
 
@@ -19,14 +19,6 @@ def find_former_administrator(council: Council, node: bytes) -> FormerOwner | No
     None if a member still runs it or none ever did, or if it belongs to a member council, which is responsible for it.
     """
     return None if node in council.head.carriers() else find_former_owner(council.branch.links, node)
-
-
-def is_founders_teller(council: Council, node: bytes) -> bool:
-    """Return whether a federation still counts only on the computer of its founder, who has handed over."""
-    if not council.head.seats or [one.node for one in council.head.tellers] != [node]:
-        return False
-    former = find_former_administrator(council, node)
-    return former is not None and former.by == "leave" and former.whose in council.branch.links[0].members
 
 
 def list_tellers(
@@ -57,7 +49,7 @@ def list_tellers(
             formerly=None
             if (former := find_former_administrator(council, teller.node)) is None
             else names.person(former.whose).name,
-            founding=is_founders_teller(council, teller.node),
+            founding=is_founders_teller(council.head, council.branch.links, teller.node),
             contradicted=judge_key(service, council, teller.key, teller.node) == "contradicted",
             empty=teller.node in service.peer_branches.list_refusing_peers(council.id),
         )
