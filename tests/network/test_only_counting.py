@@ -58,7 +58,8 @@ async def test_now_asks_to_take_charge_and_the_computer_then_gets_what_it_missed
         ):
             await connect_pairs((adas.node, bens.node))
             assert "Open our pages on that computer" in await adas.page(ADA)
-            assert 'data-act="lookAfter"' in (await bens.asks(ADA, ""))[1]
+            for path in ("", "/computers"):
+                assert 'data-act="lookAfter"' in await bens.page(ADA, path)
             comment = await write_operation(
                 adas.node, ADA, id, "comment.write", {"on": id, "text": 0}, (id,), texts=(SECRET,)
             )

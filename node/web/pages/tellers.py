@@ -27,6 +27,7 @@ from node.web.components.tellers.tellers import (
     count_fewest_signers,
     describe_change,
     describe_replacement,
+    find_place_to_take_charge,
     identify_change,
     list_teller_status,
 )
@@ -75,6 +76,7 @@ def show_tellers(visit: VisitDependency) -> Response[str]:
         "tellers.html",
         "us",
         counts=tellers,
+        place_to_take_charge=find_place_to_take_charge(visit),
         ours=next((teller for teller in tellers if teller.here), None),
         may=is_eligible,
         is_own_computer=is_at_added_computer(visit),
