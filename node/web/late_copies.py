@@ -9,11 +9,12 @@ from contextlib import suppress
 
 from node.api.routes.signed_operations import select_history
 from node.engine.councils.council_service import CouncilService
+from node.engine.councils.signed_again import SIGNED_AGAIN_FACT
 from node.engine.councils.teller_consent import RESTORED_FACT
 from node.engine.home.start_record import RESTORE_FACT
 from node.web.hall import Hall
 from node.web.log_copies import is_copied
-from node.web.rescue_uploads import SIGNED_AGAIN_FACT, has_epoch
+from node.web.rescue_uploads import has_epoch
 from protocol.council.council import Council
 from protocol.errors import Malformed
 from protocol.ids import digest

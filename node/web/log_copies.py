@@ -249,10 +249,11 @@ def _list_erasures(council: Council) -> list[_Erasure]:
     """Return the attachments that their authors have erased, in the order in which this node learned of it.
 
     Phones read the council's own erasures from its epochs. The words of passes that have ended are included, and
-    so are the edits of erased comments and the names of erased files.
+    so is all else that is erased with something: edits, suggestions, the names of files, and copies in the accounts.
     """
     requests = council.talk.erasures
-    key = (council.head.digest, sum(map(len, requests.values())), len(council.passes.said), len(council.beside.said))
+    counts = (len(council.passes.said), len(council.beside.said), council.fold.intake.count)
+    key = (council.head.digest, sum(map(len, requests.values())), *counts)
     cached = _erasures.get(council)
     if cached is None or cached[0] != key:
         found = list[_Erasure]()

@@ -5,8 +5,7 @@ from typing import Final
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.delegate_names import is_about_name
-from node.formats.texts.paragraphs import list_paragraphs, list_sentence_spans
-from node.support.white_space import collapse_spaces
+from node.formats.texts.paragraphs import list_sentences
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.discussion.current_text import find_current_text, is_version_erased
 from node.views.messages.motions.frozen_labels import find_file_naming
@@ -212,10 +211,5 @@ def _read_suggested(service: CouncilSource, council: Council, body: Suggest, ind
     before = attachment_text(service, council, base.id, base.body.text if index == body.text else base.body.title)
     if before is None:
         return None
-    known = set(_list_sentences(before))
-    return "\n".join(sentence for sentence in _list_sentences(text) if sentence not in known)
-
-
-def _list_sentences(text: str) -> Iterator[str]:
-    for paragraph in list_paragraphs(text):
-        yield from (collapse_spaces(paragraph.text[start:end]) for start, end in list_sentence_spans(paragraph.text))
+    known = set(list_sentences(before))
+    return "\n".join(sentence for sentence in list_sentences(text) if sentence not in known)

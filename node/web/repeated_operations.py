@@ -16,13 +16,13 @@ from litestar.params import RawBody
 from node import kind_hooks
 from node.api.routes.signed_operations import check_signed, is_text_held, raise_if_rejected
 from node.engine.councils import submission_result
+from node.engine.councils.signed_again import SIGNED_AGAIN_FACT, load_signed_again
 from node.plugins.own_kinds import is_own_kind
 from node.views.schemas import Accepted
 from node.web.admin.restored_backup import find_backup_time
 from node.web.log_copies import LOST_HEADER_FACT
 from node.web.open_rescue import find_past_rescue
 from node.web.operations import submit_from_browser
-from node.web.rescue_uploads import SIGNED_AGAIN_FACT, load_signed_again
 from node.web.visits import AccessDenied, Visit, VisitDependency
 from protocol.codec import decode, encode
 from protocol.errors import Malformed

@@ -12,6 +12,7 @@ from typing import Annotated, Any, Final
 import msgspec
 
 from node.api.routes.signed_operations import raise_if_rejected, submit_history, submit_signed
+from node.engine.councils.signed_again import load_signed_again
 from node.engine.home.hosted_room import hash_council
 from node.errors import Refused
 from node.views.queries.node_key_proofs import build_key_proofs
@@ -26,7 +27,6 @@ from node.web.rescue_uploads import (
     is_replacement,
     is_waiting_for_copies,
     list_late_entries,
-    load_signed_again,
     read_upload,
     submit_upload,
 )

@@ -4,12 +4,9 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import Any, Final
 
-import msgspec
-
 from node.api.routes.signed_operations import submit_history
 from node.engine.context import NodeContext
 from node.engine.councils.council_service import CouncilService
-from node.engine.councils.visitor_view import CouncilSource
 from node.web.log_copies import is_copied
 from protocol.codec import encode
 from protocol.council.council import Council
@@ -20,7 +17,6 @@ from protocol.light_client.epoch_link import EpochLink, follow_epoch
 from protocol.log.operation import Envelope, decode_envelope
 
 _SUBMITTED_AT_ONCE: Final = 500
-SIGNED_AGAIN_FACT: Final = "signed again "
 
 
 def read_upload(council: bytes, upload: Sequence[bytes], known: Council | None = None) -> list[Envelope]:
@@ -42,12 +38,6 @@ def _decode_intact(upload: Sequence[bytes]) -> Iterator[Envelope]:
     for data in upload:
         with suppress(Malformed):
             yield decode_envelope(data)
-
-
-def load_signed_again(service: CouncilSource, council: bytes) -> dict[str, str]:
-    """Return old id -> new id (hex) for the operations that were lost, and that their authors have signed again."""
-    stored = service.load_fact(SIGNED_AGAIN_FACT + council.hex())
-    return {} if stored is None else msgspec.json.decode(stored, type=dict[str, str])
 
 
 def list_late_entries(council: Council, upload: Iterable[Envelope], signed_again: Container[str]) -> list[Envelope]:

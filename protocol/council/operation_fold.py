@@ -6,6 +6,7 @@ from ..ids import Membership
 from ..log.dag import Dag
 from .accounting.book import Book
 from .accounting.closed_periods import ClosedPeriods
+from .accounting.copy_erasures import CopyErasures
 from .accounting.intake import Intake
 from .accounting.permissions import AccountingRights
 from .accounting.subject import Accounting
@@ -57,7 +58,8 @@ class OperationFold(CoreFold):
         rights = AccountingRights(dag, standings, branch, charters, precedence)
         self.intake = Intake(rights, Book(dag, rights, ClosedPeriods(dag, branch, rights, self.box.ballots)))
         self._register(self.rota, self.orders, self.quick, self.ideas, self.lists, self.archives, self.surveys)
-        self._register(self.signups, self.postings, self.meetings, Accounting(self.intake, dag, standings))
+        accounting = Accounting(self.intake, dag, standings, CopyErasures(self.intake, self._erasures.erased))
+        self._register(self.signups, self.postings, self.meetings, accounting)
 
     def _get_members_at(self, deps: Sequence[bytes]) -> Collection[Membership]:
         """Return the members of the council as of the operations `deps`, on which another one directly builds."""

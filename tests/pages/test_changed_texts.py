@@ -100,17 +100,21 @@ def test_deleting_a_version_offers_to_delete_its_copies(phones: Phones, hall: Ru
     address = hall.proposes(BEN, "The key", "There is a spare key.")
     text = "The spare key is under the red pot."
     version = amend(hall, BEN, address, text)
-    suggestion = sign_text_on(hall, CLEO, f"{address}?text={version}", f"{text} Put it back.", "proposal.suggest")
-    copy = parse_operation_id(suggestion).hex()
-    ben = open_phone(phones, BEN, address)
+    sign_text_on(hall, CLEO, f"{address}?text={version}", f"{text} Put it back.", "proposal.suggest")
+    amend(hall, BEN, address, f"{text} It is small.")
+    copy = parse_operation_id(amend(hall, CLEO, address, f"{text} It is old.")).hex()
+    ben = open_phone(phones, BEN, f"{address}?text={version}")
     ben.locator("#rarely > summary").click()
     expect(ben.get_by_text("1 suggestion contains a copy of this text.")).to_be_visible()
     assert find_barriers(ben) == []
-    ben.get_by_label("Ask the others to delete the copies").check()
+    ben.get_by_label("Also delete 1 later version of mine").check()
+    ben.get_by_label("Propose deleting 1 later version").check()
     press(ben, "Delete what I wrote")
     expect(ben.locator("#text .said")).to_have_text("There is a spare key.")
     expect(ben.locator("#talk")).to_contain_text("The text was deleted.")
-    assert "red pot" not in fetch_html(hall, CLEO, address) + ben.content()
+    pages = fetch_html(hall, CLEO, address) + ben.content()
+    assert "Put it back" not in pages
+    assert "It is small" not in pages
     wait_until_idle(ben)
     motions = hall.node.ask("GET", f"/v1/councils/{format_operation_id(hall.world.council.id)}/motions")
     assert [one["kind"] for one in motions if one["effect"].get("operation") == copy] == ["erase"]

@@ -5,13 +5,14 @@ import click
 from node.cli.actions.ballots.ballot_phrases import quoted_title
 from node.cli.actions.ballots.ballot_withdrawal import withdraw_ballot
 from node.cli.actions.discussion.erasures import sign_erasure
+from node.cli.actions.discussion.version_erasure import erase_later_versions
 from node.cli.actions.members.consequences import confirm_consequences
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.confirmation import yes_option
 from node.cli.terminal.consent import get_consent
 from node.cli.terminal.context import CommandContext
-from node.cli.terminal.formatting import pluralize, print_json, print_lines, print_notes, short_id
+from node.cli.terminal.formatting import print_json, print_lines, print_notes, short_id
 from node.cli.terminal.selection import PROPOSAL_KINDS, pick_operation
 from node.errors import Refused
 from node.views.schemas import OperationAnswer, ProposalAnswer
@@ -28,13 +29,16 @@ from node.views.schemas.ballots import BallotAnswer
     metavar="NUMBER",
     help="Delete only the attached file with this number. Repeat this option to delete several files. To see the numbers, type `moot show ITEM --raw`.",
 )
+@click.option("--later", is_flag=True, help="Also delete your later versions that repeat a sentence of this text.")
 @yes_option("Do not ask for confirmation, even if deleting the text would stop a vote that is in progress.")
 @signs_in_council
-def command(caller: CommandContext, operation: str, attachments: tuple[int, ...], yes: bool) -> None:
+def command(caller: CommandContext, operation: str, attachments: tuple[int, ...], later: bool, yes: bool) -> None:
     """Delete something that you wrote, such as a comment, a suggestion, an attached file or a proposal's text.
 
     All of the council's computers delete the content, but everyone can still see that you wrote something. If you
     delete a receipt for a purchase, the treasurers' computers still keep a copy.
+
+    If you delete a proposal's text, the wording of all suggestions for it is deleted too. Their reasons stay.
 
     You cannot delete a text that the council has adopted. Nor can you delete a question after the vote on it has been
     counted. To ask the council to delete either of these, use `moot motion erase`.
@@ -61,7 +65,7 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
         raise Refused("erase-nothing", "There is no such attachment. To list the attachments: moot show ITEM --raw")
     if all(states[index] == "erased" for index in indexes):
         raise Refused("erased", "That has already been deleted.")
-    copies = []
+    notes = list[str]()
     if picked.kind in PROPOSAL_KINDS:
         proposal = signer.client.get(f"{signer.path}/proposals/{picked.id}", ProposalAnswer)
         if proposal.adopted is not None and proposal.adopted.version == picked.id:
@@ -72,7 +76,7 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
         if not yes:
             confirm_consequences(signer, "erase", picked.id, "Delete it anyway?", unless="--yes")
         if answer.body["text"] in indexes:
-            copies = [one for one in proposal.suggestions if one.on == picked.id]
+            notes = erase_later_versions(signer, proposal, picked.id, is_wanted=later)
         elif not proposal.get_version(picked.id).erased:
             warning = "If you delete any part of a version, even its note or a file, it can no longer be adopted."
             print_notes([warning])
@@ -93,13 +97,7 @@ def command(caller: CommandContext, operation: str, attachments: tuple[int, ...]
         print_lines(
             "Deleted on this computer. The council's other computers delete it too, as soon as they are connected."
         )
-        if copies:
-            print_lines(
-                f"{pluralize(len(copies), 'suggestion contains', 'suggestions contain')} a copy of this text, which is no longer shown. To delete the copies too:"
-            )
-        for copy in copies:
-            verb = "erase" if copy.author.membership == signer.me.membership else "motion erase"
-            print_lines(f"  moot {verb} {short_id(copy.suggestion)}")
+        print_lines(notes)
 
 
 def _check_ballot_erasable(signer: Signer, ballot: str) -> None:

@@ -3,7 +3,7 @@
 A branch is one of several conflicting histories of a council. A node never leaves a branch by itself. A choice is saved
 at once, and takes effect when the council is loaded from the disk: at the node's next start, or before with
 `CouncilService.switch_branch`. Operations of the branch that was left are moved beside the log, with their attachments;
-nothing is deleted.
+only copies of what is erased are deleted there (`abandoned_copies.py`).
 """
 
 from collections.abc import Iterable, Mapping, Set
@@ -261,6 +261,17 @@ def restore_from_rivals(stored: StoredCouncil, store: Store) -> None:
         store.save_fact(name, None)
     # An erasure would miss a second copy. Earlier versions left such copies behind.
     store.delete_rivals(stored.number, [rival.operation.id for rival in rivals if rival.operation.id in stored.council])
+
+
+def delete_rival_attachments(stored: StoredCouncil, envelope: Envelope, indexes: Set[int], store: Store) -> None:
+    """Delete attachments of a stored operation of another branch, as far as they are still there."""
+    id = envelope.operation.id
+    facts = [name for index in indexes if store.load_fact(name := _format_attachment_fact(id, index)) is not None]
+    for name in facts:
+        store.save_fact(name, None)
+    contents = tuple(None if index in indexes else content for index, content in enumerate(envelope.contents))
+    if facts or contents != envelope.contents:
+        store.replace_rival(stored.number, id, Envelope(envelope.operation, contents).encode())
 
 
 def decode_rival(raw: bytes) -> Envelope:

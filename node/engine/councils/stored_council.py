@@ -344,7 +344,7 @@ class StoredCouncil:
         batch.operations.append((store_row, self.number, operation.id, stripped))
         must_fetch = False
         free_bytes = initial_free_bytes = self.quota.get_free_bytes(row) if contents else 0
-        # Only a pass or an edit can be erased on arrival, and `apply_deletions` follows in the same batch.
+        # Only a copy of something else can be erased on arrival, and `apply_deletions` follows in the same batch.
         for index, (reference, content) in enumerate(zip(operation.contents, contents, strict=True)):
             if reference.sort != ATTACHMENT:
                 continue

@@ -10,6 +10,7 @@ from node.engine.councils.council_service import CouncilService
 from node.engine.councils.event_feed import AttachmentsArrived
 from node.engine.councils.foreign_subjects import can_pass, find_subject
 from node.engine.councils.representation import list_seat_delegates
+from node.engine.councils.signed_again import load_signed_again
 from node.engine.councils.submission_result import Accepted
 from node.engine.federation.delegate_names import (
     compute_name_subject,
@@ -37,7 +38,7 @@ _REPLACEMENT_INTERVAL: Final = HOUR_MS
 class _Copy(NamedTuple):
     """A pass that a parent's log lacks.
 
-    subject: the pass in the log of `council` to repeat.
+    subject: the pass in the log of `council` to repeat or, if it `ends`, the `source` of the copy to end.
     about: its subject, as far as this node knows the councils above.
     ends: whether to write it without text.
     not_before: ms since 1970.
@@ -50,6 +51,15 @@ class _Copy(NamedTuple):
     about: About
     ends: bool
     not_before: int
+
+
+def _list_endings(council: Council, parent: Council, seat: bytes, sources: Sequence[bytes]) -> Iterator[_Copy]:
+    """Yield the endings of the copies with these `sources` that still stand in any seat that a council has had."""
+    for holder in sorted(parent.branch.seats_of(council.id)):
+        for source in sources:
+            for copy in parent.passes.copies(holder, source)[:1]:
+                if not parent.passes.is_ended(copy):
+                    yield _Copy(council.id, source, parent.id, seat, About(copy.body.council, copy.body.on), True, 0)
 
 
 class ArgumentCarrier(TellerTask[_Copy]):
@@ -84,15 +94,41 @@ class ArgumentCarrier(TellerTask[_Copy]):
 
     def _list_errands(self, council: Council) -> Iterator[_Copy]:
         councils = self._service.councils
-        parents = [councils[id] for id in sorted(council.head.parents & councils.keys())]
+        # A council that has left keeps its seat until the parent has heard of that, and can still end arguments.
+        seats = [
+            (parent, seat)
+            for _, parent in sorted(councils.items())
+            for seat, link in parent.head.seats.items()
+            if link.council == council.id and can_pass(parent)
+            if any(node == self._service.node for _, node in link.tellers)
+        ]
+        if not seats:
+            return
         by_subject: dict[About, list[Argument]] = {}
-        for one in council.passes.arguments() if parents else ():
+        for one in council.passes.arguments():
             if one.body.name is None:  # An argument travels two tiers at most.
                 by_subject.setdefault(find_subject(councils, one.body.council, one.body.on), []).append(one)
-        for parent in filter(can_pass, parents):
-            for seat, link in parent.head.seats.items():
-                if link.council == council.id and any(node == self._service.node for _, node in link.tellers):
-                    yield from self._list_seat_copies(council, parent, seat, by_subject)
+        ended = self._list_ended_sources(council)
+        for parent, seat in seats:
+            yield from _list_endings(council, parent, seat, ended)
+            if parent.id in council.head.parents:
+                yield from self._list_seat_copies(council, parent, seat, by_subject)
+
+    def _list_ended_sources(self, council: Council) -> list[bytes]:
+        """Return the `source` that a parent's copy would have, for each ended argument and each erased comment.
+
+        A restore can lose a pass, or its comment too. A comment that was signed again also counts under its old id.
+        """
+        targets = {*council.talk.erasures, *(id for id, _ in council.head.erased)}
+        sources = {
+            id for id in targets if id in council.talk.remarks and council.fold.edit_erasures.has_erased_text(id)
+        }
+        sources |= {one.onward_source for one in council.passes.arguments() if council.passes.is_ended(one)}
+        # The latest come first, since a comment can be lost twice.
+        for old, new in reversed(load_signed_again(self._service, council.id).items()):
+            if bytes.fromhex(new) in sources:
+                sources.add(bytes.fromhex(old))
+        return sorted(sources)
 
     def _list_seat_copies(
         self, council: Council, parent: Council, seat: bytes, by_subject: Mapping[About, Sequence[Argument]]
@@ -117,7 +153,7 @@ class ArgumentCarrier(TellerTask[_Copy]):
         for one in list_name_passes(council, parent.id, person):
             copies = parent.passes.copies(seat, one.onward_source)
             if copies and not parent.passes.is_ended(copies[0]) and one not in present:
-                yield _Copy(council.id, one.id, parent.id, seat, about, True, 0)
+                yield _Copy(council.id, one.onward_source, parent.id, seat, about, True, 0)
         yield from self._list_copies(
             council, parent, seat, about, present, lambda one: read_name(self._service, council, one) is not None
         )
@@ -140,8 +176,8 @@ class ArgumentCarrier(TellerTask[_Copy]):
             # A replaced argument stays until its successor has arrived.
             newer = one if one.body.seat else last[one.author]
             is_replaced = newer is not one and (newer in above or newer not in standing)
-            if (is_replaced or council.passes.is_ended(one)) and not parent.passes.is_ended(copy):
-                yield _Copy(council.id, one.id, parent.id, seat, about, True, 0)
+            if is_replaced and not parent.passes.is_ended(copy):
+                yield _Copy(council.id, one.onward_source, parent.id, seat, about, True, 0)
         for one in standing:
             if one not in above and can_carry(one):
                 not_before = 0 if one.body.seat else next_turn.get(one.author, 0)
@@ -171,9 +207,10 @@ class ArgumentCarrier(TellerTask[_Copy]):
         if errand not in self._list_errands(council):
             return
         parent = self._service.councils[errand.parent]
-        argument = council.passes.said[errand.subject]
+        argument = None if errand.ends else council.passes.said[errand.subject]
+        source = errand.subject if argument is None else argument.onward_source
         texts: dict[str, bytes] = {}
-        if not errand.ends and (words := self._read_words(council, argument)) is not None:
+        if argument is not None and (words := self._read_words(council, argument)) is not None:
             texts["text"] = words
             if argument.body.seat is not None:
                 texts["name"] = self._name_seat(council, argument.body.seat).encode()
@@ -187,7 +224,7 @@ class ArgumentCarrier(TellerTask[_Copy]):
             deps=heads.deps,
             time=self._service.clock(),
             kind="talk.pass",
-            body=Pass(errand.about.council, errand.about.on, argument.onward_source, errand.seat, **indexes).data(),
+            body=Pass(errand.about.council, errand.about.on, source, errand.seat, **indexes).data(),
             contents=tuple(Content(urandom(16), text) for text in texts.values()),
         )
         envelope = draft.signed(self._host_seed)

@@ -471,6 +471,8 @@ class Store(NodeMetadata):
         raw: the same operation encoded again, for example without attachments that are too large to send with it.
         """
         self._execute("update rivals set raw = ? where council = ? and id = ?", (raw, council, id))
+        self._has_erased_data = True
+        self.overwrite_erased()
 
     # Signatures of this node's teller
 

@@ -22,7 +22,7 @@ from node.web.components.discussion.discussion import build_discussion
 from node.web.hooks import SharedItem
 from node.web.rendering import get_reader, render_page
 from node.web.visits import Visit, VisitDependency
-from protocol.ids import Membership, format_operation_id, parse_operation_id
+from protocol.ids import Membership, parse_operation_id
 
 _MAX_LATEST: Final = 20
 _PAGE_SIZE: Final = 50
@@ -155,7 +155,6 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
     id = entry.id  # The address can name a twin.
     twins = visit.council.book.list_twins(id)
     text = entry.body.text
-    unerased = [twin for twin in twins if text is not None and text not in visit.council.erased(twin)]
     return render_page(
         visit,
         "entry.html",
@@ -166,8 +165,7 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
         asked=any(other.id == id for other in queries.list_entries_to_confirm(visit.council, visit.me)),
         discussion=build_discussion(visit, id, id, related=twins),
         today=today(get_reader(visit).now, get_reader(visit).language.zone).isoformat(),
-        attachment=text if unerased else None,
-        copies=[f"{format_operation_id(twin)}/{text}" for twin in unerased if twin != id],
+        attachment=None if text in visit.council.erased(id) else text,
         **_build_common_context(visit),
     )
 

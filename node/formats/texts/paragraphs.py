@@ -2,7 +2,7 @@
 
 import re
 from bisect import bisect_left, bisect_right
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import Final, Literal, NamedTuple
 from unicodedata import category
 
@@ -104,6 +104,12 @@ def list_sentence_spans(paragraph: str) -> list[tuple[int, int]]:
             spans.append((start, match.start() + 1))
             start = match.end()
     return [*spans, (start, len(paragraph))]
+
+
+def list_sentences(text: str) -> Iterator[str]:
+    """Yield the sentences of all paragraphs of a text, with single spaces."""
+    for paragraph in list_paragraphs(text):
+        yield from (collapse_spaces(paragraph.text[start:end]) for start, end in list_sentence_spans(paragraph.text))
 
 
 def quote_paragraph(text: str) -> str:

@@ -209,6 +209,12 @@ def _describe_discussion(answer: NewsAnswer, names: str, language: Language) -> 
             return language.gettext("Your suggestion is in the text now.")
         case "taken", _:
             return language.gettext("Your suggestion for “%(title)s” is in the text now.", title=title)
+        case "erased", None:
+            return language.gettext("A text was deleted, and with it the wording that you suggested.")
+        case "erased", _:
+            return language.gettext(
+                "A text of “%(title)s” was deleted, and with it the wording that you suggested.", title=title
+            )
         case "talk", None:
             return language.gettext("%(name)s wants to talk.", name=names)
         case "talk", _:

@@ -15,7 +15,6 @@ from node.views.messages.json_data import effect_data, format_ids, to_json_value
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import is_undecided
 from node.views.queries.ballots.ballots import find_ballot_title
-from node.views.queries.discussion.suggestions import is_base_erased
 from node.views.queries.federation.councils_above import find_item_above
 from node.views.queries.federation.upward_suggestions import map_amended_versions
 from node.views.queries.ineffective_operations import reason_without_effect
@@ -51,12 +50,10 @@ def build_operation_answer(
     if envelope is None or row is None:
         return None
     op = envelope.operation
-    suggestion = council.beside.suggestion(id)
     contents = []
-    erased_copy = suggestion.text if suggestion is not None and is_base_erased(council, suggestion) else None
     for index, reference in enumerate(op.contents):
         is_attachment = reference.sort == ATTACHMENT
-        is_short = is_attachment and reference.size <= _MAX_SHOWN_TEXT and index != erased_copy
+        is_short = is_attachment and reference.size <= _MAX_SHOWN_TEXT
         contents.append(
             ContentAnswer(
                 index=index,

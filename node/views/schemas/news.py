@@ -145,13 +145,15 @@ class NewsAnswer(Answer, frozen=True):
         "commented",
         "talk",
         "taken",
+        "erased",
     ]
     """`left`: a member council. `gone`: a member, perhaps with parting words.
 
     `unopened`: a vote that the reader asked for, and the tellers declined. `folded`: someone wants to hide a comment
     of the reader. `minutes`: a meeting is over. `mentioned`: a text names the reader after an `@`. `commented`: there
     are comments or suggestions where the reader wrote. `talk`: someone began a talk. `taken`: a suggestion of the
-    reader is now in the text. A discussion has one item, about the most important of these and `answered`.
+    reader is now in the text. `erased`: one was deleted together with the text that it would change. A discussion has
+    one item, about the most important of these and `answered`.
     """
     time: int
     """For `minutes`, the time at which the meeting began."""
@@ -167,7 +169,10 @@ class NewsAnswer(Answer, frozen=True):
     rules: list[str] = msgspec.field(default_factory=list)
     """The rules by which an `unopened` vote was declined, as in `BallotTeller`."""
     latest: str | None = None
-    """The latest comment, suggestion or talk that this news of a discussion is about; for `taken`, the version."""
+    """The latest comment, suggestion or talk that this news of a discussion is about; for `taken`, the version.
+
+    For `erased`, the operation that deleted the text.
+    """
     elsewhere: int = 0
     """The number of other discussions with news from the same member, which have no items of their own."""
 

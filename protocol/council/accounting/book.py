@@ -28,7 +28,7 @@ from .entry_status import Confirmation, can_confirm, can_treasurer_confirm, is_h
 from .ledger import Ledger
 from .objection_period import EntryResponses, SilentTime, list_debtors, measure_silence
 from .permissions import AccountingRights
-from .signed_entry import SignedEntry, get_log_position
+from .signed_entry import SignedEntry, get_log_position, list_attachment_keys
 from .twin_entries import TwinEntries
 
 __all__ = ["Book", "SignedEntry"]
@@ -55,6 +55,7 @@ class Book:
         self._marked: dict[bytes, list[tuple[bytes, bytes]]] = {}
         # Maps an operation to the operations that refer to it.
         self._referrers: defaultdict[bytes, set[bytes]] = defaultdict(set)
+        self._holders: dict[bytes, set[bytes]] = {}  # Maps an attachment's key to the operations that have it.
         self._entry_list: list[SignedEntry[Entry]] = []
         self._is_sorted = True
         self._twins = TwinEntries(dag, rights, self._operations)
@@ -80,6 +81,8 @@ class Book:
         for target in references:
             self._referrers[target].add(written.id)
         self._changed.came(written.id, references)
+        for key in list_attachment_keys(written):
+            self._holders.setdefault(key, set()).add(written.id)
         if _has_body_type(written, Entry):
             if written.body.mark is not None:
                 self._marked[written.id] = [(written.id, written.body.mark)]
@@ -122,6 +125,8 @@ class Book:
         for target in references:
             self._referrers[target].discard(operation)
         self._changed.came(operation, references)
+        for key in list_attachment_keys(removed):
+            self._holders[key].discard(operation)
         if self._entries.pop(operation, None) is not None:
             self._entry_list = [entry for entry in self._entry_list if entry.id != operation]
             self._note_changes((operation, getattr(removed.body, "on", None) or b""))
@@ -238,6 +243,10 @@ class Book:
         Return None if there is none, or if only a newer program can read it.
         """
         return self._show(self._entries, id)
+
+    def list_holders(self, key: bytes) -> list[bytes]:
+        """Return the ids of the operations with an attachment that has this key (`list_attachment_keys`)."""
+        return list(self._holders[key])
 
     def can_have_twins(self, id: bytes) -> bool:
         """Return whether an entry was written under rules that recognize it if it is signed again."""

@@ -3,14 +3,16 @@
 All modules about accounting use this class.
 """
 
-from typing import Generic, TypeVar
+from typing import Final, Generic, TypeVar
 
 import msgspec
 
 from ...ids import Membership
-from ..operations.accounts import AccountingBody
+from ..operations.accounts import AccountingBody, Bill, Entry, Receipt
 
-__all__ = ["SignedEntry", "get_log_position"]
+__all__ = ["SignedEntry", "compute_attachment_keys", "get_log_position", "list_attachment_keys"]
+
+_HASH_BYTES: Final = 32
 
 B = TypeVar("B", bound=AccountingBody, covariant=True)
 
@@ -38,3 +40,14 @@ def get_log_position(written: SignedEntry[AccountingBody]) -> tuple[int, bytes]:
     The depth of an operation is 1 more than the highest depth among those on which it builds.
     """
     return written.depth, written.id
+
+
+def compute_attachment_keys(author: Membership, attached: bytes) -> list[bytes]:
+    """Return a key for each of the joined hashes. Attachments with the same key are copies (`copy_erasures.py`)."""
+    return [author + attached[start : start + _HASH_BYTES] for start in range(0, len(attached), _HASH_BYTES)]
+
+
+def list_attachment_keys(written: SignedEntry[AccountingBody]) -> list[bytes]:
+    """Return the keys of the attachments of an entry, a bill or a receipt, and none for other operations."""
+    has_copies = written.attached and isinstance(written.body, Entry | Bill | Receipt)
+    return compute_attachment_keys(written.author, written.attached) if has_copies else []

@@ -15,6 +15,7 @@ from ..discussion.subject_base import BulkSubject
 from ..membership.write_access import Standings
 from ..operations.accounts import ACCOUNTING_KINDS, AccountingBody, Entry
 from ..operations.base import Body
+from .copy_erasures import CopyErasures
 from .intake import Intake
 from .signed_entry import SignedEntry
 
@@ -35,7 +36,8 @@ class Accounting(BulkSubject):
     kinds = ACCOUNTING_KINDS
     columns = ("entries", "others", "book")
 
-    def __init__(self, intake: Intake, dag: Dag, standings: Standings) -> None:
+    def __init__(self, intake: Intake, dag: Dag, standings: Standings, erasures: CopyErasures) -> None:
+        self.erasures = erasures
         self._intake = intake
         self._dag = dag
         self._standings = standings

@@ -1,9 +1,12 @@
-"""Erase the edits of a comment together with its text. No epoch or state digest depends on this."""
+"""Erase the edits of a comment, and the suggestions for a version, together with its text.
+
+Both repeat the whole text, and both are called *edits* here. No epoch or state digest depends on this.
+"""
 
 from collections.abc import Callable
 
 from ..operation_outcomes import AttachmentsErased
-from ..operations.annotations import EditComment
+from ..operations.annotations import EditComment, Suggest
 from .annotations import Annotations
 from .proposals import Discussion
 
@@ -11,7 +14,7 @@ __all__ = ["EditErasures"]
 
 
 class EditErasures:
-    """Determines which edits count as erased, because the original text of their comment is.
+    """Determines which edits count as erased, because the text on which they are based is.
 
     erased: returns the indexes of an operation's attachments that its author or the council has erased.
     """
@@ -21,22 +24,28 @@ class EditErasures:
         self._beside = beside
         self._erased = erased
 
-    def is_erased_comment(self, operation: bytes) -> bool:
-        """Return whether an operation is a comment whose original text is erased."""
+    def has_erased_text(self, operation: bytes) -> bool:
+        """Return whether an operation is a comment or a version whose own text is erased."""
+        if (proposal := self._talk.proposal_of.get(operation)) is not None:
+            return self._talk.proposals[proposal].versions[operation].body.text in self._erased(operation)
         return operation in self._talk.remarks and self._talk.remarks[operation].text in self._erased(operation)
 
     def erased(self, operation: bytes) -> frozenset[int]:
-        """Return the index of the text of an erased comment's edit, and none for any other operation."""
-        edit = self._beside.said.get(operation)
-        if edit is not None and isinstance(edit.body, EditComment) and self.is_erased_comment(edit.body.on):
-            return frozenset({edit.body.text})
-        return frozenset()
+        """Return the indexes of the text and title of an erased text's edit, and none for any other operation.
 
-    def list_of(self, comment: bytes) -> list[AttachmentsErased]:
-        """Return the events that delete the edits of an erased comment. Empty for any other operation."""
-        edits = self._beside.edits(comment) if self.is_erased_comment(comment) else []
-        return [AttachmentsErased(edit.id, self.erased(edit.id)) for edit in edits]
+        A suggestion keeps its note, which has only its author's own words.
+        """
+        edit = self._beside.said.get(operation)
+        if edit is None or not isinstance(edit.body, EditComment | Suggest) or not self.has_erased_text(edit.body.on):
+            return frozenset()
+        title = edit.body.title if isinstance(edit.body, Suggest) else None
+        return frozenset(index for index in (edit.body.text, title) if index is not None)
+
+    def list_of(self, operation: bytes) -> list[AttachmentsErased]:
+        """Return the events that delete the edits of an erased text. Empty for any other operation."""
+        annotations = self._beside.about(operation) if self.has_erased_text(operation) else []
+        return [AttachmentsErased(one.id, indices) for one in annotations if (indices := self.erased(one.id))]
 
     def list_all(self) -> list[AttachmentsErased]:
-        """Return the events that delete the edits of all erased comments."""
-        return [event for comment in self._beside.edited for event in self.list_of(comment)]
+        """Return the events that delete the edits of all erased texts."""
+        return [event for base in (*self._beside.edited, *self._beside.suggested) for event in self.list_of(base)]

@@ -1,7 +1,7 @@
 """Passes: arguments that members tell a council above, and their copies in its log. They decide nothing."""
 
 from collections import Counter
-from collections.abc import Callable, Container, Sequence
+from collections.abc import Callable, Container, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -48,6 +48,8 @@ class Passes:
     A seat's pass is *late* unless it was absorbed during its teller's term, since a former teller can still build on an
     old epoch. It then belongs to no argument, and counts as ended.
 
+    A council that joins again gets a new seat, so an argument ends in all seats that its council has had.
+
     charters: the charter of each epoch. This list grows.
     erased: returns the attachments of an operation that its author or the council erased.
     """
@@ -62,6 +64,7 @@ class Passes:
         self.said: dict[bytes, Argument] = {}
         self._copies: dict[tuple[bytes | None, bytes], set[bytes]] = {}
         # The copies that were seen to lack their text, so that checking an argument need not read all of them.
+        # They are listed by `_get_origin`.
         self._endings: dict[tuple[bytes | None, bytes], set[bytes]] = {}
         self._attachments: dict[bytes, frozenset[int]] = {}  # Also of the passes without effect.
         self._unabsorbed: dict[bytes, bytes] = {}  # A seat's pass that may yet turn out late -> its signer.
@@ -113,10 +116,14 @@ class Passes:
         return events
 
     def _detach(self, argument: Argument) -> None:
-        key = (argument.body.seat, argument.body.source)
-        self._copies[key].discard(argument.id)
-        self._endings.get(key, set()).discard(argument.id)
+        self._copies[argument.body.seat, argument.body.source].discard(argument.id)
+        self._endings.get(self._get_origin(argument), set()).discard(argument.id)
         self._unabsorbed.pop(argument.id, None)
+
+    def _get_origin(self, argument: Argument) -> tuple[bytes | None, bytes]:
+        """Return the council that sent an argument, or None for a member's own, and its source."""
+        council = None if argument.body.seat is None else self._branch.people[argument.author].person
+        return council, argument.body.source
 
     def _is_late(self, argument: Argument) -> bool:
         return argument.id not in self._copies[argument.body.seat, argument.body.source]
@@ -137,7 +144,8 @@ class Passes:
         source = argument.body.source
         if seat is None and self._talk.remarks[source].text in self._erased(source):
             return True
-        return self._is_late(argument) or any(map(self._lacks_text, self._endings.get((seat, source), ())))
+        endings = self._endings.get(self._get_origin(argument), ())
+        return self._is_late(argument) or any(map(self._lacks_text, endings))
 
     def _lacks_text(self, operation: bytes) -> bool:
         index = self.said[operation].body.text
@@ -180,10 +188,11 @@ class Passes:
         argument = self.said.get(operation)
         affected = {operation, *self._copies.get((None, operation), ())}
         if argument is not None and not self._is_late(argument) and self._lacks_text(operation):
-            key = (argument.body.seat, argument.body.source)
+            council, source = self._get_origin(argument)
             if argument.body.text is not None or not self.is_ended(argument):
-                affected = self._copies[key]
-            self._endings.setdefault(key, set()).add(operation)
+                seats: Iterable[bytes | None] = [None] if council is None else self._branch.seats_of(council)
+                affected = {id for seat in seats for id in self._copies.get((seat, source), ())}
+            self._endings.setdefault((council, source), set()).add(operation)
         return [AttachmentsErased(id, indices) for id in sorted(affected) if (indices := self.erased(id))]
 
 

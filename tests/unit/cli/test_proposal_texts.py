@@ -326,12 +326,17 @@ def test_a_text_with_an_app_gets_no_suggestions(group: Group, tmp_path: Path) ->
 def test_a_suggestion_does_not_preserve_erased_words(group: Group) -> None:
     first = group.propose("Key", "The code is 4711.\n\nLock up.")
     copy = group.amend("eve", "Key", "The code is 4711.\n\nAlways lock up.", "--suggest")
-    assert f"moot motion erase {copy[:15]}" in group.run("ana", "erase", "Key").out
+    repeating = group.amend("ana", "Key", "The code is 4711.\n\nLock up at night.")
+    other = group.amend("ida", "Key", "The code is 4711.\n\nLock up at noon.")
+    group.amend("ana", "Key", "Ask for the code.")
+    erased = group.run("ana", "erase", first, "--later")
+    assert "This also deletes the wording of 1 suggestion" in erased.err
+    assert f"moot motion erase {other[:15]}" in erased.out
+    assert {one["version"] for one in group.read(first)["versions"] if one["erased"]} == {first, repeating}
     for args in ((copy,), (copy, "--raw"), (copy, "--json"), ("--diff", copy)):
         assert "is 4711" not in group.show("ida", *args)
     assert group.run("ida", "amend", first, "--take", copy, "--yes").code == 1
-    group.sign("eve", "erase", copy)
-    assert "was deleted" in group.home.moot("show", copy).err
+    assert "already been deleted" in group.run("eve", "erase", copy).err
 
 
 def test_the_editor_holds_the_text_and_keeps_what_was_not_signed(

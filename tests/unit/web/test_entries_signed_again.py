@@ -4,8 +4,8 @@ from contextlib import asynccontextmanager
 
 import pytest
 
+from node.engine.councils.signed_again import SIGNED_AGAIN_FACT
 from node.engine.home.start_record import RESTORE_FACT
-from node.web.rescue_uploads import SIGNED_AGAIN_FACT
 from protocol.ids import format_operation_id
 from protocol.time_units import DAY_MS
 from tests.support.councils.account_entries import account, lines_of

@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 import trio
 
+from node.engine.councils.signed_again import load_signed_again
 from node.engine.home.start_record import RESTORE_FACT
-from node.web.rescue_uploads import load_signed_again
 from protocol.codec import encode
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import Draft, Envelope

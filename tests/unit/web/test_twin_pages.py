@@ -110,7 +110,7 @@ async def test_an_author_deletes_the_text_of_all_twins_and_no_copy_shows_it_agai
     bring_back(world, lost)
     world.say(ADA, "talk.erase", {"operation": original, "attachments": [0]}, (original,))
     async with open_pages(tmp_path / "home", world) as hall:
-        assert f'data-namings="{format_operation_id(copy)}/0"' in await read_entry(hall, original)
+        assert "Delete what I wrote" not in await read_entry(hall, original)
         service = hall.node.service
         council = service.get_council(world.council.id)
         answer = find_hours_entry(service, council, PeopleNames(service, council), membership(world, ADA), copy)

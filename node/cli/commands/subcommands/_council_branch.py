@@ -42,8 +42,8 @@ def branch(caller: CommandContext, choose: str | None, stay: bool, rejoin: bool)
       moot council branch --rejoin
 
     The counting computer then switches at once to the branch that most other computers follow. The command shows which
-    decisions no longer apply, and how to switch back. Nothing is deleted, and the other members do not have to do
-    anything.
+    decisions no longer apply, and how to switch back. The other branch is kept, and the other members do not have to
+    do anything.
 
     If the split has another cause, first decide together which branch to keep. Each member who has to
     switch then uses --choose, and restarts their node.

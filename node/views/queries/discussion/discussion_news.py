@@ -1,4 +1,4 @@
-"""Find what a member is told about discussions: mentions, replies, new talks, and suggestions that were taken in."""
+"""Find what a member is told about discussions: mentions, replies, new talks, and what became of their suggestions."""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
@@ -9,6 +9,7 @@ from weakref import WeakKeyDictionary
 
 from msgspec.structs import replace
 
+from node.engine.councils.history_index import list_entries
 from node.engine.councils.visitor_view import CouncilSource
 from node.formats.texts.paragraphs import split_quote
 from node.views.messages.discussion.attachments import attachment_text
@@ -28,6 +29,7 @@ from node.views.queries.discussion.discussions import (
 )
 from node.views.queries.discussion.drafts import is_draft
 from node.views.queries.discussion.hidden_comments import is_hidden
+from node.views.queries.discussion.suggestions import is_base_erased, is_withdrawn
 from node.views.queries.discussion.used_suggestions import find_taking_version
 from node.views.queries.operations import find_title
 from node.views.schemas.news import NewsAnswer
@@ -37,7 +39,7 @@ from protocol.council.discussion.annotations import Annotation
 from protocol.council.operations.annotations import MarkDraft, Suggest, Touch
 from protocol.ids import Membership, format_operation_id
 
-EventKind = Literal["mentioned", "answered", "taken", "talk", "commented"]
+EventKind = Literal["mentioned", "answered", "taken", "erased", "talk", "commented"]
 DISCUSSION_KINDS: Final[tuple[EventKind, ...]] = get_args(EventKind)
 """The kinds of news about discussions, the most important first."""
 _MAX_LINES_BY_ONE: Final = 3
@@ -50,6 +52,7 @@ class DiscussionEvent(NamedTuple):
     """Something in a discussion of which a member is told.
 
     id: the message, talk, draft or block. For `taken`, the version that took the member's suggestion in.
+        For `erased`, the erasure or the epoch that deleted it together with its base.
     subject: the discussion on whose page it is shown.
     is_personal: whether it is addressed to the member. A plain message in their own topic is not.
     """
@@ -110,6 +113,9 @@ def list_discussion_events(
         events += _list_taken_suggestions(service, council, me, since=since)
     else:
         events += _list_taken_suggestions(service, council, me, after=after)
+    for event in _list_erased_suggestions(council, me):
+        is_new = event.time > since if after is None else council.dag.rows[event.id] > after
+        events += [event] if is_new and event.author != me else []
     return events
 
 
@@ -205,6 +211,24 @@ def _list_taken_suggestions(
         if version is not None and version.author != me and council.dag.rows[version.id] > after:
             proposal = council.talk.proposal_of[version.id]
             yield DiscussionEvent("taken", version.id, proposal, version.author, version.time)
+
+
+def _list_erased_suggestions(council: Council, me: bytes) -> Iterator[DiscussionEvent]:
+    """Yield an event for each version whose erasure has also deleted a suggestion by the member."""
+    own = ((one.id, body) for one, body in _list_suggestions(council) if one.author == me)
+    bases = {body.on for id, body in own if is_base_erased(council, body) and not is_withdrawn(council, id, body)}
+    for base in sorted(bases):
+        proposal = council.talk.proposals[council.talk.proposal_of[base]]
+        version = proposal.versions[base]
+        epochs = [
+            council.branch.links[number].operation
+            for number, entry in list_entries(council, "erase")
+            if entry["kind"] == "erase" and (entry["operation"], entry["attachment"]) == (base, version.body.text)
+        ]
+        erasures = (id for id, indexes in council.talk.erasures.get(base, {}).items() if version.body.text in indexes)
+        cause = min(epochs or erasures, key=council.time_of)
+        author = None if epochs else version.author
+        yield DiscussionEvent("erased", cause, proposal.id, author, council.time_of(cause))
 
 
 def _find_target(council: Council, id: bytes) -> bytes | None:

@@ -17,7 +17,6 @@ from node.views.messages.discussion.mentions import has_mention_sign
 from node.views.queries import hooks
 from node.views.queries.discussion.hidden_comments import is_hidden
 from node.views.queries.discussion.proposal_status import list_comment_ids
-from node.views.queries.discussion.suggestions import is_base_erased
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.operations.annotations import Suggest, Touch
@@ -163,8 +162,7 @@ def read_announced_text(service: CouncilSource, council: Council, id: bytes) -> 
         texts = title_text(service, council, id, talk.body.title), attachment_text(service, council, id, talk.body.text)
         return None if talk.body.title in erased else "\n".join(filter(None, texts))
     if (suggestion := council.beside.suggestion(id)) is not None:
-        is_gone = suggestion.text in erased or is_base_erased(council, suggestion)
-        return None if is_gone else attachment_text(service, council, id, suggestion.note) or ""
+        return None if suggestion.text in erased else attachment_text(service, council, id, suggestion.note) or ""
     index = council.talk.remarks[id].text
     plain = _get_cache(council).plain
     if index in erased:

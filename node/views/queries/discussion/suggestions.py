@@ -17,8 +17,13 @@ from protocol.ids import format_operation_id
 def list_suggestions(council: Council, proposal: Proposal) -> Iterator[tuple[Annotation, Suggest]]:
     """Yield the suggestions for a proposal that were not withdrawn by erasing their text, in the order of the log."""
     for annotation, body in council.beside.suggestions(*proposal.versions):
-        if body.text not in council.erased(annotation.id):
+        if not is_withdrawn(council, annotation.id, body):
             yield annotation, body
+
+
+def is_withdrawn(council: Council, id: bytes, suggestion: Suggest) -> bool:
+    """Return whether a suggestion's text was erased by its author or the council, and not just with its base."""
+    return suggestion.text in council.talk.erased(id) or (id, suggestion.text) in council.head.erased
 
 
 def is_base_erased(council: Council, suggestion: Suggest) -> bool:
@@ -26,8 +31,7 @@ def is_base_erased(council: Council, suggestion: Suggest) -> bool:
 
     Nothing of the suggestion's own text may then be shown, searched or merged.
     """
-    base = council.talk.proposals[council.talk.proposal_of[suggestion.on]].versions[suggestion.on]
-    return base.body.text in council.erased(base.id)
+    return council.fold.edit_erasures.has_erased_text(suggestion.on)
 
 
 def read_suggested_text(service: CouncilSource, council: Council, suggestion: bytes) -> str | None:
@@ -42,7 +46,7 @@ def build_suggestion_answer(
     service: CouncilSource, council: Council, names: PeopleNames, annotation: Annotation, body: Suggest
 ) -> SuggestionAnswer:
     """Build the API's answer about one suggestion."""
-    erased = is_base_erased(council, body) or body.text in council.erased(annotation.id)
+    erased = body.text in council.erased(annotation.id)
     return SuggestionAnswer(
         suggestion=format_operation_id(annotation.id),
         on=format_operation_id(body.on),

@@ -5,7 +5,6 @@ from urllib.parse import urlencode
 
 from node.views.messages.discussion.current_text import is_version_erased
 from node.views.queries.discussion.proposal_status import ProposalStatuses
-from node.views.queries.discussion.suggestions import is_base_erased
 from node.views.queries.discussion.text_changes import compare_in_thread
 from node.web.components.discussion.discussion import Discussion
 from node.web.components.discussion.text_comparisons import Compared, compare_for_cards
@@ -84,4 +83,4 @@ def _find_base(council: Council, proposal: Proposal, id: bytes) -> bytes | None:
     suggestion = council.beside.suggestion(id)
     if suggestion is None:
         return None if is_version_erased(council, id) else proposal.versions[id].replaces
-    return None if suggestion.text in council.erased(id) or is_base_erased(council, suggestion) else suggestion.on
+    return None if suggestion.text in council.erased(id) else suggestion.on

@@ -2,6 +2,7 @@
 
 from typing import Final, NamedTuple
 
+from node.formats.texts.repeated_sentences import select_repeating
 from node.views.messages.discussion.attachments import list_attached_files, proposal_title
 from node.views.messages.discussion.current_text import find_base_version
 from node.views.queries.discussion.alternatives import carries_data
@@ -13,8 +14,8 @@ from protocol.council.discussion.proposals import Proposal, Version
 from protocol.council.operations.proposals import Amend
 from protocol.ids import format_operation_id, parse_operation_id
 
-_MAX_ERASED_COPIES: Final = 20
-"""The most copies that one press deletes, or asks the others to delete."""
+_MAX_LATER_VERSIONS: Final = 50
+"""The most later versions that are compared with one to delete. One press can sign something for each."""
 
 
 class Editing(NamedTuple):
@@ -40,16 +41,19 @@ class Editing(NamedTuple):
 
 
 class Erasure(NamedTuple):
-    """The form with which members delete a version, and the copies of its text in suggestions.
+    """The form with which members delete a version, and the later ones that repeat a sentence of it.
 
     attachments: the indexes of those that the reader can erase as its author, separated by spaces.
-    own, others: `id:index` for the copies by the reader and by others, separated by spaces.
+    suggestions: how many lose their text with it.
+    own, others: `id:index` for the texts of those later versions, by the reader and by others.
+    is_repeated_in_decision: whether a further one stays, because a decision, vote or agenda needs it.
     """
 
     attachments: str
-    copies: int
-    own: str
-    others: str
+    suggestions: int
+    own: list[str]
+    others: list[str]
+    is_repeated_in_decision: bool
 
 
 def get_proposal(visit: Visit, id: str) -> Proposal:
@@ -96,34 +100,29 @@ def build_editing(visit: Visit, proposal: Proposal) -> Editing | None:
 
 
 def build_erasure(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, version: Version) -> Erasure | None:
-    """Return the form for deleting a version of the reader's, or the copies that are left of a deleted one, or None."""
+    """Return the form for deleting a version of the reader's, or None if there is nothing that she can delete."""
     council = visit.council
     body = version.body
-    erased = visit.council.erased(version.id)
-    indexes = set[int]()
-    if isinstance(body, Amend) and version.author == visit.me and _is_erasable(visit, statuses, proposal, version):
-        indexes = {
-            index for index in (body.text, body.title, body.note, *(body.files or ())) if index is not None
-        } - erased
-    if not indexes and body.text not in erased:
+    if (
+        not isinstance(body, Amend)
+        or version.author != visit.me
+        or not _is_erasable(visit, statuses, proposal, version)
+    ):
         return None
-    copies = [
-        (annotation, suggestion.text)
-        for annotation, suggestion in council.beside.suggestions(version.id)
-        if suggestion.text not in council.erased(annotation.id)
-    ]
-    effects = [motion.effect for motion in council.pending().motions.values()] if copies else []
-    moved = {getattr(effect, "operation", None) for effect in effects}
-    copies = [(annotation, index) for annotation, index in copies if annotation.id not in moved]
+    indexes = {index for index in (body.text, body.title, body.note, *(body.files or ())) if index is not None}
+    indexes -= council.erased(version.id)
+    if not indexes:
+        return None
+    versions = proposal.ordered()
+    texts = {one.id: read_text(visit, one.id) for one in versions[versions.index(version) + 1 :][:_MAX_LATER_VERSIONS]}
+    later = [proposal.versions[id] for id in select_repeating(read_text(visit, version.id), texts)]
+    erasable = [one for one in later if _is_erasable(visit, statuses, proposal, one)]
     own, others = (
-        " ".join(
-            f"{format_operation_id(one.id)}:{index}"
-            for one, index in copies[:_MAX_ERASED_COPIES]
-            if (one.author == visit.me) == is_own
-        )
+        [f"{format_operation_id(one.id)}:{one.body.text}" for one in erasable if (one.author == visit.me) == is_own]
         for is_own in (True, False)
     )
-    return Erasure(" ".join(map(str, sorted(indexes))), len(copies), own, others) if indexes or copies else None
+    suggestions = sum(one.text not in council.erased(said.id) for said, one in council.beside.suggestions(version.id))
+    return Erasure(" ".join(map(str, sorted(indexes))), suggestions, own, others, len(erasable) < len(later))
 
 
 def _is_erasable(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, version: Version) -> bool:

@@ -116,14 +116,15 @@ export async function publishVersion(context, { written, proposal, on, holds, ad
   return { go: proposer ? address : `${address}?text=${what.split(" ")[0]}` };
 }
 
-// Erase a version. Suggestions contain copies of its text, which only their authors or a decision can erase.
+// Erase a version. own, others: the later versions that repeat part of it. They come first, since the page can only
+// find them while the text is there.
 export async function eraseVersion({ say }, { operation, attachments, own, others }, formData) {
   const erase = (id, indexes) => say("talk.erase", { operation: parseOperation(id), attachments: indexes.map(Number) }, { needs: [id] });
-  const listCopies = (copies) => (formData.has("copies") ? copies.split(" ").filter(Boolean).map((copy) => copy.split(":")) : []);
-  if (attachments) await erase(operation, attachments.split(" "));
-  for (const [id, index] of listCopies(own)) await erase(id, [index]);
-  for (const [id, index] of listCopies(others)) {
+  const listCopies = (name, copies) => (formData.has(name) ? copies.split(" ").filter(Boolean).map((copy) => copy.split(":")) : []);
+  for (const [id, index] of listCopies("own", own)) await erase(id, [index]);
+  for (const [id, index] of listCopies("others", others)) {
     await say("motion.move", { effect: { kind: "erase", operation: parseOperation(id), attachment: Number(index) } }, { needs: [id] });
   }
+  await erase(operation, attachments.split(" "));
   return { go: location.pathname };
 }

@@ -7,7 +7,15 @@ from protocol.council.operation_outcomes import AttachmentsErased
 from tests.attacks.councils import found_with_members, leave, new_tellers
 from tests.support.councils.restored_councils import back_up, carry_all
 from tests.support.councils.small_councils import Teller, seed
-from tests.support.federations.federations import VALLEY, decide, found_parent, found_test_commune, seat_council
+from tests.support.federations.endorsing_federations import found_commune, found_federation
+from tests.support.federations.federations import (
+    VALLEY,
+    decide,
+    found_parent,
+    found_test_commune,
+    seat_council,
+    submit_application,
+)
 from tests.support.federations.passed_arguments import argue, erase_text, repeat
 
 ABOUT = {"council": seed("region"), "on": seed("ferry")}
@@ -123,3 +131,20 @@ def test_pass_of_a_serving_teller_stands_although_an_epoch_misses_it():
     for envelope in elsewhere.said[1:]:
         valley.insert(envelope)
     assert (valley.council.head.digest, list_standing(valley)) == (elsewhere.council.head.digest, [missed])
+
+
+def test_council_that_has_joined_again_ends_the_argument_of_its_earlier_seat():
+    mill = found_commune("mill")
+    valley = found_federation(mill)
+    body = {**ABOUT, "source": seed("comment")}
+    node = mill.world.teller.name
+    copy = repeat(valley.world, node, {**body, "seat": valley.seats[0]}, "The weir")
+    mill.enact({"kind": "part", "parent": valley.id})
+    valley.bring(0)
+    mill.enact({"kind": "join", "parent": valley.id})
+    application = submit_application(valley.world, valley.world.founder, mill.world)
+    valley.decide({"kind": "seat", "application": application}, application)
+    assert list_standing(valley.world) == [copy]
+    outcome = valley.world.insert(valley.world.draft(seed("node", node), "talk.pass", {**body, "seat": application}))
+    assert AttachmentsErased(copy, frozenset({0})) in outcome.events
+    assert list_standing(valley.world) == []

@@ -1,8 +1,9 @@
 """Tests of choosing between two histories (branches) of a council whose tellers signed both.
 
-The node follows the chosen branch from its next start on, and deletes nothing.
+The node follows the chosen branch from its next start on, and keeps the other one.
 """
 
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -26,6 +27,10 @@ def start_service(path: Path) -> CouncilService:
     service = CouncilService(Store(path), lambda: 1_790_000_000_000, derive_public_key(seed("node", "here")))
     service.load()
     return service
+
+
+def read_database(folder: Path) -> bytes:
+    return b"".join(file.read_bytes() for file in folder.glob("folkmoot.db*"))
 
 
 def encode_log(world: World) -> list[bytes]:
@@ -188,3 +193,59 @@ async def test_damaged_operations_outside_the_log_are_reported_and_repaired(tmp_
     assert service.get_council(council).head.digest == theirs.council.head.digest
     assert service.list_rivals(council)
     assert mine not in dict(service.list_rivals(council))
+
+
+@pytest.mark.parametrize("is_older_home", [False, True])
+async def test_erasing_reaches_an_abandoned_branch_but_spares_its_adopted_text(
+    tmp_path: Path, is_older_home: bool
+) -> None:
+    ours = World()
+    theirs = World()
+    for world, who in ((ours, ADA), (theirs, BEN)):
+        world.admit(BEN, ADA)
+        shared = world.proposal(ADA, "Keys", "Secret one")
+        world.say(who, "member.absent", {})
+        world.epoch()
+    council = ours.council.id
+    suggestion = {"on": shared, "text": 0, "note": 1}
+    ours.say(BEN, "proposal.suggest", suggestion, (shared,), texts=("Secret one, changed", "A reason"))
+    comment = ours.say(
+        ADA, "comment.write", {"on": council, "text": 0}, (council,), texts=("Secret two", "Secret " * 10_000)
+    )
+    ours.say(ADA, "talk.edit", {"on": comment, "text": 0}, (comment,), texts=("Secret three",))
+    draft = ours.proposal(ADA, "The title", "Secret four")
+    version = ours.say(
+        ADA, "proposal.amend", {"proposal": draft, "replaces": draft, "text": 0}, (draft,), texts=("The rule",)
+    )
+    ours.assent(BEN, ours.move(ADA, {"kind": "adopt", "proposal": draft, "version": version}, (version,)))
+    ours.epoch()
+    assert ours.council.head.adopted[draft].version == version
+    envelopes = {one.operation.id: one for one in ours.said}
+    path = tmp_path / "folkmoot.db"
+    service = start_service(path)
+    await service.submit([wire(one) for one in (*ours.said, *theirs.said)])
+    await service.add_attachment(council, comment, 1, envelopes[comment].contents[1])
+
+    theirs.say(ADA, "talk.erase", {"operation": shared, "attachments": [1]}, (shared,))
+    for id in (comment, draft, version):
+        contents = envelopes[id].contents
+        copy = theirs.draft(
+            ADA.device_seed(), "comment.write", {"on": council, "text": 0}, (council,), contents=contents
+        )
+        theirs.insert(copy)
+        erasure = {"operation": copy.operation.id, "attachments": list(range(len(contents)))}
+        theirs.say(ADA, "talk.erase", erasure, (copy.operation.id,))
+    service.switch_branch(council, theirs.council.head.digest)
+    rivals = service.list_rivals(council)
+    await service.submit([wire(one) for one in theirs.said])
+    if is_older_home:
+        with closing(Store(path)) as store:
+            for id, raw in rivals:
+                store.replace_rival(store.load_council_numbers()[council], id, raw)
+        service = start_service(path)
+
+    stored = read_database(tmp_path)
+    assert b"Secret" not in stored
+    service.switch_branch(council, ours.council.branch.links[2].digest)
+    assert [service.find_attachment(council, id, 0).data for id in (draft, version)] == [b"The title", b"The rule"]
+    assert b"A reason" in stored

@@ -1,5 +1,6 @@
 """Tests: tellers carry arguments, and their erasure, up two tiers. Each tier has a database of its own."""
 
+import json
 from contextlib import ExitStack, closing
 
 import pytest
@@ -7,6 +8,7 @@ import trio
 import trio.testing
 
 from node.engine.councils.council_service import CouncilService
+from node.engine.councils.signed_again import SIGNED_AGAIN_FACT
 from node.engine.councils.storage_quota import StorageQuota
 from node.engine.federation.argument_delivery import ArgumentCarrier
 from node.engine.storage.store import Store
@@ -15,7 +17,8 @@ from node.views.queries.discussion.discussions import find_discussion, list_cont
 from node.web.log_copies import _list_erasures
 from tests.support.councils.small_councils import seed, wire
 from tests.support.federations.endorsing_federations import found_commune, found_federation
-from tests.support.federations.passed_arguments import argue, discuss, erase_text
+from tests.support.federations.federations import submit_application
+from tests.support.federations.passed_arguments import argue, discuss, erase_text, repeat
 
 pytestmark = pytest.mark.trio
 
@@ -126,3 +129,33 @@ async def test_long_arguments_and_invented_subjects_stay_at_home(tiers):
         == quota._get_owner_free_bytes(tiers.valley.seats[0])
         == council.charter.limits.storage - 4000
     )
+
+
+@pytest.mark.parametrize("case", ["leaving", "joined again", "pass lost", "signed again"])
+async def test_erasure_reaches_the_copy_wherever_the_commune_still_has_a_seat(tiers, case):
+    mill = tiers.mill.world
+    valley = tiers.valley
+    ada = tiers.mill.people[0]
+    comment = discuss(mill, ada, tiers.local, "The weir is low")
+    source = seed("lost comment") if case == "signed again" else comment
+    repeat(
+        valley.world, mill.teller.name, {**tiers.local, "source": source, "seat": valley.seats[0]}, "The weir is low"
+    )
+    if case == "signed again":
+        replaced = {source.hex(): seed("lost too").hex(), seed("lost too").hex(): comment.hex()}
+        tiers.services[0].save_fact(SIGNED_AGAIN_FACT + tiers.mill.id.hex(), json.dumps(replaced).encode())
+    elif case != "pass lost":
+        mill.say(
+            ada, "talk.pass", {**tiers.local, "source": comment, "text": 0}, (comment,), texts=("The weir is low",)
+        )
+        tiers.mill.enact({"kind": "part", "parent": valley.id})
+    if case == "joined again":
+        valley.bring(0)
+        tiers.mill.enact({"kind": "join", "parent": valley.id})
+        application = submit_application(valley.world, valley.world.founder, mill)
+        valley.decide({"kind": "seat", "application": application}, application)
+    await tiers.carry()
+    assert "The weir is low" in tiers.read(1)
+    erase_text(mill, ada, comment)
+    await tiers.carry()
+    assert tiers.list_holders(b"The weir is low") == []

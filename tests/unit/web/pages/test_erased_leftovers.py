@@ -4,6 +4,7 @@ import pytest
 
 from node.engine.storage.store import AttachmentLocation, StoreBatch
 from node.web.log_copies import CopyRequest, build_copy_reply
+from protocol.log.operation import Draft
 from tests.support.councils.small_councils import attachment
 from tests.support.pages.group_scenes import ADA, BEN, CYD, open_street, path, text
 from tests.support.pages.page_client import open_pages
@@ -117,3 +118,50 @@ async def test_the_name_of_a_proposals_file_is_deleted_with_it(tmp_path, by):
         else:
             await scene.decide(group, {"kind": "erase", "operation": on, "attachment": 2}, ADA, CYD, needs=(on,))
         assert not await list_leftovers(scene, group, "Quince Road")
+
+
+@pytest.mark.parametrize("by", ["author", "council"])
+async def test_a_suggestion_is_deleted_with_its_base_everywhere_and_its_author_is_told(tmp_path, by):
+    async with open_street(tmp_path) as scene:
+        street = scene.street if by == "author" else await scene.start_group("Mediation", ADA, BEN, CYD)
+        on = await scene.say(BEN, street, "proposal.open", {"title": 0, "text": 1}, "Fund", "Quince Road gets 100.")
+        body = {"on": on, "text": 0, "note": 1}
+        copy = await scene.say(
+            CYD, street, "proposal.suggest", body, "Quince Road gets 200.", "Too little", needs=(on,)
+        )
+        if by == "author":
+            await scene.say(BEN, street, "talk.erase", {"operation": on, "attachments": [1]}, needs=(on,))
+        else:
+            await scene.decide(street, {"kind": "erase", "operation": on, "attachment": 1}, ADA, CYD, needs=(on,))
+        assert not await list_leftovers(scene, street, "Quince Road")
+        assert [copy, 0, copy] in build_copy_reply(scene.service, street, CopyRequest())["erased"]
+        assert "Too little" in await scene.pages.page(CYD, f"{path(street)}/p/{text(on)}")
+        assert "and with it the wording that you suggested" in await scene.pages.page(CYD, path(street))
+        assert "the wording that you suggested" not in await scene.pages.page(ADA, path(street))
+        place = AttachmentLocation(scene.service.get_rows(street.id)[street.dag.rows[copy]], 0)
+        scene.service.disk.save(StoreBatch(contents=[(place, attachment("Quince Road"))]))
+    assert scene.find_on_disk("Quince Road")
+    async with open_pages(tmp_path, scene.world):
+        assert not scene.find_on_disk("Quince Road")
+
+
+async def test_phones_are_told_of_an_entry_that_arrives_after_its_copy_was_erased(tmp_path):
+    async with open_street(tmp_path) as scene:
+        street = scene.street
+        body = {"day": "2027-03-01", "unit": "EUR", "paid": 5, "by": street.id, "text": 0}
+        words = (attachment("Quince Road"),)
+
+        async def write_bill():
+            heads = street.draft(())
+            draft = Draft(
+                street.id, ADA.device(), heads.depth, heads.deps, scene.service.clock(), "book.bill", body, words
+            )
+            (outcome,) = await scene.service.submit([draft.signed(ADA.device_seed()).encode()], BEN.node)
+            return outcome.id
+
+        copy = await write_bill()
+        await scene.say(ADA, street, "talk.erase", {"operation": copy, "attachments": [0]}, needs=(copy,))
+        before = tuple(build_copy_reply(scene.service, street, CopyRequest())["erasures"])
+        late = await write_bill()
+        assert not await list_leftovers(scene, street, "Quince Road")
+        assert build_copy_reply(scene.service, street, CopyRequest(erasures=before))["erased"] == [[late, 0, late]]
