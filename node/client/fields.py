@@ -10,6 +10,7 @@ from msgspec import inspect
 
 from node.client.signer import AttachmentList, MemberSigner, build_body
 from node.errors import Refused
+from node.formats.locations.cleaning import strip_location
 from node.views.schemas import MemberAnswer
 from protocol.codec import encode
 from protocol.council.operations.base import Body
@@ -23,15 +24,18 @@ _ABOUT_OTHER_COUNCILS: Final = ("talk.about", "talk.pass")
 _describe_type: Final = cache(inspect.type_info)
 
 
-def sign_fields(signer: MemberSigner, kind: str, fields: Mapping[str, Any]) -> str:
+def sign_fields(signer: MemberSigner, kind: str, fields: Mapping[str, Any], allow_location: bool = False) -> str:
     """Sign and submit an operation that builds on all operations which its fields name. Return its id.
 
     fields: as `check_fields` returns them.
+    allow_location: attach files that cannot be cleaned as they are, instead of raising `Refused`.
     """
     if kind not in OPERATION_KINDS:
         return signer.sign(kind, **fields)
     values = dict(fields)
     needs = [*values.pop("needs", ())]
+    if isinstance(values.get("files"), list | tuple):
+        values["files"] = [_clean_file(file, allow_location) for file in values["files"]]
     body, attached, named = read_body(kind, values)
     if kind not in _ABOUT_OTHER_COUNCILS:
         # The node refuses the draft if one of these is missing. Other values may be keys, digests or foreign ids.
@@ -39,6 +43,17 @@ def sign_fields(signer: MemberSigner, kind: str, fields: Mapping[str, Any]) -> s
         needs += [id for id in named if id in direct]
     needs += _select_operations(signer, [id for id in named if id not in needs])
     return signer.sign_body(kind, body, attached, dict.fromkeys(needs))
+
+
+def _clean_file(file: object, allow_location: bool) -> object:
+    """Return a file, given as bytes or text, without its location data. Leave anything else for `read_body`."""
+    data = file.encode() if isinstance(file, str) else file
+    if not isinstance(data, bytes):
+        return file
+    try:
+        return strip_location(data, allow_location=allow_location)
+    except Refused as refused:
+        raise Refused(refused.rule, f"{refused.message} To attach it as it is, pass allow_location=True.") from refused
 
 
 def _select_operations(signer: MemberSigner, ids: list[str]) -> Iterator[str]:

@@ -3,6 +3,7 @@ import { inspect } from "node:util";
 
 import { readBytes } from "./arguments.js";
 import { encode, Malformed } from "./codec.js";
+import { stripLocation } from "./file_locations.js";
 import { operationText } from "./ids.js";
 import { KINDS, MAX_ATTACHMENT } from "./kinds.js";
 import { Refused } from "./node_client.js";
@@ -32,6 +33,14 @@ export function readBody(kind, fields) {
   }
   return { body, files, parts, named: [...named] };
 }
+
+// Return a file without its location data. Throw `Refused` if it cannot be cleaned, unless `allowLocation` is true.
+export const cleanFile = (file, allowLocation) =>
+  stripLocation(file, (rule) => {
+    if (allowLocation === true) return;
+    const reason = rule === "file-unchecked" ? "is too large to check for the places where photos were taken" : "may reveal to everyone where a photo or video was taken, and Folkmoot cannot remove that";
+    throw new Refused(rule, `This file ${reason}. To attach it as it is, pass { allowLocation: true }.`);
+  });
 
 function typeOf(value) {
   if (value === null || value === undefined) return "null";

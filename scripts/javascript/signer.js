@@ -29,8 +29,9 @@ export class Signer {
   }
 
   // needs: the ids of further operations on which it builds.
-  sign(kind, fields, { once, needs = [] } = {}) {
-    return this.write(kind, () => this.#buildOperation(kind, fields, needs), once);
+  // clean: returns what to attach for one of its `files`. Without it they stay the same, as a copy needs.
+  sign(kind, fields, { once, needs = [], clean = (file) => file } = {}) {
+    return this.write(kind, () => this.#buildOperation(kind, fields, needs, clean), once);
   }
 
   // Return the id from `act`, which signs only what is missing, or the one that is saved under the name `once`.
@@ -53,10 +54,11 @@ export class Signer {
     return value;
   }
 
-  async #buildOperation(kind, fields, further) {
+  async #buildOperation(kind, fields, further, clean) {
     if (isOwnKind(kind)) return this.#buildOwn(kind, fields);
     if (!Object.hasOwn(KINDS, kind)) throw new Refused("kind", `There is no kind of operation called ${JSON.stringify(kind)}. A kind of your own begins with your domain in reverse, such as org.example.seeds.offer.`);
     const { body, named, ...contents } = readBody(kind, fields);
+    for (const index of body.files ?? []) contents.files[index] = await clean(contents.files[index]);
     // The node refuses the draft if one of these is missing. Other values may be keys, digests or foreign ids.
     const direct = ABOUT_OTHER_COUNCILS.includes(kind) ? [] : Object.values(fields).flat();
     const needs = new Set([...further, ...named.filter((id) => direct.includes(id))]);

@@ -30,7 +30,7 @@ for await (const { name, data } of bot.events()) {
   const propose = () => clerk.propose("A bench", "Of larch. ".repeat(9000), { once: "bench" });
   const [proposal, again] = await Promise.all([propose(), propose()]);
   equal(again, proposal);
-  await clerk.sign("proposal.amend", { proposal, replaces: proposal, text: "Of oak.", files: [new Uint8Array(70000)] });
+  await clerk.sign("proposal.amend", { proposal, replaces: proposal, text: "Of oak.", files: [new Uint8Array(70000).fill(32)] });
   await refused(clerk.sign("org.example.seeds.offer", { grams: 1.5 }), /^The field 'grams' must hold/);
   await refused(clerk.sign("ballot.example.cast"), /no kind of operation/);
   const own = await clerk.sign("org.example.seeds.offer", { variety: "Beans", grams: 40, more: [proposal, "", true] });

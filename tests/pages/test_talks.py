@@ -7,6 +7,7 @@ from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, hide_pages
 from tests.pages.shortcuts import fetch_text, open_phone
 from tests.pages.votes import expect_sent
+from tests.support.files.located_files import LATITUDE, build_photo, embed_in_pdf, pack, unpack
 
 
 @pytest.mark.long
@@ -15,11 +16,20 @@ def test_a_talk_becomes_a_proposal_with_its_file(phones: Phones, hall: RunningHa
     ada.get_by_role("link", name="Talk about something").last.click()
     ada.get_by_label("What is it about?").fill("What about the slugs?")
     ada.get_by_label("What do you want to say?").fill("They ate all my lettuce.")
+    files = {"count.txt": b"seven", "bed.docx": pack({"a.jpg": build_photo()}), "bed.pdf": embed_in_pdf(build_photo())}
     ada.get_by_label("Pictures or other files").set_input_files(
-        [{"name": "count.txt", "mimeType": "text/plain", "buffer": b"seven"}]
+        [{"name": name, "mimeType": "application/octet-stream", "buffer": data} for name, data in files.items()]
     )
+    ada.once("dialog", lambda dialog: dialog.dismiss())
+    ada.get_by_role("button", name="Start the talk").click()
+    expect(ada.get_by_text("Nothing was sent. Untick “bed.pdf”")).to_be_visible()
+    ada.once("dialog", lambda dialog: dialog.accept())
     ada.get_by_role("button", name="Start the talk").click()
     expect(ada.get_by_role("heading", name="What about the slugs?")).to_be_visible()
+    download = "async ({ href }) => [...new Uint8Array(await (await fetch(href)).arrayBuffer())]"
+    sent = {name: bytes(ada.get_by_role("link", name=name).evaluate(download)) for name in files}
+    assert LATITUDE not in unpack(sent["bed.docx"])["a.jpg"]
+    assert sent["bed.pdf"] == files["bed.pdf"]
 
     assert "What about the slugs?" in fetch_text(hall, BEN, f"{hall.path}/proposals")
     ben = open_phone(phones, BEN, ada.url)

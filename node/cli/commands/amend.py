@@ -47,7 +47,7 @@ from node.cli.terminal.formatting import (
     reveal_text,
     short_id,
 )
-from node.cli.terminal.photo_metadata import read_attachment
+from node.cli.terminal.photo_metadata import allow_location_option, read_attachment
 from node.cli.terminal.reader_language import terminal_reader
 from node.cli.terminal.selection import PROPOSAL_KINDS, command_argument, pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
@@ -101,6 +101,7 @@ class _Amendment(NamedTuple):
     type=click.Path(),
     help="Attach a file. You can use this option more than once.",
 )
+@allow_location_option
 @click.option("--without-files", is_flag=True, help="Do not keep the files that were attached to the previous version.")
 @click.option(
     "--withdraw",

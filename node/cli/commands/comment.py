@@ -9,7 +9,7 @@ from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, indent, print_notes, short_id
-from node.cli.terminal.photo_metadata import read_attachment
+from node.cli.terminal.photo_metadata import allow_location_option, read_attachment
 from node.cli.terminal.selection import BALLOT_KINDS, PROPOSAL_KINDS, pick_operation
 from node.cli.terminal.text_options import read_text_option, text_options
 from node.cli.terminal.titles import check_one_title
@@ -32,6 +32,7 @@ _TITLED_KINDS = (*PROPOSAL_KINDS, "motion.move", "comment.write", "proposal.sugg
 @click.argument("on", metavar="ITEM")
 @text_options
 @click.option("--attach", "files", multiple=True, metavar="FILE", type=click.Path(), help="Attach up to 16 files.")
+@allow_location_option
 @click.option(
     "--line",
     type=click.IntRange(min=1),

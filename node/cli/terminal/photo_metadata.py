@@ -1,127 +1,47 @@
-"""Remove the location from photos and videos, since all members of a council can read what is attached."""
+"""Read a file to attach without its location data, and ask a person about one that cannot be cleaned."""
 
-import re
 from typing import Final
 
+import click
+
+from node.cli.terminal.consent import is_typed_by_person
+from node.cli.terminal.formatting import clean_text, print_notes
+from node.cli.terminal.prompts import ask_yes_no
 from node.cli.terminal.text_options import read_file
-from node.cli.terminal.video_metadata import is_video, strip_video_location
 from node.errors import Refused
 
-_JPEG: Final = b"\xff\xd8\xff"
-_PNG: Final = b"\x89PNG\r\n\x1a\n"
-_HEIF_AVIF_OR_JXL: Final = re.compile(rb".{4}(?:ftyp(?:hei|hev|mif1|msf1|avi[fs])|JXL )", re.DOTALL)
-_TIFF: Final = (b"II*\x00", b"MM\x00*")
-_ORIENTATION: Final = re.compile(
-    rb"(?:\x12\x01\x03\x00\x01\x00\x00\x00(?P<low>[\x01-\x08])\x00)|(?:\x01\x12\x00\x03\x00\x00\x00\x01\x00(?P<high>[\x01-\x08]))"
+_META_KEY: Final = "moot.allow_location"
+
+
+def _store_option(context: click.Context, _: click.Parameter, is_allowed: bool) -> None:
+    context.meta[_META_KEY] = is_allowed
+
+
+allow_location_option = click.option(
+    "--allow-location",
+    is_flag=True,
+    expose_value=False,
+    callback=_store_option,
+    help="If a file may reveal where a photo or video was taken, and cannot be cleaned, attach it as it is.",
 )
-"""The EXIF field for the camera's orientation, in either byte order."""
-_PNG_CHUNKS: Final = frozenset(
-    {b"IHDR", b"PLTE", b"IDAT", b"IEND", b"tRNS", b"gAMA", b"cHRM", b"sRGB", b"iCCP", b"pHYs", b"sBIT", b"bKGD"}
-)
-_JPEG_MARKER: Final = re.compile(rb"\xff+([\x02-\xcf\xd9-\xfe])")
-"""The marker that starts a JPEG segment. Within image data, 0xFF is followed by a byte that is not matched here."""
-_JPEG_END: Final = 0xD9
-_JPEG_SCAN: Final = 0xDA
-_JPEG_EXIF: Final = 0xE1
-_JPEG_PICTURE: Final = range(0xC0, 0xE0)
-"""The segments of a JPEG file that contain the image itself."""
-_JPEG_COLORS: Final = (b"JFIF\0", b"ICC_PROFILE\0", b"Adobe")
-"""The beginnings of other segments that define how to show the image."""
-_WEBP: Final = re.compile(rb"RIFF.{4}WEBP", re.DOTALL)
-_WEBP_PICTURE: Final = frozenset({b"VP8 ", b"VP8L", b"VP8X", b"ALPH", b"ANIM", b"ANMF", b"ICCP"})
-_WEBP_METADATA_FLAGS: Final = 0x0C
-"""The flags in a WebP image that announce EXIF and XMP metadata."""
 
 
 def read_attachment(path: str) -> bytes:
-    """Read a file to attach, and remove its location data if it is a photo or a video.
+    """Read a file to attach, and remove its location data.
 
-    Raise `Refused` for image formats from which the location cannot be removed.
+    Raise `Refused` if that is not possible, unless `--allow-location` is given or a person agrees.
     """
-    return strip_location(read_file(path))
+    from node.formats.locations.cleaning import strip_location
 
-
-def strip_location(data: bytes) -> bytes:
-    """Remove a camera's metadata from a photo or video, except for the orientation. Other files stay unchanged.
-
-    Raise `Refused` for image formats from which it cannot be removed here.
-    """
-    if data.startswith(_JPEG):
-        return _strip_jpeg(data)
-    if data.startswith(_PNG):
-        return _strip_png(data)
-    if _WEBP.match(data):
-        return _strip_webp(data)
-    if _HEIF_AVIF_OR_JXL.match(data) or data.startswith(_TIFF):
-        raise Refused(
-            "picture-place",
-            "This picture may reveal to everyone where it was taken. Save it as a JPEG file first, and attach that.",
-        )
-    if is_video(data):
-        return strip_video_location(data)
+    data = read_file(path)
+    context = click.get_current_context(silent=True)
+    try:
+        return strip_location(data, allow_location=context is not None and context.meta.get(_META_KEY, False))
+    except Refused as refused:
+        reason = f"{clean_text(path)}: {refused.message}"
+        if context is None or not is_typed_by_person():
+            raise Refused(refused.rule, f"{reason} To attach it as it is, add --allow-location.") from refused
+    print_notes(reason)
+    if not ask_yes_no("Attach it as it is?"):
+        raise Refused("not-sure", "Nothing was done.")
     return data
-
-
-def _strip_jpeg(data: bytes) -> bytes:
-    """Return a JPEG file with only its image, colour data and orientation.
-
-    Anything after the end of the image is dropped too, since phones append a video, a second image or other data.
-    """
-    kept = [data[:2]]
-    offset = 2
-    orientation = b""
-    is_scan = False
-    while (marker := _JPEG_MARKER.search(data, offset)) is not None:
-        if is_scan:
-            kept.append(data[offset : marker.start()])
-        kind = marker[1][0]
-        offset = marker.end() + int.from_bytes(data[marker.end() : marker.end() + 2])
-        if kind == _JPEG_END:
-            if orientation and orientation != b"\x01":
-                exif = (
-                    b"Exif\x00\x00MM\x00*\x00\x00\x00\x08\x00\x01\x01\x12\x00\x03\x00\x00\x00\x01\x00"
-                    + orientation
-                    + bytes(6)
-                )
-                kept.insert(1, b"\xff\xe1" + (len(exif) + 2).to_bytes(2) + exif)
-            return b"".join([*kept, b"\xff\xd9"])
-        segment = data[marker.end() : offset]
-        if kind == _JPEG_EXIF and (match := _ORIENTATION.search(segment)):
-            orientation = match["low"] or match["high"]
-        if kind in _JPEG_PICTURE or segment[2:].startswith(_JPEG_COLORS):
-            kept.append(b"\xff" + marker[1] + segment)
-        is_scan = kind == _JPEG_SCAN
-    raise Refused(
-        "picture-damaged",
-        "This picture is damaged, and may reveal to everyone where it was taken. Save it again, and attach the new file.",
-    )
-
-
-def _strip_png(data: bytes) -> bytes:
-    kept = [data[:8]]
-    offset = 8
-    while offset + 12 <= len(data):
-        end = offset + 12 + int.from_bytes(data[offset : offset + 4])
-        if data[offset + 4 : offset + 8] in _PNG_CHUNKS:
-            kept.append(data[offset:end])
-        if data[offset + 4 : offset + 8] == b"IEND":
-            break  # data that was cropped from the image may follow
-        offset = end
-    return b"".join(kept)
-
-
-def _strip_webp(data: bytes) -> bytes:
-    kept = [b"WEBP"]
-    offset = 12
-    end = 8 + int.from_bytes(data[4:8], "little")
-    while offset + 8 <= min(end, len(data)):
-        kind = data[offset : offset + 4]
-        size = int.from_bytes(data[offset + 4 : offset + 8], "little")
-        chunk = data[offset : offset + 8 + size + size % 2]
-        if kind == b"VP8X" and len(chunk) > 8:  # its ninth byte has a flag for each kind of metadata
-            chunk = chunk[:8] + bytes([chunk[8] & ~_WEBP_METADATA_FLAGS]) + chunk[9:]
-        if kind in _WEBP_PICTURE:
-            kept.append(chunk)
-        offset += len(chunk)
-    payload = b"".join(kept)
-    return b"RIFF" + len(payload).to_bytes(4, "little") + payload

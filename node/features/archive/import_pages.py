@@ -2,6 +2,7 @@
 
 import shutil
 from collections import Counter
+from itertools import product
 from typing import Any, Final
 
 import msgspec
@@ -188,21 +189,22 @@ def _preview_groups(source: Source, comparison: ImportComparison, language: Lang
 
 
 def _preview_files(new_files: list[NewFile], uploads: list[File], language: Language) -> list[FilesPreview]:
-    """Group the files that can be kept. Those with content that their text leaves out are not selected."""
+    """Group the files that can be kept. Those that may reveal more than their text are not selected."""
     positions = {data: position for position, (_, data) in enumerate(uploads)}
     previews = []
-    for is_hidden in (False, True):
+    for risks in product((False, True), repeat=2):
         group = [
             new
             for new in new_files
-            if new.file.has_hidden_content == is_hidden and len(new.file.data) <= MAX_ATTACHMENT
+            if (new.file.has_hidden_content, new.file.may_have_location) == risks
+            and len(new.file.data) <= MAX_ATTACHMENT
         ]
         if group:
             files = [
                 FilePreview(positions.get(new.file.data, new.file.data), new.number, new.label, new.entries, new.old)
                 for new in group
             ]
-            previews.append(FilesPreview(describe_files([new.file for new in group], language), not is_hidden, files))
+            previews.append(FilesPreview(describe_files([new.file for new in group], language), not any(risks), files))
     return previews
 
 

@@ -139,7 +139,17 @@ def join_names(names: Sequence[str], language: Language, most: int = _MAX_NAMES)
 
 
 def describe_files(files: Sequence[SourceFile], language: Language) -> str:
-    """Return the label of the checkbox that keeps these original files. All or none of them have hidden content."""
+    """Return the label of the checkbox that keeps these original files. They all have the same risks."""
+    if files[0].may_have_location:
+        names = join_names([file.name for file in files], language, len(files))
+        if files[0].has_hidden_content:
+            return language.gettext(
+                "Keep the originals that may show all members hidden parts, and where a photo was taken: %(files)s",
+                files=names,
+            )
+        return language.gettext(
+            "Keep the originals that may show all members where a photo was taken: %(files)s", files=names
+        )
     if files[0].has_hidden_content:
         return language.gettext(
             "Keep the originals that have comments, deleted text or hidden parts, which all members can then read: %(files)s",

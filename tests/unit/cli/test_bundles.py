@@ -52,7 +52,7 @@ def test_a_bundle_is_written_to_a_file_and_read_back(places: MemberPair, tmp_pat
     ana, ben = places
     picture = tmp_path / "stove.bin"
     picture.write_bytes(bytes(range(256)) * 1000)
-    ana.sign("propose", "Heat the hall", "--text", "Buy a stove.", "--attach", str(picture))
+    ana.sign("propose", "Heat the hall", "--text", "Buy a stove.", "--attach", str(picture), "--allow-location")
     assert ben.moot("show", "--json").json == {"proposals": [], "talks": []}
     have = ben.moot("bundle", "have")
     assert have.out.startswith("moothave1")

@@ -148,7 +148,7 @@ def test_a_file_that_has_not_arrived_is_not_dropped(hall, tmp_path, monkeypatch)
     send = Client.send
     with monkeypatch.context() as patch:
         patch.setattr(Client, "send", lambda *args, **how: None if how.get("method") == "PUT" else send(*args, **how))
-        hall.sign("propose", "Roof", "--text", "Teh plan.", "--attach", str(plan))
+        hall.sign("propose", "Roof", "--text", "Teh plan.", "--attach", str(plan), "--allow-location")
     amend = ("amend", "Roof", "--text", "The plan.")
     done = attempt(hall, "ana", *amend)
     assert done.code == 1

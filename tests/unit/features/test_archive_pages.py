@@ -22,6 +22,7 @@ from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import MAX_ATTACHMENT
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person
+from tests.support.files.located_files import LATITUDE, build_photo, pack, unpack
 from tests.support.files.loomio_exports import write_export
 from tests.support.files.office_documents import build_docx
 from tests.support.files.workbooks import build_zip
@@ -208,6 +209,17 @@ async def test_originals_with_more_than_their_text_are_not_selected(tmp_path: Pa
         assert (plain["chosen"], [b64decode(file["content"]) for file in plain["files"]]) == (True, [b"A door"])
         assert (hidden["chosen"], hidden["words"].endswith(": b.docx")) == (False, True)
         assert "These files are larger than 16 MB, so only their text is added: c.docx." in preview["told"]
+
+
+async def test_originals_lose_their_positions_or_are_not_selected(tmp_path: Path) -> None:
+    async with open_pages(tmp_path, found_with_members("Ben")[0]) as hall:
+        parts = unpack(build_docx("<w:p><w:r><w:t>A roof</w:t></w:r></w:p>")) | {"word/media/a.jpg": build_photo()}
+        signed = pack(parts | {"_xmlsignatures/sig1.xml": b"<s/>"})
+        preview = await upload_files(hall, ADA, ("a.docx", pack(parts)), ("b.docx", signed))
+        cleaned, asked = preview["originals"]
+        assert cleaned["chosen"]
+        assert LATITUDE not in unpack(b64decode(cleaned["files"][0]["content"]))["word/media/a.jpg"]
+        assert (asked["chosen"], asked["words"].endswith("where a photo was taken: b.docx")) == (False, True)
 
 
 async def test_entry_shows_struck_words_notes_and_local_days(tmp_path: Path) -> None:

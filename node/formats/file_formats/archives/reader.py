@@ -7,6 +7,7 @@ import gzip
 import re
 import zlib
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from io import BytesIO
 from pathlib import PurePosixPath
 from types import MappingProxyType
@@ -15,10 +16,12 @@ from zipfile import ZipFile, ZipInfo
 
 import msgspec
 
+from node.errors import Refused
 from node.formats.file_formats.spreadsheets.html_tables import read_html_rows
 from node.formats.file_formats.spreadsheets.text_tables import parse_rows
 from node.formats.file_formats.spreadsheets.workbook import read_sheets
 from node.formats.file_formats.spreadsheets.zip_files import read_parts
+from node.formats.locations.cleaning import strip_location
 from node.support.text_decoding import UTF8, EncodingPreview, UnknownEncoding, check_shared_encoding, decode_text
 from node.support.text_files import split_lines
 from node.support.unicode_forms import normalize
@@ -98,7 +101,7 @@ def read_source(files: Sequence[File], encodings: Mapping[int, str] = MappingPro
             source.left_out += content.left_out
             source.is_privacy_unknown |= content.is_privacy_unknown
         else:
-            file = SourceFile(name, data, _is_table(name, data), has_hidden_content(data))
+            file = _build_source_file(name, data)
             documents += [(entry, file) for entry in content]
     if undecoded:
         raise UnknownEncodings(undecoded)
@@ -114,6 +117,15 @@ def read_source(files: Sequence[File], encodings: Mapping[int, str] = MappingPro
     _check_entry_size(source)
     source.title = source.title or _choose_title(files)
     return source
+
+
+def _build_source_file(name: str, data: bytes) -> SourceFile:
+    """Return a file as it can be kept: without the places where its photos were taken, if they can be removed."""
+    file = SourceFile(name, data, _is_table(name, data), has_hidden_content(data), may_have_location=False)
+    try:
+        return replace(file, data=strip_location(data))
+    except Refused:
+        return replace(file, may_have_location=True)
 
 
 def _check_entry_size(source: Source) -> None:

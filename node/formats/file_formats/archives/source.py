@@ -14,12 +14,14 @@ class SourceFile:
 
     is_table: whether each entry is one of its rows.
     has_hidden_content: whether it has comments, deleted text or the like, which the entries leave out.
+    may_have_location: whether it could not be cleaned of the places where its photos were taken.
     """
 
     name: str
     data: bytes
     is_table: bool
     has_hidden_content: bool
+    may_have_location: bool
 
 
 @dataclass(slots=True)

@@ -1,7 +1,8 @@
 // Attached files. Pictures are scaled down in the browser, which also removes their location data. Location data is
-// removed from videos too.
-import { isFilm, withoutPlace } from "./video_metadata.js";
+// removed from other files too, or their sender is asked.
+import { stripLocation } from "./file_locations.js";
 import { kept as here } from "../base/browser_storage.js";
+import { revealMarks } from "../base/direction_marks.js";
 import { parseOperation } from "../base/ids.js";
 import { gettext } from "../base/phone_words.js";
 import { signIn } from "../sending/submit_operation.js";
@@ -26,7 +27,7 @@ export async function small(file) {
   image.src = URL.createObjectURL(file);
   try {
     await image.decode().catch(() => {
-      throw new Error("picture");  // the browser cannot decode it, so its location data could not be removed
+      throw new Error("picture");  // the browser cannot decode it
     });
     return await scaleDown(image, file.name);
   } finally {
@@ -78,7 +79,28 @@ export async function fetchFile(address, mayRetry = true) {
 // Fetch an existing attachment, such as a file of the previous version, as a blob.
 export const earlier = async (address) => (await fetchFile(address)).blob();
 
-const stripLocation = (data) => (isFilm(data) ? withoutPlace(data) : data);
+const allowedFiles = new WeakSet();  // a preview reads the files again, and must not ask again
+
+// Throw unless the member wants to send a file that may keep a position.
+function askToAllow(file, rule) {
+  if (allowedFiles.has(file)) return;
+  const name = revealMarks(file.name);
+  const reason = rule === "file-unchecked"
+    ? gettext("“%(name)s” holds too much to check whether it shows where a photo or video was taken.", { name })
+    : gettext("“%(name)s” may show where a photo or video was taken, and Folkmoot cannot remove that.", { name });
+  if (!confirm(`${reason}\n\n${gettext("Send it as it is? Everyone who can read it could then find that place.")}`)) {
+    throw new Error(gettext("Nothing was sent. Untick “%(name)s”, or choose its photos one by one instead.", { name }));
+  }
+  allowedFiles.add(file);
+}
+
+const readWithin = async (blob, tooLarge) => (blob.size > MAX_BYTES ? Promise.reject(new Error(tooLarge)) : new Uint8Array(await blob.arrayBuffer()));
+
+async function readCleaned(file, tooLarge) {
+  const picture = await small(file).catch((error) => (error.message === "picture" ? null : Promise.reject(error)));
+  if (picture) return { name: picture.name, data: await readWithin(picture.data, tooLarge) };
+  return { name: file.name, data: await stripLocation(await readWithin(file, tooLarge), (rule) => askToAllow(file, rule)) };
+}
 
 // A file field forgets its files when more are chosen, so each gets a box of its own, in the form's `data-files`.
 function addFiles(form, files) {
@@ -125,10 +147,11 @@ addEventListener("reset", ({ target }) => {
 export async function chosen(form, tooLarge) {
   for (const box of form.querySelectorAll("[name=added]")) box.isRead = box.checked;
   const files = [...form.querySelectorAll("[type=file], [name=added]:checked")].flatMap((input) => input.file ?? [...input.files]);
-  const kept = [...form.querySelectorAll("[name=keep]:checked")].map(async ({ value, dataset }) => ({ name: dataset.name, data: await earlier(value) }));
-  const all = await Promise.all([...kept, ...files.map(async (file) => (await small(file)) ?? { name: file.name, data: file })]);
-  if (all.some(({ data }) => data.size > MAX_BYTES)) throw new Error(tooLarge);
-  return Promise.all(all.map(async ({ name, data }) => ({ name: name.replace(/\s+/g, " ").slice(0, 200), data: stripLocation(new Uint8Array(await data.arrayBuffer())) })));
+  const kept = [...form.querySelectorAll("[name=keep]:checked")].map(async ({ value, dataset }) => ({ name: dataset.name, data: await readWithin(await earlier(value), tooLarge) }));
+  const all = await Promise.all(kept);
+  for (const file of files) all.push(await readCleaned(file, tooLarge));  // in turn, so that a no ends the questions
+  if (all.some(({ data }) => data.length > MAX_BYTES)) throw new Error(tooLarge);
+  return all.map(({ name, data }) => ({ name: name.replace(/\s+/g, " ").slice(0, 200), data }));
 }
 
 // Files come after the texts, and their names are in an operation of their own.

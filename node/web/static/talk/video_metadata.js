@@ -1,5 +1,7 @@
 // Remove location data from videos, by overwriting the metadata that a phone or a camera stores beside the frames.
-// node/cli/terminal/video_metadata.py does the same for files that are attached in the terminal.
+// node/formats/locations/videos.py does the same for files that are attached in the terminal.
+import { Uncleanable } from "./unpacking.js";
+
 const FIRST_BOX_TYPES = ["ftyp", "moov", "mdat", "wide", "free", "skip", "pnot"], METADATA_BOX_TYPES = ["udta", "meta", "uuid"];
 
 const kindAt = (video, at) => String.fromCharCode(...video.subarray(at, at + 4));
@@ -14,7 +16,7 @@ function* boxes(video, from, end) {
     let [size, inside] = [numberAt(video, at), at + 8];
     if (size === 1 && at + 16 <= end) [size, inside] = [numberAt(video, at + 8) * 2 ** 32 + numberAt(video, at + 12), at + 16];
     size ||= end - at;
-    if (at + size > end || inside > at + size) throw new Error("film");
+    if (at + size > end || inside > at + size) throw new Uncleanable("film-place");
     yield { kind: kindAt(video, at + 4), at, inside, end: at + size };
     at += size;
   }
@@ -59,7 +61,7 @@ const DATA_TRACK_TYPES = ["meta", "text", "sbtl", "subt"];
 function clearMetadataTrack(video, movie, track) {
   const media = find(video, track, "mdia"), handler = find(video, media, "hdlr");
   if (!handler || !DATA_TRACK_TYPES.includes(kindAt(video, handler.inside + 8))) return;
-  if (find(video, movie, "mvex")) throw new Error("film");  // the track's table omits the samples in later fragments
+  if (find(video, movie, "mvex")) throw new Uncleanable("film-place");  // the track's table omits the samples in later fragments
   const table = find(video, find(video, media, "minf"), "stbl");
   for (const [at, size] of table ? [...samples(video, table)] : []) video.fill(0, at, at + size);
   clear(video, track);

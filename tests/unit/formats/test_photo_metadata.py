@@ -8,8 +8,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 from PIL import Image
 
-from node.cli.terminal.photo_metadata import strip_location
 from node.errors import Refused
+from node.formats.locations.cleaning import strip_location
 
 PLACE = "Lindenweg 7"
 
@@ -40,9 +40,8 @@ def test_the_location_is_removed_and_the_pixels_are_unchanged(form: str, held: i
 
 
 def test_pictures_that_cannot_be_cleaned_are_refused_and_other_files_kept() -> None:
-    for data in (b"\x00\x00\x00\x18ftypheic" + PLACE.encode(), make_photo("TIFF")):
-        with pytest.raises(Refused, match="Save it as a JPEG file"):
-            strip_location(data)
+    with pytest.raises(Refused, match="Save it as a JPEG file"):
+        strip_location(b"\x00\x00\x00\x18ftypheic" + PLACE.encode())
     assert strip_location(b"%PDF-1.7 bill") == b"%PDF-1.7 bill"
 
 

@@ -1,20 +1,15 @@
 """Tests: the texts and locations that a camera adds to a video are removed before it is attached to an operation."""
 
-import json
-import shutil
-import subprocess
 from contextlib import suppress
-from pathlib import Path
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.cli.terminal.photo_metadata import strip_location
 from node.errors import Refused
+from node.formats.locations.cleaning import strip_location
 
 PLACE = b"+52.5200+013.4050/"
-STATIC = Path(__file__).parents[3] / "node" / "web" / "static"
 
 
 def make_box(kind: bytes, *inside: bytes) -> bytes:
@@ -90,28 +85,3 @@ def test_a_damaged_video_is_refused_or_keeps_its_length(cut: int, byte: int) -> 
     data = make_video()
     with suppress(Refused):
         assert len(strip_location(data[:cut] + bytes([byte]) + data[cut + 1 :])) == len(data)
-
-
-def test_the_browser_script_strips_videos_like_the_command(tmp_path: Path) -> None:
-    node = shutil.which("node")
-    if node is None:
-        pytest.skip("Node is not installed")
-    wide = make_video().replace(b"stco", b"stcx")
-    films = [
-        make_video(),
-        make_video(b"soun"),
-        wide,
-        *map(make_video, (b"text", b"sbtl", b"subt")),
-        make_fragmented(b"vide"),
-    ]
-    refused = [make_video()[:-30], make_fragmented(b"sbtl")]
-    program = f"""
-        import {{ isFilm, withoutPlace }} from "./films.mjs";
-        for (const film of {json.dumps([list(one) for one in films + refused])}) {{
-          try {{ console.log(isFilm(new Uint8Array(film)), Buffer.from(withoutPlace(new Uint8Array(film))).toString("hex")); }}
-          catch ({{ message }}) {{ console.log(message); }}
-        }}"""
-    (tmp_path / "films.mjs").write_text((STATIC / "talk" / "video_metadata.js").read_text())
-    (tmp_path / "tried.mjs").write_text(program)
-    done = subprocess.run([node, tmp_path / "tried.mjs"], capture_output=True, text=True, check=True)
-    assert done.stdout.split("\n") == [*(f"true {strip_location(one).hex()}" for one in films), "film", "film", ""]
