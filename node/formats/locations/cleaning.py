@@ -8,7 +8,7 @@ from node.errors import Refused
 from .embedded_files import list_encoded_files, list_pdf_streams
 from .marks import has_location_marks
 from .photos import is_other_photo, is_photo, strip_photo
-from .unpacking import Allowance, TooLarge, build_refusal
+from .unpacking import Allowance, build_refusal
 from .videos import is_video, strip_video_location
 from .zip_documents import replace_parts
 
@@ -58,9 +58,9 @@ def _clean(data: bytes, name: str, allowance: Allowance, depth: int) -> bytes:
     def clean_part(part: bytes, part_name: str = "") -> bytes:
         try:
             return _clean(part, part_name, allowance, depth + 1)
-        except TooLarge:
-            raise
         except Refused as refused:
+            if refused.rule == "file-unchecked":
+                raise
             raise build_refusal() from refused  # Advice about a picture does not fit the document around it.
 
     if data.startswith(_ZIP):

@@ -10,10 +10,6 @@ MAX_PARTS: Final = 10_000
 MAX_DEPTH: Final = 4
 
 
-class TooLarge(Refused):
-    """A file is beyond the limits."""
-
-
 @dataclass(slots=True)
 class Allowance:
     """What may still be unpacked of one file, at all depths together."""
@@ -22,14 +18,14 @@ class Allowance:
     parts: int = MAX_PARTS
 
     def spend(self, size: int, parts: int, depth: int = 0) -> None:
-        """Count unpacked bytes and parts. Raise `TooLarge` beyond a limit.
+        """Count unpacked bytes and parts. Raise `Refused` beyond a limit.
 
         depth: how many files enclose the parts.
         """
         self.size -= size
         self.parts -= parts
         if self.size < 0 or self.parts < 0 or depth > MAX_DEPTH:
-            raise TooLarge(
+            raise Refused(
                 "file-unchecked",
                 f"This file is too large to check for the places where photos were taken. The limits are {MAX_BYTES >> 20} MiB when unpacked, {MAX_PARTS:,} parts, and {MAX_DEPTH} levels of files within files.",
             )
