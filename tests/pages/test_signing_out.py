@@ -245,31 +245,31 @@ def test_wrong_pins_bring_a_pause_and_other_tabs_leave_at_once(phones, hall):
 
 
 def test_a_new_key_waits_through_a_reload_and_replaces_one_whose_pin_is_forgotten(phones, hall):
-    ida = phones.of(IDA, council="Ash Lane", viewport={"width": 360, "height": 640})
-    sign_out_and_choose_pin(ida, "1111")
-    ida.evaluate(LOCK_ANOTHER_KEY)
-    type_words(ida, hall, IDA)
-    expect(ida.locator("#said")).to_have_text("Type a 4-digit PIN.")
-    ida.get_by_label("Choose a 4-digit PIN").fill(PIN)
-    press(ida, "It’s me")
-    expect(ida.locator("#said")).to_contain_text("The two PINs differ.")
-    assert dump_storage(ida).count('"salt"') == 2, "nothing is stored yet"
-    type_new_pin(ida)
-    press(ida, "It’s me")
-    expect(ida.locator("#said")).to_contain_text("Your earlier key in this browser is then removed.")
-    ida.reload()
-    expect(ida.locator("#waiting")).to_contain_text("Now a member has to confirm it.")
-    assert ida.evaluate("scrollY") == 0, "the notice is in sight"
-    jon = phones.of(JON, council="Ash Lane")
-    press(jon, "Yes, confirm it")
-    expect(ida.locator(".me")).to_have_text("Ida")
-    put_phone_away(jon)
-    wait_until(ida, HAS_REVOKED)
-    assert list_devices(hall, "Ash Lane", "Ida") == [read_key(ida)]
-    open_sign_out(ida)
-    press(ida, "Sign out")
-    expect(ida.get_by_role("option")).to_have_text(["Ida", "Quin"])
-    sign_in(ida, IDA)
+    jon = phones.of(JON, council="Ash Lane", viewport={"width": 360, "height": 640})
+    sign_out_and_choose_pin(jon, "1111")
+    jon.evaluate(LOCK_ANOTHER_KEY)
+    type_words(jon, hall, JON)
+    expect(jon.locator("#said")).to_have_text("Type a 4-digit PIN.")
+    jon.get_by_label("Choose a 4-digit PIN").fill(PIN)
+    press(jon, "It’s me")
+    expect(jon.locator("#said")).to_contain_text("The two PINs differ.")
+    assert dump_storage(jon).count('"salt"') == 2, "nothing is stored yet"
+    type_new_pin(jon)
+    press(jon, "It’s me")
+    expect(jon.locator("#said")).to_contain_text("Your earlier key in this browser is then removed.")
+    jon.reload()
+    expect(jon.locator("#waiting")).to_contain_text("Now a member has to confirm it.")
+    assert jon.evaluate("scrollY") == 0, "the notice is in sight"
+    kim = phones.of(KIM, council="Ash Lane")
+    press(kim, "Yes, confirm it")
+    expect(jon.locator(".me")).to_have_text("Jon")
+    put_phone_away(kim)
+    wait_until(jon, HAS_REVOKED)
+    assert list_devices(hall, "Ash Lane", "Jon") == [read_key(jon)]
+    open_sign_out(jon)
+    press(jon, "Sign out")
+    expect(jon.get_by_role("option")).to_have_text(["Jon", "Quin"])
+    sign_in(jon, JON)
 
 
 def test_an_invitation_on_a_members_phone_says_who_is_signed_in(phones, hall):
