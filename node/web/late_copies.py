@@ -40,7 +40,7 @@ def note_lost_removals(service: CouncilService, council: Council, epochs: Sequen
         with suppress(Malformed):
             found = _read_own_epoch(service, council, decode_envelope(data))
             if found is not None and not has_epoch(council, found[1].number, found[0]):
-                service.lost_removals.add(*found)
+                service.lost_removals.add(council, *found)
 
 
 def can_take_copy(service: CouncilService, council: Council, restored_at: int) -> bool:

@@ -9,6 +9,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from node.engine.councils.history_index import list_entries
 from node.engine.storage.store import Store
 from protocol.council.council import Council
 from protocol.council.epoch.state import EpochState
@@ -21,11 +22,15 @@ _KEY_FIELDS: Final = {"remove": "", "leave": "", "rekey": "replaces", "revoke-de
 
 
 class LostRemoval(msgspec.Struct, frozen=True):
-    """An entry of a lost epoch that ends a membership, or the member's `key`."""
+    """An entry of a lost epoch that ends a membership, or the member's `key`.
+
+    known_since: the number of the council's latest epoch when this node learned of it.
+    """
 
     kind: str
     membership: bytes
     key: bytes
+    known_since: int
 
 
 class WithheldKeys(NamedTuple):
@@ -43,16 +48,17 @@ class LostRemovals:
         self._signal_change = signal_change
         self._epochs: dict[bytes, dict[str, list[LostRemoval]]] = {}
 
-    def add(self, epoch_digest: bytes, record: EpochRecord) -> None:
+    def add(self, council: Council, epoch_digest: bytes, record: EpochRecord) -> None:
         """Record the removals of an epoch whose signature is verified. One that was dismissed stays so."""
-        epochs = self._load(record.council)
+        epochs = self._load(council.id)
+        number = council.head.number
         removals = [
-            LostRemoval(entry["kind"], entry["membership"], entry.get(_KEY_FIELDS[entry["kind"]], b""))
+            LostRemoval(entry["kind"], entry["membership"], entry.get(_KEY_FIELDS[entry["kind"]], b""), number)
             for entry in record.effects
             if entry["kind"] in _KEY_FIELDS and "membership" in entry
         ]
         if removals and epoch_digest.hex() not in epochs:
-            self._save(record.council, epochs | {epoch_digest.hex(): removals})
+            self._save(council.id, epochs | {epoch_digest.hex(): removals})
 
     def dismiss(self, council: bytes, epochs: Container[str]) -> None:
         """Stop withholding texts because of these epochs, given as by `list_epochs`."""
@@ -66,7 +72,8 @@ class LostRemovals:
         """Yield the removals that are neither repeated nor dismissed."""
         for removals in self._load(council.id).values():
             for removal in removals:
-                if keys := _list_keys(council.head, removal):
+                keys = _list_keys(council.head, removal)
+                if keys and not _is_listed_anew(council, removal):
                     yield WithheldKeys(removal, keys)
 
     def is_withheld(self, council: Council, key: bytes) -> bool:
@@ -87,6 +94,12 @@ class LostRemovals:
         self._store.save_fact(_FACT_PREFIX + council.hex(), msgspec.json.encode(epochs))
         self._epochs[council] = epochs
         self._signal_change()
+
+
+def _is_listed_anew(council: Council, removal: LostRemoval) -> bool:
+    """Return whether a listed node was removed again in between. Unlike other keys, a node can return."""
+    entries = list_entries(council, "revoke-node")
+    return any(number > removal.known_since and entry.get("node") == removal.key for number, entry in entries)
 
 
 def _list_keys(head: EpochState, removal: LostRemoval) -> frozenset[bytes]:

@@ -12,6 +12,7 @@ from protocol.council.epoch.signatures import pack_signatures
 from protocol.ids import format_operation_id
 from protocol.log.operation import Content, Draft
 from tests.attacks.councils import found_with_members, membership, remove
+from tests.life.tiers.test_results_come_down import list_node
 from tests.network.councils import keys_of
 from tests.support.councils.former_tellers import copy_world
 from tests.support.councils.small_councils import wire
@@ -167,3 +168,16 @@ async def test_a_hosted_council_waits_for_two_members_who_were_not_removed(tmp_p
         assert teller.find_possible_sources(backup.council.id) is None
         teller.recovery.begin(backup.council.id, restored=True)
         assert not is_waiting_after_start(), "files that the host has only touched need no confirmation"
+
+
+async def test_a_node_that_is_listed_anew_after_its_lost_removal_gets_texts(tmp_path, new_member):  # noqa: F811  # As above.
+    world, (_, ben, _) = found(new_member, 3)
+    async with open_restored(tmp_path, world) as pages:
+        pages.node.teller.confirm_no_newer_copy(world.council.id)
+        world.say(ben.who, "node.revoke", {"node": ben.who.node})
+        world.epoch()
+        list_node(world, ben.who)
+        world.epoch()
+        visit(ben)
+        assert await ben.deliver(pages) == {"stage": "here"}
+        assert pages.node.service.can_read_texts(world.council.id, ben.who.node)
