@@ -12,13 +12,13 @@ from protocol.council.epoch.signatures import pack_signatures
 from protocol.ids import format_operation_id
 from protocol.log.operation import Content, Draft
 from tests.attacks.councils import found_with_members, membership, remove
-from tests.life.tiers.test_results_come_down import list_node
 from tests.network.councils import keys_of
 from tests.support.councils.former_tellers import copy_world
 from tests.support.councils.small_councils import wire
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.rescues import adopt, ask_directly, found, get_council, visit
 from tests.unit.web.test_rescue import mark_restored, new_member  # noqa: F401  # It is a fixture.
+from tests.vectors.council_histories import list_node
 
 pytestmark = pytest.mark.trio
 SECRET = "What we tell our lawyer"
