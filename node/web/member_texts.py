@@ -12,7 +12,7 @@ from node.views.messages.motions.frozen_labels import find_file_naming
 from node.views.queries.ballots.ballot_results import find_counted_votes
 from node.views.queries.discussion.comments import get_comment_subject, is_withdrawn_question
 from node.views.queries.discussion.hidden_comments import find_hide_requests
-from node.views.queries.discussion.suggestions import is_base_erased
+from node.views.queries.discussion.suggestions import is_base_erased, is_withdrawn
 from node.web import operation_hooks
 from node.web.operation_hooks import ImportedTexts, MemberTexts
 from protocol.council.council import Council
@@ -157,7 +157,7 @@ def is_shown(council: Council, id: bytes) -> bool:
         return current.why == "decided" and current.version.id == id
     match body:
         case Suggest():
-            return body.text not in council.erased(id)
+            return not is_withdrawn(council, id, body)
         case Hide():
             return any(request.id == id for request in find_hide_requests(council, body.on)[0])
         case NameFiles():

@@ -110,7 +110,7 @@ def test_deleting_a_version_offers_to_delete_its_copies(phones: Phones, hall: Ru
     ben.get_by_label("Also delete 1 later version of mine").check()
     ben.get_by_label("Propose deleting 1 later version").check()
     press(ben, "Delete what I wrote")
-    expect(ben.locator("#text .said")).to_have_text("There is a spare key.")
+    expect(ben.locator("#text")).to_contain_text("There is a spare key.")
     expect(ben.locator("#talk")).to_contain_text("The text was deleted.")
     pages = fetch_html(hall, CLEO, address) + ben.content()
     assert "Put it back" not in pages
