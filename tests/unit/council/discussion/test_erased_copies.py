@@ -137,6 +137,8 @@ def test_an_erasure_that_the_log_drops_no_longer_reaches_the_copies(is_erased_be
     leave(world, CYD)
     basis = tuple(world.council.heads())
     erase_text(world, CYD, first)
-    assert world.council.erased(second) == {0}
+    dropped = repeat_attachment(world, CYD, "book.receipt", body, photo)
+    assert world.council.erased(second) == world.council.erased(dropped) == {0}
     world.insert(world.teller.seal(world.council, world.council.compose(basis)))
     assert [bool(world.council.erased(id)) for id in (first, second)] == [is_erased_before] * 2
+    assert dropped not in {event.operation for event in world.council.fold.list_derived_erasures()}
