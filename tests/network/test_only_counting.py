@@ -45,6 +45,8 @@ def test_the_counting_computer_of_someone_who_has_left_gets_no_texts(tmp_path: P
     (finding,) = examine_stray_tellers("Mill", answer)
     assert ("no new texts" not in finding.message) == is_public
     assert "I’ll take charge" in (finding.advice or "")
+    (among_councils,) = examine_stray_tellers("Valley", answer, has_people=False)
+    assert (among_councils.advice or "").startswith("Choose another counting computer.")
 
 
 @pytest.mark.trio

@@ -107,7 +107,8 @@ def examine_council(client: Client, line: CouncilLine) -> Iterator[Finding]:
                 f"Type this on that computer, with an address that 'moot node status' prints here: moot node follow {line.council} --from ADDRESS",
             )
     yield from _examine_teller_keys(name, council)
-    yield from examine_stray_tellers(name, council)
+    seats = client.get(f"/v1/councils/{line.council}/seats", SeatsAnswer)
+    yield from examine_stray_tellers(name, council, has_people=seats.people > 0)
     yield from _examine_quorum(name, council)
     waits = list(_examine_progress(client, name, council))
     yield from waits
@@ -137,7 +138,6 @@ def examine_council(client: Client, line: CouncilLine) -> Iterator[Finding]:
             f"{name}: {council.outdated}.",
             "Install the latest version of Folkmoot here, then restart the node.",
         )
-    seats = client.get(f"/v1/councils/{line.council}/seats", SeatsAnswer)
     yield from examine_outdated_nodes(client, name, line, seats)
     splits = list(_examine_splits(client, name, seats))
     yield from splits
@@ -197,8 +197,14 @@ def _examine_teller_keys(name: str, council: CouncilAnswer) -> Iterator[Finding]
         )
 
 
-def examine_stray_tellers(name: str, council: CouncilAnswer) -> Iterator[Finding]:
-    """Yield a finding for each teller that still counts or receives votes although its administrator has left."""
+def examine_stray_tellers(name: str, council: CouncilAnswer, *, has_people: bool = True) -> Iterator[Finding]:
+    """Yield a finding for each teller that still counts or receives votes although its administrator has left.
+
+    has_people: False if all members are councils. No one can then take charge of a teller.
+    """
+    advice = "Choose another counting computer."
+    if has_people:
+        advice = "If it stays with you, a member has to open the pages on it and press “I’ll take charge”, or type there: moot node enrol. Otherwise, choose another counting computer."
     cut_off = "" if council.visibility == "public" else " Other computers send it no new texts."
     for teller in council.tellers:
         if teller.founding:
@@ -208,7 +214,7 @@ def examine_stray_tellers(name: str, council: CouncilAnswer) -> Iterator[Finding
             yield build_problem_finding(
                 "tellers",
                 f"{name}: the computer that {teller.formerly} looked after still does the counting, and can see how everyone votes, although no member lists it any more.{cut_off}",
-                f"If it stays with you, a member has to open the pages on it and press “I’ll take charge”, or type there: moot node enrol. Otherwise, choose another counting computer. {describe_teller_replacement(council)}. If the old one does not put that into effect: moot council tellers replace{' OFFER' * len(council.tellers)}",
+                f"{advice} {describe_teller_replacement(council)}. If the old one does not put that into effect: moot council tellers replace{' OFFER' * len(council.tellers)}",
             )
     for teller in council.former:
         if teller.formerly is not None:

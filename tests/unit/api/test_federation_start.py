@@ -194,6 +194,7 @@ async def test_founders_computer_is_not_called_abandoned_after_the_start(tmp_pat
         (finding,) = examine_stray_tellers("Valley", answer)
         assert finding.message.startswith("Valley: Ada founded this federation")
         assert "moot node enrol" not in finding.advice
+        assert node.pages.node.service.can_read_texts(node.council.id, valley.teller.node)
         (reason,) = build_exchange_answer(node.pages.hall.local, node.council).reasons
         assert "belongs to the founder" in reason
         names = PeopleNames(node.pages.node.service, node.council)

@@ -5,10 +5,11 @@ import pytest
 from node.views.queries.members.own_nodes import list_own_nodes, list_personal_nodes
 from node.views.queries.members.signed_operations import map_old_nodes
 from protocol.council.operations.members import revocation_message
-from protocol.ids import format_did_key
+from protocol.ids import format_did_key, format_node_key
 from protocol.keys import REVOCATION_DOMAIN, sign
 from protocol.time_units import DAY_MS
 from tests.attacks.councils import membership
+from tests.network.councils import keys_of
 from tests.support.councils.small_councils import Person, Teller, World
 from tests.support.federations.federations import decide
 from tests.support.pages.page_client import open_pages
@@ -78,6 +79,17 @@ def test_the_hall_a_teller_and_a_shared_computer_are_not_removed_unasked():
     counting = World(ADA, tellers=(Teller("Ada"),)).council
     (node,) = list_own_nodes(counting, counting.id, BEN.node)
     assert (node.counts, node.personal) == (True, False)
+
+
+@pytest.mark.trio
+@pytest.mark.parametrize(("is_shared", "words"), [(False, "no new texts"), (True, "can read everything")])
+async def test_removing_a_teller_ends_its_texts_unless_another_member_lists_it(tmp_path, is_shared, words):
+    world = World(ADA, tellers=(Teller("Ben"),))
+    world.admit(BEN, ADA)
+    if is_shared:
+        list_node(world, ADA, BEN)
+    async with open_pages(tmp_path, world, keys=keys_of(CLEO)) as hall:
+        assert words in await hall.page(BEN, f"/me?show=computer&id={format_node_key(BEN.node)}")
 
 
 FRESH = Person("Ben", 1)
