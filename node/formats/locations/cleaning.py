@@ -14,7 +14,7 @@ from .zip_documents import replace_parts
 
 _ZIP: Final = (b"PK\x03\x04", b"PK\x05\x06")
 _PDF: Final = re.compile(rb"(?:\xef\xbb\xbf)?\s{0,99}%PDF-")
-_CONTROL_CHARACTER: Final = re.compile(rb"[\0-\x08\x0e-\x19\x1c-\x1f]")
+_CONTROL_CHARACTER: Final = re.compile(rb"[\0\x02\x04-\x08\x0e-\x19\x1c-\x1f]")  # Banks put 1 and 3 around MT940.
 _UTF16: Final = (b"\xff\xfe", b"\xfe\xff")
 _OLD_OFFICE: Final = b"\xd0\xcf\x11\xe0"
 _PACKED_IN_OLD_OFFICE: Final = re.compile(rb"E\0n\0c\0r\0y\0p\0t\0e\0d\0|PK\x03\x04.{26}(?:word|xl|ppt)/", re.DOTALL)

@@ -14,7 +14,7 @@ _PIXEL_STREAM: Final = re.compile(rb"/Subtype\s*/Image\b")
 _FILTER: Final = re.compile(rb"/(Flate|ASCII85|ASCIIHex|LZW|RunLength)Decode\b")
 _PIECE_BYTES: Final = 8192  # Each unpacks to at most a thousand times as much.
 _BASE64: Final = re.compile(
-    rb"""(?:[\s,>"'](?:/9j/|iVBORw|UklGR|SUkqA|TU0AK|JVBER|AAAA.GZ0eX)|[\n,]UEsDB)[A-Za-z0-9+/\s&#;]{40,}"""
+    rb"""(?:[\s,:>"'](?:/9j/|iVBORw|UklGR|SUkqA|TU0AK|JVBER|AAAA.GZ0eX)|[\n,]UEsDB)[A-Za-z0-9+/\s&#;]{40,}"""
 )
 """A JPEG, PNG, WebP, TIFF, PDF, MP4 or ZIP file in Base64, with the character before it."""
 _BASE64_FILLER: Final = re.compile(rb"&#\w{1,4};|[^A-Za-z0-9+/]")

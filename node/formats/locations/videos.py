@@ -9,6 +9,8 @@ from typing import Final, NamedTuple
 
 from node.errors import Refused
 
+from .unpacking import Allowance
+
 _FIRST_BOXES: Final = frozenset({b"ftyp", b"moov", b"mdat", b"wide", b"free", b"skip", b"pnot"})
 """The types of box with which a video can begin."""
 _TEXT_BOXES: Final = frozenset({b"udta", b"meta", b"uuid"})
@@ -39,13 +41,15 @@ def strip_video_location(data: bytes) -> bytes:
     Raise `Refused` if the file is damaged, or has such a track in fragments, since not all could then be found.
     """
     video = bytearray(data)
+    allowance = Allowance(size=len(data))  # Samples that overlap could take hours to blank out.
     for box in _list_boxes(video, 0, len(video)):
         if box.kind == b"moov":
             _clear_text(video, box)
+            is_fragmented = _find_box(video, box, b"mvex") is not None
             for track in _list_boxes(video, box.inside, box.end):
                 if track.kind == b"trak":
                     _clear_text(video, track)
-                    _clear_sensor_track(video, box, track)
+                    _clear_sensor_track(video, track, is_fragmented, allowance)
         elif box.kind in _TEXT_BOXES:
             _clear_box(video, box)
     return bytes(video)
@@ -76,19 +80,20 @@ def _clear_text(video: bytearray, box: _Box) -> None:
             _clear_box(video, child)
 
 
-def _clear_sensor_track(video: bytearray, movie: _Box, track: _Box) -> None:
+def _clear_sensor_track(video: bytearray, track: _Box, is_fragmented: bool, allowance: Allowance) -> None:
     """Blank out a track of an MP4 video if it contains sensor data or subtitles."""
     media = _find_box(video, track, b"mdia")
     handler = media and _find_box(video, media, b"hdlr")
     if media is None or handler is None or bytes(video[handler.inside + 8 : handler.inside + 12]) not in _DATA_TRACKS:
         return
-    if _find_box(video, movie, b"mvex") is not None:  # The track's table omits the samples in later fragments.
+    if is_fragmented:  # The track's table omits the samples in later fragments.
         raise Refused("film-place", _REFUSAL)
     media_info = _find_box(video, media, b"minf")
     table = media_info and _find_box(video, media_info, b"stbl")
     if table is not None:
         for offset, size in _list_samples(video, table):
-            video[offset : offset + size] = _ZERO * len(video[offset : offset + size])
+            allowance.spend(size, 0)
+            video[offset : offset + size] = _ZERO * size
     _clear_box(video, track)
 
 

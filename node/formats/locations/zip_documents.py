@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Callable
-from contextlib import suppress
 from io import BytesIO
 from typing import Final
 from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile, ZipInfo
@@ -31,15 +30,14 @@ def replace_parts(data: bytes, allowance: Allowance, clean: Callable[[bytes, str
     cleaned = [clean(content, part.filename) for part, content in zip(parts, contents, strict=True)]
     if cleaned == contents:
         return data
-    headers = [_copy_header(part) for part in parts]
-    names = {header.filename for header in headers}
+    names = {part.filename for part in parts}
     if len(names) < len(parts) or any(map(_SIGNATURE.match, names)):
         raise build_refusal()
     output = BytesIO()
     # An .odt or .epub file needs its first part to stay first and uncompressed.
     with ZipFile(output, "w") as archive:
-        for header, content in zip(headers, cleaned, strict=True):
-            archive.writestr(header, content)
+        for part, content in zip(parts, cleaned, strict=True):
+            archive.writestr(_CopiedHeader(part), content)
     return output.getvalue()
 
 
@@ -51,13 +49,29 @@ def _read_part(archive: ZipFile, part: ZipInfo) -> bytes:
         return stream.read(part.file_size + 1)  # Without a size, it would unpack more than the header admits.
 
 
-def _copy_header(part: ZipInfo) -> ZipInfo:
-    name = part.filename
-    if not part.flag_bits & _UTF8_FLAG:
-        with suppress(UnicodeError):  # macOS writes UTF-8 without the flag.
-            name = name.encode("cp437").decode()
-    header = ZipInfo(name, part.date_time)
-    header.compress_type = part.compress_type
-    header.create_system = part.create_system
-    header.external_attr = part.external_attr
-    return header
+class _CopiedHeader(ZipInfo):
+    """The header of a part, with the same bytes as its name. A ZIP file does not say which code page they are in."""
+
+    def __init__(self, part: ZipInfo) -> None:
+        super().__init__(part.filename, part.date_time)
+        self.compress_type = part.compress_type
+        self.create_system = part.create_system
+        self.external_attr = part.external_attr
+        self.extra = _find_unicode_name(part.extra)
+        self._flag = part.flag_bits & _UTF8_FLAG
+        self._name = part.orig_filename.encode("utf-8" if self._flag else "cp437")
+
+    def _encodeFilenameFlags(self) -> tuple[bytes, int]:  # noqa: N802
+        # `zipfile` has no public way to write a name in anything but UTF-8.
+        return self._name, self._flag
+
+
+def _find_unicode_name(extra: bytes) -> bytes:
+    """Return the extra field in which some programs repeat a name in UTF-8, if there is one."""
+    at = 0
+    while at < len(extra):
+        end = at + 4 + int.from_bytes(extra[at + 2 : at + 4], "little")
+        if extra.startswith(b"up", at):
+            return extra[at:end]
+        at = end
+    return b""

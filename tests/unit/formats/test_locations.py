@@ -7,7 +7,7 @@ from base64 import a85encode, b64decode, b64encode, encodebytes
 from contextlib import suppress
 from io import BytesIO
 from pathlib import Path
-from zipfile import ZIP_BZIP2, ZIP_STORED, ZipFile
+from zipfile import ZIP_BZIP2, ZIP_STORED, ZipFile, ZipInfo
 
 import pytest
 from hypothesis import given
@@ -20,7 +20,7 @@ from node.formats.locations.unpacking import MAX_BYTES, MAX_DEPTH, MAX_PARTS
 from tests.support.files.located_files import LATITUDE, build_photo, embed_in_pdf, pack, unpack
 from tests.support.files.office_documents import build_docx, build_pdf
 from tests.support.pages.proof_checker import run_with_scripts
-from tests.unit.formats.test_video_metadata import make_box, make_fragmented, make_video
+from tests.unit.formats.test_video_metadata import make_box, make_fragmented, make_track, make_video
 
 PHOTO = build_photo()
 PLAIN_PHOTO = build_photo(has_position=False)
@@ -52,9 +52,27 @@ def change_entry(archive: bytes, offset: int, value: bytes) -> bytes:
     return archive[:at] + value + archive[at + len(value) :]
 
 
+def pack_in_code_page(encoding: str) -> bytes:
+    """Return a ZIP file with a photo whose name lacks the flag for UTF-8, and is repeated in Info-ZIP's field."""
+    name = "Дом.jpg".encode(encoding)
+    header = ZipInfo("-" * len(name))
+    field = b"\x01" + zlib.crc32(name).to_bytes(4, "little") + "Дом.jpg".encode()
+    header.extra = b"up" + len(field).to_bytes(2, "little") + field
+    data = BytesIO()
+    with ZipFile(data, "w") as archive:
+        archive.writestr(header, PHOTO)
+    return data.getvalue().replace(header.filename.encode(), name)
+
+
+def list_names(data: bytes) -> list[tuple[str, int, bytes]]:
+    with ZipFile(BytesIO(data)) as archive:
+        return [(part.orig_filename, part.flag_bits, part.extra) for part in archive.infolist()]
+
+
 CLEANED = {
     "odt": ODT,
     "stored": pack({"a.jpg": PHOTO}, ZIP_STORED),
+    "old code page": pack_in_code_page("cp866"),
     "nested": nest(PHOTO, MAX_DEPTH),
     "slides with a video": pack({"ppt/media/a.mp4": make_video()}),
     **{form: build_photo(form) for form in ("JPEG", "PNG", "WEBP")},
@@ -65,6 +83,7 @@ UNCHANGED = {
     "empty": b"",
     "text that begins like a video": "The free café".encode("cp1252"),
     "UTF-16": "Rent".encode("utf-16"),
+    "bank statement": b"\x01{1:F01}{4:\r\n:20:Rent\r\n-}\x03",
     "docx": build_docx("<w:p/>"),
     "fonts and settings": pack({"word/fonts/font1.odttf": ENCRYPTED, "xl/printerSettings1.bin": ENCRYPTED}),
     "signed": pack({"_xmlsignatures/sig1.xml": b"<s/>", "a.jpg": PLAIN_PHOTO}),
@@ -100,16 +119,18 @@ REFUSED = {
         "HEIC in ZIP": pack({"a.heic": b"\0\0\0\x18ftypheic"}),
         "email": b"Subject: Roof\n\n" + encodebytes(PHOTO),
         "drawing": b'<image href="data:image/jpeg;base64,%b"/>' % encodebytes(PHOTO).replace(b"\n", b"&#10;"),
+        "contact": b"PHOTO;ENCODING=b;TYPE=JPEG:" + encodebytes(PHOTO),
         "RTF": b"{\\rtf1{\\pict\\jpegblip %b}}" % PHOTO.hex().encode(),
         "TIFF": build_photo("TIFF"),
         "old Word": b"\xd0\xcf\x11\xe0" + PHOTO,
         "gzip": gzip.compress(PHOTO),
-        "WebM": b"\x1a\x45\xdf\xa3\x01",
+        "WebM": b"\x1a\x45\xdf\xa3\x01\0",
         "dashcam": make_video() + make_box(b"free", b"$GPRMC,120000,A,5231.28,N"),
     },
     "file-unchecked": {
         "large": change_entry(pack({"a.txt": b"a"}), 24, (MAX_BYTES + 1).to_bytes(4, "little")),
         "large PDF": embed_in_pdf(zlib.compress(bytes(MAX_BYTES + 1), 1), "/Filter/FlateDecode"),
+        "video that repeats its samples": make_box(b"moov", make_track(b"meta", [0, 0], [60, 60, 120])),
         "deep": nest(b"a", MAX_DEPTH + 1),
         "many": pack(dict.fromkeys(map(str, range(MAX_PARTS + 1)), b""), ZIP_STORED),
     },
@@ -149,10 +170,10 @@ def test_a_document_loses_only_the_positions_of_its_photos() -> None:
     assert Image.open(BytesIO(after[changed[0]])).getexif()[0x0112] == 6, "which side is up"
 
 
-def test_a_name_keeps_its_letters_without_the_flag_for_utf8() -> None:
-    unflagged = pack({"T--r.jpg": PHOTO}).replace(b"T--r", "Tür".encode())
-    with ZipFile(BytesIO(strip_location(unflagged))) as archive:
-        assert archive.namelist() == ["Tür.jpg"]
+@pytest.mark.parametrize("encoding", ["utf-8", "cp866", "shift_jis"])
+def test_a_name_keeps_its_bytes_in_any_code_page(encoding: str) -> None:
+    original = pack_in_code_page(encoding)
+    assert list_names(strip_location(original)) == list_names(original)
 
 
 def test_what_can_be_cleaned_is_cleaned_even_if_a_position_is_allowed() -> None:
@@ -193,4 +214,6 @@ def test_the_pages_script_treats_each_file_as_python_does(tmp_path: Path) -> Non
             assert b64decode(text) == data, name
         else:
             assert unpack_deeply(b64decode(text)) == unpack_deeply(expected), name
+            if expected.startswith(b"PK"):
+                assert list_names(b64decode(text)) == list_names(expected), name
     assert b64decode(results[0][1])[30:].startswith(b"mimetypeapplication/vnd.oasis")

@@ -5,7 +5,7 @@ import { inflate, Uncleanable } from "./unpacking.js";
 const FILE_STREAM = /\/(?:DCTDecode|JPXDecode|EmbeddedFile|Params)\b/;
 const PIXEL_STREAM = /\/Subtype\s*\/Image\b/;
 const FILTER = /\/(Flate|ASCII85|ASCIIHex|LZW|RunLength)Decode\b/g;
-const BASE64 = /(?:[\s,>"'](?:\/9j\/|iVBORw|UklGR|SUkqA|TU0AK|JVBER|AAAA.GZ0eX)|[\n,]UEsDB)[A-Za-z0-9+/\s&#;]{40}[A-Za-z0-9+/\s&#;]*/g;
+const BASE64 = /(?:[\s,:>"'](?:\/9j\/|iVBORw|UklGR|SUkqA|TU0AK|JVBER|AAAA.GZ0eX)|[\n,]UEsDB)[A-Za-z0-9+/\s&#;]{40}[A-Za-z0-9+/\s&#;]*/g;
 const BASE64_FILLER = /&#\w{1,4};|[^A-Za-z0-9+/]/g;
 const RTF_PICTURE = /(?:ffd8ff|89504e47)[0-9a-f\s]{40}[0-9a-f\s]*/g;
 

@@ -21,7 +21,7 @@ const MARKS = [
 ];
 const ZIP = /^PK(?:\x03\x04|\x05\x06)/;
 const PDF = /^(?:\xef\xbb\xbf)?\s{0,99}%PDF-/;
-const CONTROL_CHARACTER = /[\0-\x08\x0e-\x19\x1c-\x1f]/;
+const CONTROL_CHARACTER = /[\0\x02\x04-\x08\x0e-\x19\x1c-\x1f]/;
 const UTF16 = /^(?:\xff\xfe|\xfe\xff)/;
 const OLD_OFFICE = "\xd0\xcf\x11\xe0";
 const PACKED_IN_OLD_OFFICE = /E\0n\0c\0r\0y\0p\0t\0e\0d\0|PK\x03\x04[^]{26}(?:word|xl|ppt)\//;

@@ -1,6 +1,6 @@
 // Remove location data from videos, by overwriting the metadata that a phone or a camera stores beside the frames.
 // node/formats/locations/videos.py does the same for files that are attached in the terminal.
-import { Uncleanable } from "./unpacking.js";
+import { Allowance, Uncleanable } from "./unpacking.js";
 
 const FIRST_BOX_TYPES = ["ftyp", "moov", "mdat", "wide", "free", "skip", "pnot"], METADATA_BOX_TYPES = ["udta", "meta", "uuid"];
 
@@ -58,24 +58,30 @@ function* samples(video, table) {
 
 // Some cameras record the location in a separate track, as sensor data or as subtitles.
 const DATA_TRACK_TYPES = ["meta", "text", "sbtl", "subt"];
-function clearMetadataTrack(video, movie, track) {
+function clearMetadataTrack(video, track, isFragmented, allowance) {
   const media = find(video, track, "mdia"), handler = find(video, media, "hdlr");
   if (!handler || !DATA_TRACK_TYPES.includes(kindAt(video, handler.inside + 8))) return;
-  if (find(video, movie, "mvex")) throw new Uncleanable("film-place");  // the track's table omits the samples in later fragments
+  if (isFragmented) throw new Uncleanable("film-place");  // the track's table omits the samples in later fragments
   const table = find(video, find(video, media, "minf"), "stbl");
-  for (const [at, size] of table ? [...samples(video, table)] : []) video.fill(0, at, at + size);
+  for (const [at, size] of table ? samples(video, table) : []) {
+    allowance.spend(size, 0);
+    video.fill(0, at, at + size);
+  }
   clear(video, track);
 }
 
 export function withoutPlace(video) {
+  const allowance = new Allowance();
+  allowance.size = video.length;  // samples that overlap could take hours to overwrite
   for (const box of boxes(video, 0, video.length)) {
     if (METADATA_BOX_TYPES.includes(box.kind)) clear(video, box);
     if (box.kind !== "moov") continue;
     clearMetadata(video, box);
+    const isFragmented = Boolean(find(video, box, "mvex"));
     for (const track of boxes(video, box.inside, box.end)) {
       if (track.kind !== "trak") continue;
       clearMetadata(video, track);
-      clearMetadataTrack(video, box, track);
+      clearMetadataTrack(video, track, isFragmented, allowance);
     }
   }
   return video;
