@@ -1,6 +1,6 @@
 // The requests that an app may make of a member. Each becomes an operation to sign and a preview for the member to
 // read. All other requests are refused.
-import { small } from "./files.js";
+import { small } from "./file_cleaning.js";
 import { parseOperation } from "./ids.js";
 
 const ID = /^bafyrei[a-z2-7]{52}$/;

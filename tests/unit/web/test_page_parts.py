@@ -49,6 +49,7 @@ def test_shrinking_keeps_what_only_looks_like_a_comment(source):
         ("page.js", '<form data-act="vote">', []),
         ("page.de.js", '<form data-act="goAway"><input\ndata-uses-script-of="takeShift">', ["absence", "rota"]),
         ("page.js", "<ul data-begins='showHelped'>", ["paper_votes"]),
+        ("page.js", '<input type="file">', ["file_cleaning"]),
         ("key_transfer.js", '<form data-act="goAway">', []),
     ],
 )
