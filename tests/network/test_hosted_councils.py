@@ -80,6 +80,9 @@ async def test_a_restored_host_counts_nothing_while_the_old_one_may_run(
         assert phone.sign_in() == 200
         assert b"until we confirm it" in phone.ask(f"/c/{format_operation_id(world.council.id)}")[1]
         assert new.moot("gate", "restored", "nowhere", "--yes").code == 1
+        assert new.moot("gate", "restored", MILL, "--dismiss", "--yes").code == 0
+        assert phone.sign_in() == 200
+        assert b"until we confirm it" in phone.ask(f"/c/{format_operation_id(world.council.id)}")[1]
         assert new.moot("gate", "restored", MILL, "--yes").code == 0
         wait_for_two_people(new)
     with new.running(warm_moot):

@@ -243,6 +243,36 @@ def test_restored_council_counts_again_after_one_press(
             expect(ada.get_by_text("Cleo owes you €10.00.")).to_be_visible()
 
 
+def test_a_late_phone_delivers_its_copy_before_it_resends_anything(
+    browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot
+) -> None:
+    copy, (port,) = tmp_path / "folkmoot.backup", free_ports(1)
+    with Phones(browser, f"http://localhost:{port}") as phones:
+        with run_hall(tmp_path / "burnt", build_settings(port)) as hall:
+            council = format_operation_id(hall.world.council.id)
+            ada = phones.of(ADA)
+            download_backup(ada, hall.url, copy)
+            cleo = phones.of(CLEO)
+            leave_council(cleo, seed_to_words(CLEO.seed), "Mill Lane")
+            phones.aside(cleo)
+            client = Client(load_config(hall.node.home))
+            client.wait(None, lambda: client.get(f"/v1/councils/{council}", CouncilAnswer).members == 2 or None, 100)
+            pay(ada, hall, 30)
+            wait_until(ada, f"async () => (await {OPEN_COPY}.readAll()).some(({{ kind }}) => kind === 'book.entry')")
+            ada.goto("about:blank")
+            phones.aside(ada)
+
+        with run_empty_node(tmp_path / "new", port, warm=real_time_moot):
+            start_counting(restore_backup(phones, copy))
+            requests = list[str]()
+            ada.on("request", lambda request: requests.append(request.url))
+            ada.goto(f"{hall.path}/money")
+            wait_until(ada, f"async () => (await ({KEPT})('signed {council}')).every(({{ done }}) => done)")
+            assert f"{hall.path}/again/signed" not in requests
+            assert Client(load_config(tmp_path / "new")).get(f"/v1/councils/{council}", CouncilAnswer).members == 2
+            expect(ada.get_by_text("You paid €30.00.")).to_have_count(1)
+
+
 def connect_nodes(home: Path, other: Path) -> None:
     """Tell the node in `home` the address of the one in `other`, whose port changes with each start in tests."""
     node = Client(load_config(other)).get("/v1/node", NodeAnswer)

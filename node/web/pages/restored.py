@@ -23,6 +23,7 @@ def show_restored_backup(visit: VisitDependency) -> Response[str]:
     shown = {(REVOCATION_KINDS[kind], who.membership) for (kind, _), who in withheld.items()}
     reminders = [one for one in list_reminders(visit) if (one.kind, one.who.membership) not in shown]
     is_waiting = is_awaiting_members(visit.hall, visit.council)
+    needs_another = is_waiting and len(visit.council.head.members) > 1  # A copy may have removed the only other one.
     sealed = list_unopenable_ballots(visit)
     return render_page(
         visit,
@@ -33,7 +34,7 @@ def show_restored_backup(visit: VisitDependency) -> Response[str]:
         sealed=sealed,
         withheld=withheld,
         is_waiting=is_waiting,
-        has_confirmed=is_waiting and visit.me in list_confirming(visit.hall, visit.council),
+        has_confirmed=needs_another and visit.me in list_confirming(visit.hall, visit.council),
     )
 
 

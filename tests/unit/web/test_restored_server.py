@@ -11,7 +11,7 @@ from protocol.codec import encode
 from protocol.council.epoch.signatures import pack_signatures
 from protocol.ids import format_operation_id
 from protocol.log.operation import Content, Draft
-from tests.attacks.councils import found_with_members, membership, remove
+from tests.attacks.councils import found_with_members, leave, membership, remove
 from tests.network.councils import keys_of
 from tests.support.councils.former_tellers import copy_world
 from tests.support.councils.small_councils import wire
@@ -168,6 +168,21 @@ async def test_a_hosted_council_waits_for_two_members_who_were_not_removed(tmp_p
         assert teller.find_possible_sources(backup.council.id) is None
         teller.recovery.begin(backup.council.id, restored=True)
         assert not is_waiting_after_start(), "files that the host has only touched need no confirmation"
+
+
+async def test_a_member_whose_copy_leaves_her_alone_can_end_a_hosted_wait(tmp_path, new_member):  # noqa: F811  # As above.
+    world, (ada, ben) = found(new_member, 2)
+    (tmp_path / "hall").mkdir(mode=0o700)
+    save_hosted_room(tmp_path / "hall", HostedRoom("https://hall.test", HostNotice("A host")))
+    async with open_restored(tmp_path, world) as pages:
+        await pages.press(ada.who, "/restored", {})
+        leave(world, ben.who)
+        world.epoch()
+        visit(ada)
+        await ada.deliver(pages)
+        assert 'data-act="confirmRestore"' in await pages.page(ada.who, "/restored")
+        await pages.press(ada.who, "/restored", {})
+        assert pages.node.teller.find_possible_sources(world.council.id) is None
 
 
 async def test_a_node_that_is_listed_anew_after_its_lost_removal_gets_texts(tmp_path, new_member):  # noqa: F811  # As above.

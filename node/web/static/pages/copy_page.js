@@ -98,12 +98,20 @@ async function attempt(action) {
   await showChecks();
 }
 
+async function deliver() {
+  const owner = await kept("device"), { delivery } = document.body.dataset;
+  if (!delivery || !owner || owner.until) return;
+  await (await import("../rescue/rescue_requests.js")).deliverCopy(council, owner, delivery);
+}
+
+// Give a restored or rescued hall this phone's copy, unless it has had it. Calls that overlap share one delivery.
+let offering = null;
+export const offerCopy = () => (offering ??= deliver().finally(() => (offering = null)));
+
 async function update(wantsAll = false) {
   const owner = await kept("device");
   if (!owner || owner.until) return;
-  const { delivery } = document.body.dataset;
-  // If this fails, the next update tries again.
-  if (delivery) await import("../rescue/rescue_requests.js").then(({ deliverCopy }) => deliverCopy(council, owner, delivery)).catch(() => {});
+  await offerCopy().catch(() => {});  // the next update tries again
   isCurrent = isBehind = false;
   const listSent = () => listUncopied(copy, hex(parseOperation(council))), sent = await listSent();
   const fetchNews = () => copy.update(hex(owner.publicKey), (request) => postForBytes(`${path}/copy`, request), wantsAll);
