@@ -7,6 +7,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.engine.federation.delegate_names import is_about_name
 from node.formats.texts.paragraphs import list_sentences
 from node.views.messages.discussion.attachments import attachment_text
+from node.views.messages.discussion.comment_texts import hide_erased_quote
 from node.views.messages.discussion.current_text import find_current_text, is_version_erased
 from node.views.messages.motions.frozen_labels import find_file_naming
 from node.views.queries.ballots.ballot_results import find_counted_votes
@@ -133,7 +134,7 @@ def read_text(service: CouncilSource, council: Council, key: TextKey, loaded: st
     for imported in operation_hooks.imported_texts.values:
         if id in imported.get_operations(council):
             return imported.to_plain_text(text)
-    return text
+    return hide_erased_quote(council, id, text)
 
 
 def is_shown(council: Council, id: bytes) -> bool:

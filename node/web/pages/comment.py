@@ -9,7 +9,13 @@ from litestar.response import Redirect
 
 from node.support.remaining_names import format_remaining_names
 from node.views.messages.discussion.attachments import attachment_text, list_operation_files, signed_at
-from node.views.messages.discussion.comment_texts import comment_text, is_editable, list_earlier_texts, list_edits
+from node.views.messages.discussion.comment_texts import (
+    comment_text,
+    is_editable,
+    list_earlier_texts,
+    list_edits,
+    read_shown_text,
+)
 from node.views.messages.motions.objections import parse_objection
 from node.views.messages.operations import list_text_fields
 from node.views.queries.discussion.hidden_comments import build_hiding_answer, list_appeals
@@ -143,7 +149,7 @@ def _get_comment(visit: Visit, id: bytes, *, is_of_feature: bool) -> _Comment:
     texts = (
         [comment_text(visit.service, council, id)]
         if id in council.talk.remarks
-        else [attachment_text(visit.service, council, id, index) for index in readable]
+        else [read_shown_text(visit.service, council, id, index) for index in readable]
     )
     files = body.get("files") or [file.index for file in list_operation_files(visit.service, council, id)]
     erasable = [index for index in (*text_indexes, *files) if index not in council.erased(id)]

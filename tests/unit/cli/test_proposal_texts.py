@@ -339,6 +339,18 @@ def test_a_suggestion_does_not_preserve_erased_words(group: Group) -> None:
     assert "already been deleted" in group.run("eve", "erase", copy).err
 
 
+def test_a_terminal_asks_before_it_erases_what_repeats_a_text(group: Group, warm_moot: PreloadedMoot) -> None:
+    terminal = open_terminal(group, warm_moot)
+    first = group.propose("Safe", "The code is 1234.\n\nLock up.")
+    group.amend("eve", "Safe", "The code is 1234.\n\nAlways lock up.", "--suggest")
+    group.amend("ana", "Safe", "The code is 1234.\n\nLock up at night.")
+    command = f"moot --as ana erase {first}"
+    terminal.run(Step(command, ["Delete that too? [y/N]: y", "Delete it anyway? [y/N]: n"]), 1)
+    assert [one["erased"] for one in group.read(first)["versions"]] == [False, False]
+    terminal.run(Step(command, ["Delete that too? [y/N]: n", "Delete it anyway? [y/N]: y"]))
+    assert [one["erased"] for one in group.read(first)["versions"]] == [True, False]
+
+
 def test_the_editor_holds_the_text_and_keeps_what_was_not_signed(
     group: Group, warm_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:

@@ -3,6 +3,7 @@
 from typing import NamedTuple
 
 from node.engine.councils.visitor_view import CouncilSource
+from node.formats.texts.paragraphs import quote_paragraph, split_quote
 from node.views.messages.ballots.paper_votes import is_paper_vote_comment
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.members.contact_details import parse_contact_details
@@ -10,6 +11,7 @@ from node.views.messages.members.leaving_comments import GOODBYE_SIGN
 from node.views.messages.motions.objections import OBJECTION_SIGN, parse_objection
 from protocol.council.council import Council
 from protocol.council.discussion.annotations import Annotation
+from protocol.council.operations.annotations import EditComment
 
 
 class CommentVersion(NamedTuple):
@@ -35,7 +37,7 @@ def list_edits(council: Council, comment: bytes) -> list[Annotation]:
 def comment_text(service: CouncilSource, council: Council, comment: bytes) -> str | None:
     """Return what a comment says now. None if it was erased, or if the text is not here."""
     edits = list_edits(council, comment)
-    original = attachment_text(service, council, comment, council.talk.remarks[comment].text)
+    original = read_shown_text(service, council, comment, council.talk.remarks[comment].text)
     return original if not edits or original is None else _read_edit(service, council, edits[-1], original)
 
 
@@ -43,7 +45,7 @@ def list_earlier_texts(service: CouncilSource, council: Council, comment: bytes)
     """Return what a comment said before it was edited, the latest text first. Empty if it was not edited."""
     edits = list_edits(council, comment)
     remark = council.talk.remarks[comment]
-    original = attachment_text(service, council, comment, remark.text)
+    original = read_shown_text(service, council, comment, remark.text)
     texts = [CommentVersion(remark.time, original)]
     texts += [CommentVersion(edit.time, _read_edit(service, council, edit, original)) for edit in edits]
     return texts[-2::-1]
@@ -64,6 +66,30 @@ def is_editable(original: str | None) -> bool:
     )
 
 
+def hide_erased_quote(council: Council, operation: bytes, text: str) -> str:
+    """Return the text of a comment or its edit, with `…` for the paragraph that it quotes from an erased version.
+
+    The texts of other operations are returned as they are.
+    """
+    if not text.startswith(">"):
+        return text
+    edit = council.beside.said.get(operation)
+    remark = council.talk.remarks.get(edit.body.on if edit and isinstance(edit.body, EditComment) else operation)
+    if remark is None or remark.on not in council.talk.proposal_of:
+        return text
+    quote, words = split_quote(text)
+    if quote is None or not council.fold.edit_erasures.has_erased_text(remark.on):
+        return text
+    # A quotation stays, since a sign at the start of the words could turn them into an objection.
+    return f"{quote_paragraph('…')}\n\n{words}"
+
+
+def read_shown_text(service: CouncilSource, council: Council, operation: bytes, index: int | None) -> str | None:
+    """Return an attachment like `attachment_text`, but without what it quotes from an erased version."""
+    text = attachment_text(service, council, operation, index)
+    return text and hide_erased_quote(council, operation, text)
+
+
 def _read_edit(service: CouncilSource, council: Council, edit: Annotation, original: str | None) -> str | None:
     """Return the new text that an edit gives a comment. None if the text was erased or has not arrived.
 
@@ -74,7 +100,7 @@ def _read_edit(service: CouncilSource, council: Council, edit: Annotation, origi
     """
     if original is not None and not is_editable(original):
         return original
-    text = attachment_text(service, council, edit.id, getattr(edit.body, "text", None))
+    text = read_shown_text(service, council, edit.id, getattr(edit.body, "text", None))
     if text is None:
         return None
     while (objection := parse_objection(text)) is not None:

@@ -165,3 +165,19 @@ async def test_phones_are_told_of_an_entry_that_arrives_after_its_copy_was_erase
         late = await write_bill()
         assert not await list_leftovers(scene, street, "Quince Road")
         assert build_copy_reply(scene.service, street, CopyRequest(erasures=before))["erased"] == [[late, 0, late]]
+
+
+async def test_a_comment_no_longer_shows_the_paragraph_of_an_erased_text(tmp_path):
+    async with open_street(tmp_path) as scene:
+        street = scene.street
+        on = await scene.say(BEN, street, "proposal.open", {"title": 0, "text": 1}, "Fund", "Quince Road gets 100.")
+        quote = "> Quince Road gets 100.\n\n"
+        comment = await scene.say(CYD, street, "comment.write", {"on": on, "text": 0}, f"{quote}A little", needs=(on,))
+        body = {"on": comment, "text": 0}
+        edit = await scene.say(CYD, street, "talk.edit", body, f"{quote}Far too little", needs=(comment,))
+        assert "Quince" in await scene.pages.page(ADA, f"{path(street)}/search?q=little")
+        await scene.say(BEN, street, "talk.erase", {"operation": on, "attachments": [1]}, needs=(on,))
+        for address in (f"p/{text(on)}", f"w/{text(comment)}", f"w/{text(edit)}", "search?q=little"):
+            page = await scene.pages.page(ADA, f"{path(street)}/{address}")
+            assert "Far too" in page
+            assert "Quince" not in page, address
