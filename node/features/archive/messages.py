@@ -144,7 +144,7 @@ def describe_files(files: Sequence[SourceFile], language: Language) -> str:
         names = join_names([file.name for file in files], language, len(files))
         if files[0].has_hidden_content:
             return language.gettext(
-                "Keep the originals that may show all members hidden parts, and where a photo was taken: %(files)s",
+                "Keep the originals that may reveal hidden parts, and where a photo was taken, to all members: %(files)s",
                 files=names,
             )
         return language.gettext(

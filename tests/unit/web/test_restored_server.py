@@ -94,7 +94,7 @@ async def test_a_conflicting_copy_withholds_texts_from_the_keys_that_it_removes(
         assert [await can_read(pages, one, path) for one in (ben, cleo)] == [True, False]
         assert [service.can_read_texts(id, node) for node in nodes] == [False]
         assert not pages.hall.is_device_locked_out(cleo.who.device()), "her phone must keep its key"
-        assert "ended the membership of" in await pages.page(ada.who, "/restored")
+        assert "is no longer a member. For now" in await pages.page(ada.who, "/restored")
         assert (pages.node.teller.find_silence_reason(id), service.list_rivals(id)) == (None, [])
         after_restart = LostRemovals(pages.node.store, service.signal_change)
         assert after_restart.is_withheld(get_council(pages), cleo.who.device())

@@ -77,7 +77,7 @@ function askToAllow(file, rule) {
   if (allowedFiles.has(file)) return;
   const name = revealMarks(file.name);
   const reason = rule === "file-unchecked"
-    ? gettext("“%(name)s” holds too much to check whether it shows where a photo or video was taken.", { name })
+    ? gettext("“%(name)s” is too large or complex to check whether it shows where a photo or video was taken.", { name })
     : gettext("“%(name)s” may show where a photo or video was taken, and Folkmoot cannot remove that.", { name });
   if (!confirm(`${reason}\n\n${gettext("Send it as it is? Everyone who can read it could then find that place.")}`)) {
     throw new Error(gettext("Nothing was sent. Untick “%(name)s”. To send its pictures, save them as JPEG files and choose those.", { name }));
