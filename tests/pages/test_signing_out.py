@@ -3,7 +3,7 @@
 import pytest
 
 from node.engine.home.recovery_words import seed_to_words
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, KEEP, Phones, expect, find_barriers, put_phone_away, run_hall
 from tests.pages.other_councils import DORA, IDA, JON, KIM, found_council_of_three
 from tests.pages.signing_out import (
@@ -18,13 +18,17 @@ from tests.pages.signing_out import (
     type_new_pin,
 )
 from tests.pages.test_phone_mishaps import dump_storage, open_invitation, read_key, type_words
+from tests.pages.votes import expect_sent
 from tests.pages.waiting import wait_until
 from tests.support.councils.small_councils import World, small_charter
+from tests.support.pages.phone_votes import send_vote
 
 pytestmark = pytest.mark.long
 
 COUNT_COPIES = "async () => (await (await import(STATIC + '/copy_store.js')).listCopiedCouncils()).length"
 HAS_REVOKED = "async () => !(await (await import(STATIC + '/browser_storage.js')).listEntries('replaces ')).length"
+REVOKE_REPLACED = """async () => (await import(`${STATIC}/replaced_keys.js`)).revokeReplacedKeys(
+  { device: await (await import(`${STATIC}/browser_storage.js`)).kept("device") })"""
 HAS_WORKER = "async () => navigator.serviceWorker.controller && (await caches.match('/words'))"
 
 
@@ -246,6 +250,12 @@ def test_wrong_pins_bring_a_pause_and_other_tabs_leave_at_once(phones, hall):
 
 def test_a_new_key_waits_through_a_reload_and_replaces_one_whose_pin_is_forgotten(phones, hall):
     jon = phones.of(JON, council="Ash Lane", viewport={"width": 360, "height": 640})
+    ash = hall.others["Ash Lane"]
+    address = hall.asks("A new gate?", world=ash)
+    jon.goto(address)
+    jon.get_by_role("radio", name="Yes").check()
+    send_vote(jon, "Yes")
+    jon.goto(hall.place(ash))
     sign_out_and_choose_pin(jon, "1111")
     jon.evaluate(LOCK_ANOTHER_KEY)
     type_words(jon, hall, JON)
@@ -256,7 +266,7 @@ def test_a_new_key_waits_through_a_reload_and_replaces_one_whose_pin_is_forgotte
     assert dump_storage(jon).count('"salt"') == 2, "nothing is stored yet"
     type_new_pin(jon)
     press(jon, "It’s me")
-    expect(jon.locator("#said")).to_contain_text("Your earlier key in this browser is then removed.")
+    expect(jon.locator("#said")).to_contain_text("Your earlier key in this browser is then replaced.")
     jon.reload()
     expect(jon.locator("#waiting")).to_contain_text("Now a member has to confirm it.")
     assert jon.evaluate("scrollY") == 0, "the notice is in sight"
@@ -264,6 +274,17 @@ def test_a_new_key_waits_through_a_reload_and_replaces_one_whose_pin_is_forgotte
     press(kim, "Yes, confirm it")
     expect(jon.locator(".me")).to_have_text("Jon")
     put_phone_away(kim)
+    # Removing the old key would cancel his vote, so that waits until the vote has ended.
+    jon.goto(f"{hall.place(ash)}/me")
+    expect(jon.get_by_role("link", name="Your earlier key in this browser")).to_be_visible()
+    jon.evaluate(REVOKE_REPLACED)
+    assert len(list_devices(hall, "Ash Lane", "Jon")) == 2
+    jon.goto(address)
+    expect_sent(jon, "Yes")
+    ballot = address.rpartition("/")[2]
+    for who in (IDA, KIM):
+        hall.node.say(who, ash.council.id, "ballot.withdraw", {"ballot": parse_operation_id(ballot)}, needs=[ballot])
+    jon.goto(hall.place(ash))
     wait_until(jon, HAS_REVOKED)
     assert list_devices(hall, "Ash Lane", "Jon") == [read_key(jon)]
     open_sign_out(jon)

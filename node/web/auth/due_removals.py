@@ -10,6 +10,7 @@ from litestar import post
 from litestar.params import JSONBody
 
 from node.engine.councils.lost_devices import has_revoked, is_lost_in_group
+from node.views.queries.members.answering_devices import list_answering_devices
 from node.views.queries.members.signed_operations import map_old_nodes
 from node.views.schemas import Accepted
 from node.web.auth.request_bodies import parse_hex
@@ -83,6 +84,12 @@ def _load_reports(hall: Hall, council: Council) -> list[RevokeDevice]:
 def list_due_removals(visit: VisitDependency) -> DueRemovals:
     """List what this phone has to remove from the council now."""
     return find_due_removals(visit) or DueRemovals([], [])
+
+
+@post("/c/{council:str}/removals/early", status_code=200, sync_to_thread=False)
+def list_early_removals(visit: VisitDependency) -> list[str]:
+    """List the keys (hex) of the reader's devices whose removal would still cancel an answer of hers."""
+    return sorted(key.hex() for key in list_answering_devices(visit.service, visit.council, visit.me))
 
 
 @post("/c/{council:str}/lost", status_code=200, sync_to_thread=False)

@@ -1,10 +1,10 @@
 // @ts-check
 // A key whose PIN was forgotten is deleted when its owner's new key signs in (key_owners.js), and then has to leave her
-// devices too. Revoking it cancels its open votes, so that waits until she has her pages, which ask her again.
+// devices too. Revoking it would cancel its answers to anything undecided, so that waits until there are none.
 import { forget, keep, listEntries } from "../base/browser_storage.js";
 import { hex, parseOperation, parsePerson, personText } from "../base/ids.js";
 import { people } from "../base/shared_computer.js";
-import { isUnanswered, say } from "../sending/submit_operation.js";
+import { call, isUnanswered, say } from "../sending/submit_operation.js";
 import { ending } from "./proofs.js";
 
 /** @param {Key} device */
@@ -25,12 +25,24 @@ export async function noteReplacedKeys(person, device, { council, membership }, 
   return replaced.length > 0;
 }
 
-// Publish those revocations. One that gets no answer, or whose council has not confirmed the new key yet, is kept for
-// the next page.
+// Return whether a key of this browser has replaced another in any council, which has yet to be revoked there.
+/** @type {(device: Key, key: string) => Promise<boolean>} */
+export const hasReplaced = async (device, key) => (await listEntries(getPrefix(device))).some(([name]) => name.endsWith(` ${key}`));
+
+// Publish a revocation unless it would cancel an answer, and return whether it was published.
+/** @type {(device: Key, council: string, body: { device: Bytes }) => Promise<boolean>} */
+async function revokeIfDue(device, council, body) {
+  if ((await call(`/c/${council}/removals/early`, {})).includes(hex(body.device))) return false;
+  await say(device, council, "device.revoke", body);
+  return true;
+}
+
+// Publish those revocations. One that is not due, gets no answer, or whose council has not confirmed the new key yet,
+// is kept for the next page.
 /** @param {{ device: Key }} context */
 export async function revokeReplacedKeys({ device }) {
   for (const [name, { council, body }] of await listEntries(getPrefix(device))) {
-    const isSettled = await say(device, council, "device.revoke", body).then(() => true, (error) => !isUnanswered(error) && error.status !== 403);
+    const isSettled = await revokeIfDue(device, council, body).catch((error) => !isUnanswered(error) && error.status !== 403);
     if (isSettled) await forget(name);
   }
 }
