@@ -17,6 +17,17 @@ RECORD_SESSION_STORAGE = """self.written = [];
   const { setItem } = Storage.prototype;
   Storage.prototype.setItem = function (name, value) { written.push(value); setItem.call(this, name, value); };"""
 
+TYPE_AT_ONCE = """(field, text) => {
+  const { encrypt } = SubtleCrypto.prototype;
+  self.writes = 0;
+  SubtleCrypto.prototype.encrypt = function (...args) { writes++; return encrypt.apply(this, args); };
+  for (const letter of text) {
+    field.value += letter;
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+}"""
+"""A script that types faster than any storage can write, and counts the encrypted writes."""
+
 
 def write_comment(page):
     page.get_by_label("Your comment").fill(TEXT)
@@ -39,6 +50,10 @@ def test_the_lock_keeps_a_text_for_its_author_alone(phones, hall):
     write_comment(computer)
     # The page might be closed now, and never get to encrypt anything.
     assert TEXT not in str(dump_storage(computer)) + str(computer.evaluate("written"))
+    computer.get_by_label("Your comment").evaluate(TYPE_AT_ONCE, " Sorry.")
+    wait_until(computer, f"() => ({HAS_DRAFT})({TEXT + ' Sorry.'!r})")
+    assert computer.evaluate("writes") == 1, "storing keeps up with typing"
+    write_comment(computer)
 
     wait_until_idle(computer)
     computer.clock.fast_forward("11:00")

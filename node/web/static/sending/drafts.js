@@ -36,10 +36,18 @@ function startOf(form) {
 let queue = Promise.resolve();
 const enqueue = (task) => (queue = queue.then(task).catch(() => {}));
 
+// Skip the states that later typing has overtaken. Otherwise, slow storage would fall behind, and lose them all when the
+// page is left.
+const latestDrafts = new Map();
+function saveLockedDraft(key, draft) {
+  latestDrafts.set(key, draft);
+  return enqueue(() => latestDrafts.get(key) === draft && keepLockedDraft(author, key, draft));
+}
+
 // A page may be closed before IndexedDB has stored the last characters, or deleted a draft that was sent. Until it has,
 // the draft is also kept in sessionStorage, which is written synchronously. That would expose one behind a PIN.
 function saveDraft(key, draft) {
-  if (author?.shut) return enqueue(() => keepLockedDraft(author, key, draft));
+  if (author?.shut) return saveLockedDraft(key, draft);
   const text = JSON.stringify(draft);
   try {
     sessionStorage.setItem(key, text);
