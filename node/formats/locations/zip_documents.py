@@ -61,7 +61,7 @@ class _CopiedHeader(ZipInfo):
         self._flag = part.flag_bits & _UTF8_FLAG
         self._name = part.orig_filename.encode("utf-8" if self._flag else "cp437")
 
-    def _encodeFilenameFlags(self) -> tuple[bytes, int]:  # noqa: N802
+    def _encodeFilenameFlags(self) -> tuple[bytes, int]:  # noqa: N802  # the name is that of `zipfile`
         # `zipfile` has no public way to write a name in anything but UTF-8.
         return self._name, self._flag
 
