@@ -23,7 +23,7 @@ def repetitions(values: Iterable[object], *, quick: int, long: int) -> list[Any]
 
 
 def covered_by(*tests: str) -> pytest.MarkDecorator:
-    """Mark a test function whose every behaviour has another test in CI, so that only `make test-all` runs it.
+    """Leave a test function to `make test-all`, since its steps have other tests in CI, perhaps without a browser.
 
     tests: those tests, each as `tests/FOLDER/FILE.py::FUNCTION`. `tests/unit/test_ci_selection.py` checks them.
     """
