@@ -252,7 +252,8 @@ def _list_erasures(council: Council) -> list[_Erasure]:
     so is all else that is erased with something: edits, suggestions, the names of files, and copies in the accounts.
     """
     requests = council.talk.erasures
-    counts = (len(council.passes.said), len(council.beside.said), council.fold.intake.count)
+    in_bulk = sum(subject.count_operations() for subject in council.fold.bulk_subjects)
+    counts = (len(council.passes.said), len(council.beside.said), in_bulk)
     key = (council.head.digest, sum(map(len, requests.values())), *counts)
     cached = _erasures.get(council)
     if cached is None or cached[0] != key:

@@ -52,6 +52,9 @@ class Accounting(BulkSubject):
     ) -> None:
         self._intake.add(SignedEntry(operation, depth, time, author, body, attached))
 
+    def count_operations(self) -> int:
+        return self._intake.count
+
     def finish_batch(self) -> None:
         self._intake.finish_batch()
 

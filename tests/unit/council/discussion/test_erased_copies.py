@@ -97,7 +97,8 @@ def test_the_original_of_an_entry_loses_the_text_that_was_erased_from_its_copy(r
         bring_back(world, lost)
     erase(world, copy, 0, by_motion=by_motion)
     bring_back(world, lost)
-    assert world.council.fold.intake.count == 2, "a late copy changes this, so that phones are told of it"
+    (accounts,) = world.council.fold.bulk_subjects
+    assert accounts.count_operations() == 2, "a late copy changes this, so that phones are told of it"
     assert list_deletions(world) == {(original, 0), (copy, 0)}
     assert {event.operation for event in world.council.fold.list_derived_erasures()} == {original, copy}
     assert not check_arrival_orders(world.said)
