@@ -128,6 +128,8 @@ def command(caller: CommandContext, /, proposal: str, text: str | None, file: st
     With --take, you read the merged text before you sign it. In a script, the command only prints that draft, unless
     you add --yes, or supply the result with --file. If two changes conflict, it prints both, and the exit code is 1.
 
+    Details:
+
     Your change is based on the proposal's text. In a script without --suggest and --take, it is based on your own
     version if that is the latest. The new version keeps the attached files. If you attach a file with the same name as
     an old one, the new file replaces the old one.
