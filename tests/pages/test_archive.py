@@ -6,6 +6,7 @@ from pathlib import Path
 from zipfile import ZipFile
 
 import pytest
+from PIL import Image
 from playwright.sync_api import Page, expect
 
 from tests.pages.halls import ADA, BEN, BROKEN, Phones, RunningHall, drop_response, find_barriers, intercept_next
@@ -51,8 +52,10 @@ def test_loomio_export_is_imported_as_an_archive(phones: Phones, hall: RunningHa
 
 @pytest.mark.long
 def test_original_is_kept_with_its_text_until_it_is_removed(phones: Phones, hall: RunningHall) -> None:
+    picture = BytesIO()
+    Image.new("RGB", (300, 225)).save(picture, "PNG", compress_level=0)
     with ZipFile(document := BytesIO(build_docx("<w:p><w:r><w:t>A new gutter</w:t></w:r></w:p>")), "a") as parts:
-        parts.writestr("word/media/image1.png", bytes(200_000))  # too large to be sent with its operation
+        parts.writestr("word/media/image1.png", picture.getvalue())  # too large to be sent with its operation
     with ZipFile(folder := BytesIO(), "w") as files:
         files.writestr("May.docx", document.getvalue())
     ada = open_phone(phones, ADA, f"{hall.path}/archive/new")

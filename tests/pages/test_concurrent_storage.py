@@ -40,11 +40,11 @@ def test_list_has_no_empty_entry_for_a_value_that_is_being_deleted(phone: Page, 
 
 
 def test_list_has_no_key_whose_session_has_expired(phone: Page) -> None:
-    script = """await m.keep("device", { until: 1 });
+    script = """await m.keep("device", { until: 1, shut: "shut 07" });
     await m.keep("words", "secret");
     await m.keep("shut 07", "locked");
     return m.listEntries();"""
-    assert run(phone, script) == [["shut 07", "locked"]]
+    assert run(phone, script) == [["idle", "shut 07"], ["shut 07", "locked"]]
 
 
 def test_operations_that_are_accepted_at_once_are_all_stored(phone: Page) -> None:

@@ -39,7 +39,8 @@ pytestmark = pytest.mark.long
 
 PIN, CODE = "1618", re.compile(r"^(\d{4} ){3}\d{4}$")
 MODULES = """Object.assign({}, ...await Promise.all(
-  ["browser_storage", "helped_voters", "ids", "key", "letter_keys", "person_key", "pin_lock", "proofs", "submit_operation"]
+  ["browser_storage", "helped_voters", "ids", "key", "letter_keys", "person_key", "pin_lock", "proofs", "sealing",
+    "submit_operation"]
     .map((name) => import(`${STATIC}/${name}.js`))))"""
 READ_STORAGE = """const entries = await Promise.all((await m.names()).map(async (name) => [name, await m.kept(name)]));
 return JSON.stringify([entries, { ...localStorage }, { ...sessionStorage }], (_, value) => value instanceof Uint8Array ? m.hex(value) : value);"""

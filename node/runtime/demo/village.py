@@ -32,10 +32,11 @@ PASSPHRASE = "a passphrase for the demonstration"
 """The passphrase of all people in the demonstrations."""
 _HASHING_COST = HashingCost(1, 8192)
 """The lowest cost of checking a passphrase. A higher one would protect nothing, since `PASSPHRASE` is public."""
-_DEMO_PORTS = range(10_000, 20_000)
+_DEMO_PORTS = range(10_100, 20_000)
 """The ports for the nodes of a demonstration.
 
 They are below those that systems assign to outgoing connections, and below those that nodes choose by themselves.
+They are above 10080, to which browsers refuse to connect.
 """
 _PORT_BLOCK_SIZE = 100
 _PATIENCE = 60.0  # seconds to wait for a node to sync or stop
