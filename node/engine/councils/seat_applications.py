@@ -3,7 +3,7 @@
 A seat is a council's place in another council, its parent.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Annotated, Final, Literal, NamedTuple
 
 import msgspec
@@ -118,6 +118,21 @@ class SeatApplications:
             self.reports[parent, child] = DatedReport(report, time)
         self._on_change()
         return True
+
+    def find_report(self, councils: Mapping[bytes, Council], parent: bytes, child: bytes) -> DatedReport | None:
+        """Return how the application of `child` stands. None without a report, or if a seat has ended since.
+
+        councils: those whose logs are here.
+        """
+        found = self.reports.get((parent, child))
+        here = councils.get(parent)
+        if found is None or here is None:
+            return found
+        seats = here.branch.seats_of(child)
+        if not seats or not seats.isdisjoint(here.head.seats):
+            return found
+        later = here.branch.links[found.report.epoch :]
+        return found if all(seats.isdisjoint(link.seats) for link in later) else None
 
     def note_delivery(self, parent: bytes, child: bytes) -> None:
         """Record that a node of `parent` has accepted the application of `child`."""

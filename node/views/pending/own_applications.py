@@ -11,7 +11,7 @@ def list_application_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     """Yield the latest news of each application, once it has passed the delegates."""
     council = snapshot.council
     for parent in sorted(council.head.parents):
-        found = snapshot.service.seat_applications.reports.get((parent, council.id))
+        found = snapshot.service.seat_applications.find_report(snapshot.service.councils, parent, council.id)
         if found is None or found.report.stage == "delegates":
             continue
         if found.report.until is not None:

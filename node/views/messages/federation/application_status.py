@@ -27,7 +27,7 @@ def describe_application(names: PeopleNames, child: bytes, parent: bytes) -> str
 
     Reports cannot be checked, so the sentence names its source unless the parent's log here shows the seat.
     """
-    found = names.service.seat_applications.reports.get((parent, child))
+    found = names.service.seat_applications.find_report(names.service.councils, parent, child)
     if found is None:
         return None
     report = found.report

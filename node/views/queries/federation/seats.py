@@ -279,7 +279,7 @@ def list_parents(service: CouncilSource, council: Council, names: PeopleNames) -
         parent = service.councils.get(id)
         seat = None if parent is None else find_seat(parent, council.id)
         member = None if parent is None or seat is None else parent.head.members[Membership(seat)]
-        reported = service.seat_applications.reports.get((id, council.id))
+        reported = service.seat_applications.find_report(service.councils, id, council.id)
         answers.append(
             ParentAnswer(
                 council=format_operation_id(id),

@@ -19,7 +19,14 @@ from tests.network.councils import connect_pairs, run_node_of
 from tests.support.councils.real_charters import DAY
 from tests.support.councils.small_councils import Person
 from tests.support.federations.busy_communes import AskedCommunes
-from tests.support.federations.federations import build_mandate, decide, found_test_commune, submit_application
+from tests.support.federations.federations import (
+    build_mandate,
+    decide,
+    deliver_epochs,
+    epochs_from,
+    found_test_commune,
+    submit_application,
+)
 from tests.support.federations.seat_applicants import create_service, submit_logs
 from tests.unit.web.pages.test_asked import open_hall
 
@@ -141,6 +148,12 @@ async def test_the_applicant_learns_each_stage_and_a_stranger_nothing(tmp_path, 
             assert await read_stage() == ("admitted", None)
             await submit_logs(below.service, valley.world)
             assert describe() == "Valley has let us in."
+            decide(story.fir, story.people, {"kind": "part", "parent": valley.id})
+            parting = epochs_from(story.fir, story.fir.council.head.number)
+            deliver_epochs(valley.world, valley.people[0].device_seed(), story.application, parting)
+            valley.world.epoch()
+            await submit_logs(below.service, valley.world)
+            assert describe() is None, "the report is older than the end of the seat"
             return
         story.count()
         assert await read_stage() == ("refused", None)
