@@ -34,6 +34,7 @@ from tests.network.councils import (
 )
 from tests.network.libp2p_hosts import ECHO, echo, host_settings, request_echo, run_hosts, wait_for_peer_event
 from tests.support.councils.small_councils import World, small_charter
+from tests.support.harness.repetitions import covered_by
 
 # A second worker would use js-libp2p while the first is still installing it.
 pytestmark = [pytest.mark.slow, pytest.mark.long, pytest.mark.oracle, pytest.mark.xdist_group("js-libp2p")]
@@ -137,6 +138,10 @@ async def test_ping_streams_and_gossip_work_with_js_libp2p() -> None:
         await run_exchanges(host, script)
 
 
+@covered_by(
+    "tests/interop/test_libp2p_js.py::test_ping_streams_and_gossip_work_with_js_libp2p",
+    "tests/interop/test_libp2p_js.py::test_example_peer_takes_part_in_a_private_council",
+)
 @pytest.mark.trio
 async def test_js_libp2p_follows_a_public_council(tmp_path: Path) -> None:
     """The example peer computes the same state from the log.

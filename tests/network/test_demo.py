@@ -20,6 +20,7 @@ from node.runtime.demo.deadlines import MissedDeadline, keep_deadline
 from node.runtime.demo.federation_story import play_ferry_story
 from node.runtime.demo.village import DemoNetwork
 from tests.support.harness.clocks import Clock
+from tests.support.harness.repetitions import covered_by
 from tests.warm_moot import PreloadedMoot
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -86,6 +87,10 @@ def check_short_story(printed: str) -> None:
     assert "You agreed, and this was counted." in rest
 
 
+@covered_by(
+    "tests/network/test_demo.py::test_step_that_succeeds_too_late_misses_the_deadline",
+    "tests/network/test_demo.py::test_proposal_of_a_commune_is_in_force_once_two_endorse_it",
+)
 @pytest.mark.slow
 @pytest.mark.long
 def test_story_says_that_a_deadline_was_missed_and_starts_again(tmp_path: Path, village_clock: Clock) -> None:

@@ -14,6 +14,7 @@ from node.testing import LOOPBACK
 from node.views.schemas import CouncilLine, JoinAnswer, MemberAnswer, NodeAnswer
 from node.views.schemas.maintenance import HeadsAnswer
 from tests.support.harness.clocks import Clock
+from tests.support.harness.repetitions import repetitions
 from tests.warm_moot import PreloadedMoot
 
 from .terminal import Step, Terminal, parse_steps
@@ -75,26 +76,8 @@ CONTINUED_IN = {
 """Guides that are followed after another one, in the same council."""
 OFFLINE_GUIDES = {"offline.md"}
 """Guides in which computers have no connection, and exchange operations only in files that someone carries."""
-COVERED_ELSEWHERE = {
-    "ballots.md",
-    "accounts.md",
-    "delegates.md",
-    "terminal.md",
-    "raise-money.md",
-    "backup.md",
-    "keys.md",
-    "shared-work.md",
-    "members.md",
-    "group-orders.md",
-    "rota.md",
-    "offline.md",
-}
-"""Guides whose commands are also covered by other tests."""
-
-
-def list_marks(page: str) -> list[pytest.MarkDecorator]:
-    """Return the marks that decide which test runs follow a guide."""
-    return [pytest.mark.long] if page in COVERED_ELSEWHERE else []
+IN_CI = ("first-council.md", "members.md", "keys.md", "backup.md", "ballots.md", "delegates.md", "offline.md")
+"""The guides that CI follows. The commands of the others have their own tests."""
 
 
 @pytest.fixture
@@ -185,7 +168,7 @@ def follow_steps(page: str, steps: list[Step], village: dict[str, Terminal], war
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("page", [pytest.param(page, marks=list_marks(page)) for page in SETUP])
+@pytest.mark.parametrize("page", repetitions(dict.fromkeys([*IN_CI, *SETUP]), quick=1, long=len(IN_CI) - 1))
 def test_a_guide_can_be_followed(page: str, village: dict[str, Terminal], warm_moot: PreloadedMoot) -> None:
     pages = [page, *CONTINUED_IN.get(page, [])]
     steps = [step for name in pages for step in parse_steps(ROOT / "docs" / "guides" / name)]

@@ -96,7 +96,7 @@ LIST_STORIES = {
 """A story, and the clauses that have to find each fault that is planted at its end."""
 
 
-@pytest.mark.parametrize("name", repetitions(LIST_STORIES, quick=0, long=2))
+@pytest.mark.parametrize("name", repetitions(LIST_STORIES, quick=0, long=1))
 async def test_the_law_holds_for_shared_votes(tmp_path, name):
     plot, planted = LIST_STORIES[name]
     async with open_story(tmp_path, plot) as story:

@@ -12,6 +12,7 @@ from node.testing import QUICK
 from node.views.schemas.ballot_drafts import SHORT_NOTICE
 from protocol.ids import format_node_key
 from tests.support.harness.clocks import Clock
+from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.homes import PATIENCE, Home, admit_all, run_in_thread
 
 NAMES = ("ana", "ben", "cleo", "dan")
@@ -37,6 +38,11 @@ def homes(tmp_path: Path, clock: Clock, monkeypatch: pytest.MonkeyPatch) -> Iter
         yield homes
 
 
+@covered_by(
+    "tests/unit/cli/test_four_tellers.py::test_commands_warn_of_tellers_that_are_off_and_name_them",
+    "tests/network/test_ballots.py::test_all_nodes_agree_on_one_result_despite_killed_and_lying_tellers",
+    "tests/unit/cli/test_teller_profiles.py::test_a_secret_vote_is_counted_while_one_of_three_tellers_is_offline",
+)
 @pytest.mark.slow
 @pytest.mark.long
 def test_four_nodes_are_tellers_and_count_a_ballot(homes: dict[str, Home], clock: Clock) -> None:
