@@ -96,7 +96,9 @@ def check_second_call_is_questioned(ana: Page) -> None:
     "tests/unit/features/test_assembly_pages.py::test_letters_have_a_proxy_slip_but_no_code_from_the_hall",
     "tests/unit/features/test_assembly_pages.py::test_items_that_were_open_together_show_their_results_together",
     "tests/unit/web/test_pasted_lists.py::test_an_agenda_loses_the_numbering_of_its_items_and_sub_items",
-    "tests/pages/test_assembly_election.py::test_board_is_elected_in_two_rounds",
+    "tests/unit/features/test_assembly_rounds.py::test_run_off_needs_most_of_the_first_turnout_and_is_in_the_minutes",
+    "tests/unit/features/test_assembly_rounds.py::test_secret_election_counts_ticks_and_a_barred_member_gets_no_secret_paper",
+    "tests/pages/test_voted_texts.py::test_chair_chooses_the_version_and_voters_see_how_it_differs",
     "tests/pages/test_letter_keys.py::test_helper_gets_no_key_of_the_voter_without_the_pin",
 )
 def test_one_button_sends_every_tick(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:

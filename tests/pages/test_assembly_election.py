@@ -14,6 +14,7 @@ from tests.pages.halls import find_barriers, hide_pages, wait_until_idle
 from tests.pages.test_assembly_evening import ANA, BEN, CLEO, DOV, EVA, PhoneAssembly
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import covered_by
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
@@ -63,6 +64,12 @@ def tick(phone: Page, name: str) -> None:
     wait_until_idle(phone)
 
 
+@covered_by(
+    "tests/unit/features/test_assembly_rounds.py::test_run_off_needs_most_of_the_first_turnout_and_is_in_the_minutes",
+    "tests/unit/features/test_assembly_rounds.py::test_secret_election_counts_ticks_and_a_barred_member_gets_no_secret_paper",
+    "tests/unit/features/test_assembly_pages.py::test_a_proxy_answers_for_others_unless_they_vote_themselves",
+    "tests/pages/test_voted_texts.py::test_chair_chooses_the_version_and_voters_see_how_it_differs",
+)
 def test_board_is_elected_in_two_rounds(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     charter = {
         "rules": [NEWEST_RULES, ASSEMBLY_RULES, SECRET_RULES],

@@ -19,7 +19,9 @@ LATER = SHIFTS.replace("04:00", "04:30")
 @covered_by(
     "tests/unit/web/pages/test_blocked_texts.py::test_a_wording_in_a_vote_shows_its_block_and_leads_only_to_the_vote",
     "tests/unit/web/pages/test_blocked_texts.py::test_a_page_from_before_the_vote_cannot_agree_but_can_withdraw",
-    "tests/pages/test_voted_texts.py::test_two_changes_and_a_block_are_on_the_screen_on_which_one_votes",
+    "tests/unit/web/pages/test_voted_texts.py::test_vote_titled_nothing_changes_shows_its_change_first_everywhere",
+    "tests/unit/web/pages/test_voted_texts.py::test_stopped_vote_shows_its_blocks_and_leads_to_the_editor",
+    "tests/unit/web/pages/test_new_ballot_or_proposal.py::test_vote_form_shows_and_names_exactly_the_requested_version",
 )
 def test_no_one_is_asked_to_decide_a_blocked_text_without_seeing_the_block(browser, tmp_path):
     ids = []

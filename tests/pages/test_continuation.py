@@ -28,6 +28,7 @@ from tests.support.councils.restored_councils import carry_all, replace_teller
 from tests.support.councils.small_councils import Person, World
 from tests.support.federations.federation_starts import ENDORSEMENT
 from tests.support.federations.federations import build_mandate, decide, submit_application
+from tests.support.harness.repetitions import covered_by
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
@@ -119,6 +120,10 @@ def continue_council(hill) -> None:
     expect(phone.get_by_role("navigation", name="Hill 2")).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/engine/federation/test_stuck_federations.py::test_locked_federation_continues_with_its_charter_and_decides_again",
+    "tests/unit/web/pages/test_continue_council.py::test_hosted_council_continues_and_keeps_its_pages_if_the_new_one_moves",
+)
 def test_locked_federation_continues_in_ten_presses_for_each_commune(tmp_path, real_time_moot, browser):
     worlds = {name: found_commune(name, *PEOPLE[name]) for name in RESCUES}
     valley = lock_valley(worlds)

@@ -11,8 +11,14 @@ from tests.pages.halls import Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.reviewing_councils import PIA, QUIN, RAE, SAM
 from tests.pages.tabs import open_us_row
 from tests.pages.test_reviews import MINE, agree_at_terminal
+from tests.support.harness.repetitions import covered_by
 
 
+@covered_by(
+    "tests/unit/web/pages/test_federation.py::test_communes_instruct_in_a_vote_that_fills_a_role_or_committee",
+    "tests/unit/web/pages/test_federation.py::test_ballot_renews_or_recalls_and_the_seat_keeps_a_voice",
+    "tests/pages/test_translated_pages.py::test_translated_forms_about_a_parent_council_sign",
+)
 @pytest.mark.long
 def test_a_delegate_adds_a_second_phone_and_is_recalled(phones: Phones, hall: RunningHall) -> None:
     # The Glen hears of his mandate only after the node has started.

@@ -21,6 +21,7 @@ from tests.pages.halls import (
 )
 from tests.pages.shortcuts import sign_in_phone
 from tests.pages.signatures import sign_assents, split_address
+from tests.support.harness.repetitions import covered_by
 
 pytestmark = pytest.mark.long
 
@@ -148,6 +149,10 @@ def test_pasted_rules_become_a_draft_that_takes_suggestions_in(phones: Phones, h
     assert [len(one["agree"]) for one in load_versions(hall, address)] == [0, 0, 1]
 
 
+@covered_by(
+    "tests/unit/web/pages/test_blocked_texts.py::test_the_filled_button_on_a_text_in_force_leads_to_an_amendment",
+    "tests/pages/test_editor.py::test_pasted_rules_become_a_draft_that_takes_suggestions_in",
+)
 def test_a_paragraph_in_force_is_amended_in_six_presses(phones: Phones, hall: RunningHall) -> None:
     address = hall.proposes(ADA, "Drilling hours", "# Noise\nDrilling ends at 18:00.\n\nSundays are quiet.", rule=True)
     ben, presses, screens = sign_in_phone(phones, BEN), [], set()

@@ -16,6 +16,7 @@ from tests.pages.valleys import press_button, run_hall
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.federations import build_mandate, submit_application
 from tests.support.federations.towers import DAY, build_tower, set_clocks
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.phone_keys import KEEP
 
 pytestmark = pytest.mark.long
@@ -84,6 +85,11 @@ def test_one_press_answers_about_joining_and_the_delegate(commune, delegate, tie
     expect(card).to_have_count(0)
 
 
+@covered_by(
+    "tests/unit/web/pages/test_matters.py::test_requests_are_asked_as_questions_with_their_consequences",
+    "tests/unit/web/pages/test_matters.py::test_common_council_sees_which_communes_handed_up_what",
+    "tests/pages/test_translated_pages.py::test_translated_forms_about_a_parent_council_sign",
+)
 def test_a_subject_is_handed_over_and_a_text_has_to_name_one(commune, delegate):
     phone = commune.open(delegate, "/matters")
     phone.get_by_text("Hand a subject over to").click()
@@ -128,6 +134,10 @@ def test_a_delegate_founds_a_third_tier(commune, delegate):
         assert format_operation_id(bytes.fromhex(effect["parent"])) == commune.find_council("Region")
 
 
+@covered_by(
+    "tests/unit/web/pages/test_found_parent_council.py::test_one_question_covers_joining_a_parent_council_and_the_delegate",
+    "tests/pages/test_federation_forms.py::test_one_press_answers_about_joining_and_the_delegate",
+)
 def test_a_yes_to_joining_and_the_delegate_is_only_confirmed_whole(browser, tmp_path, real_time_moot):
     """Of five members, four have to agree to joining, and three to the delegate."""
     home = found_named_commune("Mill", 5)

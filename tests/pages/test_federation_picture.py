@@ -118,7 +118,8 @@ def test_labels_neither_overlap_nor_stick_out(browser: Browser, site: Site, code
     "tests/unit/web/pages/test_federation.py::test_ballot_renews_or_recalls_and_the_seat_keeps_a_voice",
     "tests/unit/web/pages/test_federation.py::test_only_the_sitting_delegate_reuses_her_consent",
     "tests/unit/web/pages/test_recalls.py::test_members_who_opened_votes_while_apart_are_led_to_one",
-    "tests/pages/test_delegates_and_committees.py::test_a_delegate_adds_a_second_phone_and_is_recalled",
+    "tests/unit/web/pages/test_federation.py::test_communes_instruct_in_a_vote_that_fills_a_role_or_committee",
+    "tests/pages/test_translated_pages.py::test_translated_forms_about_a_parent_council_sign",
 )
 def test_delegate_asks_for_another_term_without_her_words_and_faces_a_recall(browser: Browser, site: Site) -> None:
     hall, valley, address = site

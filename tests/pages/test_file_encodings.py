@@ -7,6 +7,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.pages.halls import ADA, Phones, RunningHall, find_barriers
+from tests.support.harness.repetitions import covered_by
 
 NAME = "Ayşe Yılmaz"
 QUESTION = "In which line are all letters right?"
@@ -28,6 +29,12 @@ def choose(page: Page, button: str) -> None:
     page.get_by_role("button", name=button).click()
 
 
+@covered_by(
+    "tests/unit/formats/file_formats/test_saved_encodings.py::test_names_are_right_at_once_or_after_one_choice",
+    "tests/unit/formats/file_formats/test_saved_encodings.py::test_each_file_for_an_archive_gets_its_own_choice",
+    "tests/unit/formats/file_formats/test_saved_encodings.py::test_the_names_in_a_zip_become_titles_with_the_right_letters",
+    "tests/unit/features/test_bank_encodings.py::test_the_choice_is_remembered_for_one_account_as_far_as_it_settles_the_letters",
+)
 @pytest.mark.long
 def test_every_import_asks_for_the_encoding(phones: Phones, hall: RunningHall) -> None:
     page = phones.of(ADA)

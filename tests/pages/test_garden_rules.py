@@ -81,9 +81,9 @@ def read_decided(garden: RunningHall, proposal: str) -> dict:
 @covered_by(
     "tests/unit/web/pages/test_proposal_texts.py::test_an_agreement_stays_with_its_version_and_every_change_is_listed",
     "tests/pages/test_changed_texts.py::test_a_suggestion_survives_a_new_text",
-    "tests/pages/test_editor.py::test_a_paragraph_in_force_is_amended_in_six_presses",
-    "tests/pages/test_shown_motions.py::test_rare_honest_forms_are_signed",
+    "tests/unit/web/pages/test_blocked_texts.py::test_the_filled_button_on_a_text_in_force_leads_to_an_amendment",
     "tests/pages/test_editor.py::test_pasted_rules_become_a_draft_that_takes_suggestions_in",
+    "tests/pages/test_shown_motions.py::test_rare_honest_forms_are_signed",
     "tests/unit/web/pages/test_proposal_texts.py::test_a_conflict_is_asked_and_an_answer_never_applies_to_other_wordings",
 )
 def test_nine_people_revise_their_rules_and_decide_them(browser: Browser, garden: RunningHall) -> None:
@@ -153,7 +153,8 @@ def test_nine_people_revise_their_rules_and_decide_them(browser: Browser, garden
 @covered_by(
     "tests/unit/web/pages/test_proposal_texts.py::test_an_agreement_stays_with_its_version_and_every_change_is_listed",
     "tests/pages/test_changed_texts.py::test_a_suggestion_survives_a_new_text",
-    "tests/pages/test_editor.py::test_a_paragraph_in_force_is_amended_in_six_presses",
+    "tests/unit/web/pages/test_blocked_texts.py::test_the_filled_button_on_a_text_in_force_leads_to_an_amendment",
+    "tests/pages/test_editor.py::test_pasted_rules_become_a_draft_that_takes_suggestions_in",
     "tests/pages/test_shown_motions.py::test_rare_honest_forms_are_signed",
 )
 def test_offline_suggestions_and_an_agreement_move_to_a_newer_text(phones: Phones, hall: RunningHall) -> None:

@@ -129,6 +129,12 @@ def start_with_words(lea: Page) -> None:
     expect(lea.get_by_role("heading", name="We now decide in Valley too.")).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/web/pages/test_start_federation.py::test_the_founder_compares_codes_and_can_leave_a_namesake_out",
+    "tests/unit/web/pages/test_start_federation.py::test_the_phone_signs_only_the_start_that_was_shown",
+    "tests/unit/web/pages/test_found_parent_council.py::test_one_question_covers_joining_a_parent_council_and_the_delegate",
+    "tests/pages/test_federation_forms.py::test_a_delegate_founds_a_third_tier",
+)
 def test_communes_on_two_hosts_start_a_federation(
     browser: Browser, tmp_path: Path, resolving_moot: PreloadedMoot
 ) -> None:
@@ -146,17 +152,19 @@ def test_communes_on_two_hosts_start_a_federation(
 
 
 @covered_by(
-    "tests/pages/test_hosted_federation.py::test_communes_on_two_hosts_start_a_federation",
-    "tests/pages/test_federation_forms.py::test_a_subject_is_handed_over_and_a_text_has_to_name_one",
+    "tests/unit/web/pages/test_start_federation.py::test_the_founder_compares_codes_and_can_leave_a_namesake_out",
+    "tests/unit/web/pages/test_start_federation.py::test_the_phone_signs_only_the_start_that_was_shown",
+    "tests/unit/web/pages/test_found_parent_council.py::test_one_question_covers_joining_a_parent_council_and_the_delegate",
+    "tests/pages/test_federation_forms.py::test_a_delegate_founds_a_third_tier",
+    "tests/unit/web/pages/test_matters.py::test_requests_are_asked_as_questions_with_their_consequences",
+    "tests/unit/web/pages/test_matters.py::test_common_council_sees_which_communes_handed_up_what",
+    "tests/pages/test_translated_pages.py::test_translated_forms_about_a_parent_council_sign",
     "tests/pages/test_federation_forms.py::test_a_later_commune_gets_the_delegates_agreement",
     "tests/unit/web/pages/test_growing_federation.py::test_the_communes_read_what_a_later_seat_means",
     "tests/unit/api/test_federation_start.py::test_one_epoch_seats_all_and_only_beliefs_lower_the_minimum",
-    "tests/unit/web/pages/test_start_federation.py::test_the_founder_compares_codes_and_can_leave_a_namesake_out",
     "tests/unit/web/pages/test_start_federation.py::test_the_page_says_who_will_count",
-    "tests/unit/web/pages/test_start_federation.py::test_the_phone_signs_only_the_start_that_was_shown",
     "tests/pages/test_existing_member.py::test_a_member_adds_and_offers_her_laptop_without_sending_her_words",
     "tests/network/test_hosted_federation.py::test_sleeping_councils_exchange_their_decisions",
-    "tests/unit/web/pages/test_matters.py::test_common_council_sees_which_communes_handed_up_what",
     "tests/unit/web/pages/test_matters.py::test_text_keeps_its_subject_when_it_is_changed_or_put_to_a_vote",
 )
 def test_hosted_communes_decide_with_others(browser: Browser, tmp_path: Path, resolving_moot: PreloadedMoot) -> None:

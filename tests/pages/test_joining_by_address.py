@@ -111,9 +111,12 @@ def found_in_browser(phones: Phones) -> list[PhoneOwner]:
     "tests/unit/web/pages/test_start_federation.py::test_the_founder_compares_codes_and_can_leave_a_namesake_out",
     "tests/unit/web/pages/test_start_federation.py::test_the_page_says_who_will_count",
     "tests/unit/web/pages/test_start_federation.py::test_the_phone_signs_only_the_start_that_was_shown",
-    "tests/pages/test_hosted_federation.py::test_communes_on_two_hosts_start_a_federation",
+    "tests/unit/web/pages/test_found_parent_council.py::test_one_question_covers_joining_a_parent_council_and_the_delegate",
+    "tests/pages/test_federation_forms.py::test_a_delegate_founds_a_third_tier",
     "tests/pages/test_existing_member.py::test_a_member_adds_and_offers_her_laptop_without_sending_her_words",
-    "tests/pages/test_delegates_and_committees.py::test_a_delegate_adds_a_second_phone_and_is_recalled",
+    "tests/unit/web/pages/test_federation.py::test_communes_instruct_in_a_vote_that_fills_a_role_or_committee",
+    "tests/unit/web/pages/test_federation.py::test_ballot_renews_or_recalls_and_the_seat_keeps_a_voice",
+    "tests/pages/test_translated_pages.py::test_translated_forms_about_a_parent_council_sign",
 )
 def test_a_delegate_joins_in_four_steps_and_votes_above(
     browser: Browser, tmp_path: Path, real_time_moot: PreloadedMoot, monkeypatch: pytest.MonkeyPatch

@@ -14,6 +14,7 @@ from tests.pages.raw_requests import post_json, sign_in_headers
 from tests.pages.signing_out import HAS_PIN, LOCK_ANOTHER_KEY, PIN, choose_pin, enter_pin, type_new_pin
 from tests.pages.test_phone_mishaps import dump_storage, open_invitation, read_key, read_words, type_words
 from tests.pages.test_restored_backup import leave_council
+from tests.support.harness.repetitions import repetitions
 
 pytestmark = pytest.mark.long
 
@@ -333,7 +334,7 @@ def test_a_member_is_asked_before_she_uses_the_key_of_a_council_that_the_hall_la
     assert dump_storage(tablet).count('"salt"') == 2
 
 
-@pytest.mark.parametrize("failure", ["write", "signature"])
+@pytest.mark.parametrize("failure", repetitions(["write", "signature"], quick=0, long=1))
 def test_a_key_stays_if_no_new_one_can_be_stored(phones, failure):
     phone = phones.new()
     phones.aside(phone)

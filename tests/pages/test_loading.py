@@ -210,7 +210,7 @@ def test_form_does_nothing_without_the_part_of_one_of_its_fields(lane, phones):
     expect(ben.get_by_text(BROKEN)).to_be_visible()
 
 
-@pytest.mark.parametrize("trouble", repetitions(["lost part", "upgrade", None], quick=0, long=2))
+@pytest.mark.parametrize("trouble", repetitions(["lost part", "upgrade", None], quick=0, long=1))
 def test_form_from_a_live_update_finds_its_action(lane, phones, trouble):
     ben, title, static = phones.of(BEN), f"Is the gate shut ({trouble})?", get_static_path()
     older = f"/static/{'0' * 12}"

@@ -150,7 +150,8 @@ def count_answers(commune: Commune) -> list[int]:
     "tests/unit/web/pages/test_start_federation.py::test_the_founder_compares_codes_and_can_leave_a_namesake_out",
     "tests/unit/web/pages/test_start_federation.py::test_the_page_says_who_will_count",
     "tests/unit/web/pages/test_start_federation.py::test_the_phone_signs_only_the_start_that_was_shown",
-    "tests/pages/test_hosted_federation.py::test_communes_on_two_hosts_start_a_federation",
+    "tests/unit/web/pages/test_found_parent_council.py::test_one_question_covers_joining_a_parent_council_and_the_delegate",
+    "tests/pages/test_federation_forms.py::test_a_delegate_founds_a_third_tier",
     "tests/pages/test_existing_member.py::test_a_member_adds_and_offers_her_laptop_without_sending_her_words",
 )
 def test_three_communes_start_in_one_step(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
@@ -169,7 +170,8 @@ def test_three_communes_start_in_one_step(browser: Browser, tmp_path: Path, warm
     "tests/unit/web/pages/test_start_federation.py::test_the_founder_compares_codes_and_can_leave_a_namesake_out",
     "tests/unit/web/pages/test_start_federation.py::test_the_page_says_who_will_count",
     "tests/unit/web/pages/test_start_federation.py::test_the_phone_signs_only_the_start_that_was_shown",
-    "tests/pages/test_hosted_federation.py::test_communes_on_two_hosts_start_a_federation",
+    "tests/unit/web/pages/test_found_parent_council.py::test_one_question_covers_joining_a_parent_council_and_the_delegate",
+    "tests/pages/test_federation_forms.py::test_a_delegate_founds_a_third_tier",
     "tests/pages/test_existing_member.py::test_a_member_adds_and_offers_her_laptop_without_sending_her_words",
     "tests/pages/test_upward_proposals.py::test_the_delegates_phone_copies_only_the_signed_bytes",
     "tests/unit/web/pages/test_relayed_questions.py::test_one_card_has_the_origin_the_words_and_our_deadline_whichever_logs_are_here",
@@ -221,7 +223,10 @@ SEAT_SINGLY = """(child) => {
 @covered_by(
     "tests/unit/web/pages/test_start_federation.py::test_a_founder_who_has_seated_a_commune_never_waits_for_herself",
     "tests/unit/web/pages/test_found_parent_council.py::test_the_founder_sees_the_parent_council_at_home_and_is_asked_to_hand_over",
-    "tests/pages/test_hosted_federation.py::test_communes_on_two_hosts_start_a_federation",
+    "tests/unit/web/pages/test_start_federation.py::test_the_founder_compares_codes_and_can_leave_a_namesake_out",
+    "tests/unit/web/pages/test_start_federation.py::test_the_phone_signs_only_the_start_that_was_shown",
+    "tests/unit/web/pages/test_found_parent_council.py::test_one_question_covers_joining_a_parent_council_and_the_delegate",
+    "tests/pages/test_federation_forms.py::test_a_delegate_founds_a_third_tier",
 )
 def test_a_half_founded_federation_is_handed_over(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     with use_clock(warm_moot.clock), run_commune(tmp_path, warm_moot, browser, "Hill", LEA) as hill:

@@ -171,6 +171,11 @@ def test_commune_decides_whether_to_endorse_a_text_of_its_parent(phones: Phones,
     assert find_barriers(hal) == []
 
 
+@covered_by(
+    "tests/unit/web/pages/test_found_parent_council.py::test_standing_in_keeps_the_delegate_and_the_dates",
+    "tests/unit/web/pages/test_continued_terms.py::test_standing_in_is_offered_with_its_cost_and_its_real_end",
+    "tests/unit/engine/federation/test_delegate_names.py::test_pages_ask_once_and_keep_the_name_out_of_the_discussion",
+)
 def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: RunningHall) -> None:
     hal = open_parent_page(phones, hall, HAL)
     hal.get_by_role("link", name="Gus is our delegate").click()

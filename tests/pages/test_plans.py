@@ -68,7 +68,9 @@ def test_a_plan_is_passed_down_answered_and_proposed(mill: Commune) -> None:
 @covered_by(
     "tests/unit/views/queries/test_upward_proposals.py::test_the_delegate_has_to_choose_a_subject_and_can_correct_it",
     "tests/pages/test_upward_proposals.py::test_the_delegates_phone_copies_only_the_signed_bytes",
-    "tests/pages/test_federation_forms.py::test_a_subject_is_handed_over_and_a_text_has_to_name_one",
+    "tests/unit/web/pages/test_matters.py::test_requests_are_asked_as_questions_with_their_consequences",
+    "tests/unit/web/pages/test_matters.py::test_common_council_sees_which_communes_handed_up_what",
+    "tests/pages/test_translated_pages.py::test_translated_forms_about_a_parent_council_sign",
 )
 def test_a_text_is_taken_up_only_with_its_subject(mill: Commune) -> None:
     lea = mill.open(LEA, "/new?what=proposal")

@@ -33,7 +33,8 @@ def test_decision_is_found_by_its_title(phones: Phones) -> None:
 
 @covered_by(
     "tests/unit/web/pages/test_new_ballot_or_proposal.py::test_vote_form_shows_and_names_exactly_the_requested_version",
-    "tests/pages/test_voted_texts.py::test_two_changes_and_a_block_are_on_the_screen_on_which_one_votes",
+    "tests/unit/web/pages/test_voted_texts.py::test_vote_titled_nothing_changes_shows_its_change_first_everywhere",
+    "tests/unit/web/pages/test_voted_texts.py::test_stopped_vote_shows_its_blocks_and_leads_to_the_editor",
 )
 @pytest.mark.long
 def test_a_proposal_is_put_to_a_vote(phones: Phones) -> None:

@@ -107,7 +107,8 @@ def test_quick_question_is_asked_answered_and_summed_up(phones: Phones, hall: Ru
 @covered_by(
     "tests/unit/features/test_quick_pages.py::test_home_page_shows_no_tally_for_a_question_that_names_the_reader",
     "tests/pages/test_quick_questions.py::test_quick_question_is_asked_answered_and_summed_up",
-    "tests/pages/test_quick_questions.py::test_members_choose_an_evening_together",
+    "tests/unit/features/test_quick_pages.py::test_date_that_suits_everyone_beats_the_date_with_most_yes_answers",
+    "tests/pages/test_quick_questions.py::test_answers_are_suggested_from_the_question",
 )
 def test_quick_question_about_people_shows_only_the_number_of_answers(phones: Phones, hall: RunningHall) -> None:
     ada = sign_in_phone(phones, ADA)
@@ -133,6 +134,10 @@ def test_quick_question_about_people_shows_only_the_number_of_answers(phones: Ph
     assert "moves out" not in page
 
 
+@covered_by(
+    "tests/unit/features/test_quick_pages.py::test_pending_items_are_sorted_by_deadline_and_only_the_first_is_expanded",
+    "tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically",
+)
 def test_home_page_expands_one_item_at_a_time(phones: Phones, hall: RunningHall) -> None:
     until = time.time_ns() // 1_000_000 + 3 * 3_600_000
     for question in ("Does Cleo cook?", "Is Ben in tonight?", "Tea or coffee?"):
@@ -211,6 +216,11 @@ def test_answers_are_suggested_from_the_question(phones: Phones, hall: RunningHa
     check_evenings_get_days_by_default(ada, hall)
 
 
+@covered_by(
+    "tests/unit/features/test_quick_pages.py::test_date_that_suits_everyone_beats_the_date_with_most_yes_answers",
+    "tests/pages/test_quick_questions.py::test_answers_are_suggested_from_the_question",
+    "tests/pages/test_quick_questions.py::test_quick_question_is_asked_answered_and_summed_up",
+)
 def test_members_choose_an_evening_together(phones: Phones, hall: RunningHall) -> None:
     cleo = sign_in_phone(phones, CLEO)
     fill_in_question(cleo, hall, "Which evening suits most?")

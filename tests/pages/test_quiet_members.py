@@ -13,8 +13,13 @@ from node.runtime.maintenance.margin_doctor import fetch_margin
 from protocol.ids import format_operation_id
 from tests.pages.halls import Phones, find_barriers, put_phone_away, run_hall
 from tests.support.councils.quiet_councils import PEOPLE, found_cedar
+from tests.support.harness.repetitions import covered_by
 
 
+@covered_by(
+    "tests/unit/web/pages/test_margin.py::test_removals_that_each_member_signs_in_one_visit_restore_the_margin",
+    "tests/unit/web/pages/test_margin.py::test_any_signature_of_a_quiet_member_stops_the_search_for_assents",
+)
 @pytest.mark.long
 def test_one_visit_signs_the_ticked_removals_and_a_member_can_stay(browser: Browser, tmp_path: Path) -> None:
     cedar = found_cedar(9, time.time_ns() // 1_000_000)

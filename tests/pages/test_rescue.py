@@ -62,6 +62,11 @@ HOLD_TIME_LIMIT = """{
 }"""
 
 
+@covered_by(
+    "tests/unit/web/test_rescue.py::test_empty_hall_gets_the_council_back_from_eight_phones",
+    "tests/unit/web/test_rescue.py::test_only_a_member_with_the_link_uploads_first_and_only_members_later",
+    "tests/pages/test_rescue.py::test_phones_carry_a_council_from_a_deleted_host_to_another",
+)
 def test_members_carry_on_at_the_same_address_after_their_computer_is_deleted(browser, tmp_path, real_time_moot):
     settings = SETTINGS.replace("hall_port = 0", f"hall_port = {free_ports(1)[0]}")
     with (

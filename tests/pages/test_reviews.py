@@ -10,6 +10,7 @@ from tests.pages.halls import Phones, RunningHall, find_barriers, open_pending_i
 from tests.pages.reviewing_councils import OLA, PAM, SAM, TESS
 from tests.pages.tabs import open_us_row
 from tests.support.councils.small_councils import Person
+from tests.support.harness.repetitions import covered_by
 
 MINE = "You agree. Now it is up to the others."
 
@@ -22,6 +23,11 @@ def agree_at_terminal(hall: RunningHall, council: str, who: Person, phone: Page)
     expect(phone.get_by_text(re.compile("(We|The delegates) decided this"))).to_be_visible()
 
 
+@covered_by(
+    "tests/unit/cli/test_reviews.py::test_a_text_waits_until_the_reviewers_questions_are_answered",
+    "tests/unit/cli/test_reviews.py::test_a_text_gets_only_one_second_reading",
+    "tests/unit/web/pages/test_question.py::test_text_under_review_shows_what_delays_it",
+)
 @pytest.mark.long
 def test_reviewing_council_asks_and_the_deciding_council_answers(phones: Phones, hall: RunningHall) -> None:
     sam = phones.of(SAM, council="Civic Row")

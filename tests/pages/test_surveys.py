@@ -16,6 +16,7 @@ from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.federations.endorsing_federations import TieredWorld
 from tests.support.federations.federations import VALLEY, build_mandate, decide, found_parent
 from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.phone_keys import KEEP
 from tests.warm_moot import PreloadedMoot
 
@@ -37,6 +38,10 @@ def found_federation() -> tuple[World, World]:
     return row, valley
 
 
+@covered_by(
+    "tests/unit/features/test_survey_pages.py::test_a_page_shows_the_certified_answers_of_each_commune",
+    "tests/unit/features/test_survey_pages.py::test_a_commune_learns_why_nothing_is_sent_and_can_vote_again",
+)
 @pytest.mark.long
 def test_communes_are_asked_and_answer_on_their_pages(
     tmp_path: Path, browser: Browser, warm_moot: PreloadedMoot

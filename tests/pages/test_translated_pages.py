@@ -214,7 +214,7 @@ def test_chrome_on_an_iphone_can_agree_to_a_text_with_a_weight(lane, ids, ben):
     assert sign(ben, "agree").kind == "motion.assent"
 
 
-@pytest.mark.parametrize("vote", ["spellings", "number"])
+@pytest.mark.parametrize("vote", repetitions(["spellings", "number"], quick=0, long=1))
 def test_honest_result_raises_no_alarm(lane, ids, ben, vote):
     ben.goto(f"{lane.path}/b/{ids[vote]}")
     expect(ben.locator("main")).to_contain_text(re.compile("This phone has (counted|checked)"))

@@ -26,6 +26,7 @@ from tests.pages.shortcuts import sign_in_phone
 from tests.pages.test_meeting import call_meeting, join_meeting
 from tests.pages.votes import expect_queued, expect_sent
 from tests.support.councils.small_councils import Person, World
+from tests.support.harness.repetitions import covered_by
 from tests.vectors.council_histories import PunctualWitness, charter_change, decide, run_tellers
 
 pytestmark = pytest.mark.long
@@ -97,6 +98,11 @@ def test_chair_chooses_the_version_and_voters_see_how_it_differs(browser: Browse
         assert find_barriers(voter) == []
 
 
+@covered_by(
+    "tests/unit/web/pages/test_voted_texts.py::test_vote_titled_nothing_changes_shows_its_change_first_everywhere",
+    "tests/unit/web/pages/test_voted_texts.py::test_stopped_vote_shows_its_blocks_and_leads_to_the_editor",
+    "tests/unit/web/pages/test_new_ballot_or_proposal.py::test_vote_form_shows_and_names_exactly_the_requested_version",
+)
 def test_two_changes_and_a_block_are_on_the_screen_on_which_one_votes(browser: Browser, tmp_path: Path) -> None:
     rules = "# 2. Guests\n\nSubletting a flat to tourists is {} allowed.\n\n# 3. Yard\n\nAllowed:\n- bicycles{}\n\nBanned:\n- cars{}"
     ids = list[bytes]()

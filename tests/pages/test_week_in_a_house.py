@@ -119,8 +119,11 @@ def house(tmp_path: Path) -> Iterator[RunningHall]:
     "tests/unit/features/test_money_pages.py::test_menus_show_the_readers_debt_until_it_is_repaid",
     "tests/unit/features/test_meeting_pages.py::test_todays_meeting_is_listed_and_pending_until_it_is_answered",
     "tests/pages/test_new_button.py::test_a_question_takes_three_presses_from_any_page",
-    "tests/pages/test_quick_questions.py::test_members_choose_an_evening_together",
-    "tests/pages/test_quick_questions.py::test_home_page_expands_one_item_at_a_time",
+    "tests/unit/features/test_quick_pages.py::test_date_that_suits_everyone_beats_the_date_with_most_yes_answers",
+    "tests/pages/test_quick_questions.py::test_answers_are_suggested_from_the_question",
+    "tests/pages/test_quick_questions.py::test_quick_question_is_asked_answered_and_summed_up",
+    "tests/unit/features/test_quick_pages.py::test_pending_items_are_sorted_by_deadline_and_only_the_first_is_expanded",
+    "tests/pages/test_offline.py::test_answers_given_while_the_hall_is_off_are_sent_automatically",
     "tests/pages/test_money.py::test_shared_bill_is_settled_and_a_receipt_is_refunded",
 )
 @pytest.mark.long
