@@ -4,8 +4,10 @@ from contextlib import asynccontextmanager
 
 import pytest
 
+from node.api.routes.signed_operations import submit_signed
 from node.engine.councils.lost_removals import LostRemovals
 from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from node.errors import Refused
 from node.web.hosted_restore import settle_hosted_restore
 from protocol.codec import encode
 from protocol.council.epoch.signatures import pack_signatures
@@ -59,10 +61,22 @@ async def test_a_waiting_server_takes_a_text_only_once_it_is_confirmed(tmp_path,
         path, answer = await propose(pages, ada)
         proposal = wire(backup.said[-1])
         assert answer["rule"] == "restored"
+        with pytest.raises(Refused, match="takes no new texts"):
+            await submit_signed(pages.hall.local, [proposal])
         assert (await pages.press(ada.who, "/again", encode([proposal])))[1][0]["state"] == "later"
         assert not await can_read(pages, cleo, path)
         pages.node.teller.confirm_no_newer_copy(backup.council.id)
         assert (await pages.press(ada.who, "//operations", proposal))[1]["state"] == "accepted"
+        assert await can_read(pages, ada, path)
+
+
+async def test_a_copied_folder_takes_a_text_from_a_command_but_not_from_a_phone(tmp_path, expulsion):
+    _, backup, ada, _, _ = expulsion
+    async with open_pages(tmp_path / "hall", backup, keys=keys_of(backup.teller)) as pages:
+        pages.node.teller.recovery.begin(backup.council.id, restored=True)
+        path, answer = await propose(pages, ada)
+        assert answer["rule"] == "restored"
+        await submit_signed(pages.hall.local, [wire(backup.said[-1])])
         assert await can_read(pages, ada, path)
 
 
