@@ -18,7 +18,6 @@ from tests.pages.topics import find_topic
 from tests.pages.votes import expect_sent
 from tests.pages.waiting import wait_until
 from tests.support.harness.child_processes import run_child
-from tests.support.harness.repetitions import covered_by
 from tests.support.harness.table_tests import for_each_row
 from tests.warm_moot import PreloadedMoot
 
@@ -112,11 +111,6 @@ def test_demo_visitor_acts_as_nina_and_finds_an_amendment_and_a_talk(
     assert not list(homes.glob("*/run.json")), "every node has ended"
 
 
-@covered_by(
-    "tests/unit/web/test_rescue_elsewhere.py::test_key_and_texts_move_only_after_two_thirds_and_the_old_server_then_stops",
-    "tests/pages/test_first_evening.py::test_friends_let_each_other_in_and_ask_a_first_question",
-    "tests/pages/test_rescue.py::test_phones_carry_a_council_from_a_deleted_host_to_another",
-)
 @pytest.mark.long
 def test_demo_visitor_starts_a_group_and_sees_another_come_back(
     tmp_path: Path, browser: Browser, real_time_moot: PreloadedMoot

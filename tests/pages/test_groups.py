@@ -23,7 +23,6 @@ from tests.pages.halls import (
 from tests.pages.tabs import open_us_row
 from tests.pages.test_device_changes import add_phone_with_words
 from tests.support.councils.small_councils import Person, World
-from tests.support.harness.repetitions import covered_by
 
 DOV = Person("Dov")
 
@@ -43,11 +42,6 @@ def start_group(phone: Page, name: str, *people: str) -> str:
     return phone.url.removesuffix("/us")
 
 
-@covered_by(
-    "tests/unit/features/test_groups.py::test_group_is_founded_and_joined_without_recovery_words",
-    "tests/unit/web/pages/test_hidden_groups.py::test_only_members_and_invited_people_see_a_group",
-    "tests/unit/web/pages/test_lost_phone_in_groups.py::test_lost_it_names_the_groups_in_which_this_phone_cannot_sign",
-)
 @pytest.mark.long
 def test_three_people_start_a_group_and_decide_in_it(browser: Browser, tmp_path: Path) -> None:
     with run_hall(tmp_path / "hall", past=admit_dov) as hall, Phones(browser, hall.url, copies=0) as phones:

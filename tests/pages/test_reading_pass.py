@@ -15,16 +15,11 @@ from tests.pages.votes import expect_sent
 from tests.support.councils.small_councils import Person
 from tests.support.federations.federations import build_mandate
 from tests.support.federations.towers import DAY, build_tower, set_clocks
-from tests.support.harness.repetitions import covered_by
 from tests.vectors.council_histories import open_ballot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
 
 
-@covered_by(
-    "tests/unit/web/pages/test_borrowed_logs.py::test_other_members_see_the_same_pages_as_before",
-    "tests/unit/engine/councils/test_reading_passes.py::test_withdrawn_pass_does_not_return_after_a_restart",
-)
 def test_delegate_allows_her_hall_votes_and_withdraws(browser, tmp_path, warm_moot, monkeypatch):
     home, _, region, top = tiers = build_tower(4, start=read_clock() - DAY)
     she, until = home.people[0], region.world.council.head.mandates[top.id].until
