@@ -27,12 +27,7 @@ SCENES = (
     "host_restore",
     "host_restore_then_nightly_backup",
 )
-IN_CI = [
-    ("backup_after_repair", "full"),
-    ("restore_only_keys", "kill"),
-    ("repair", "broken"),
-    ("host_restore_then_nightly_backup", "kill"),
-]
+IN_CI = [("backup_after_repair", "full"), ("host_restore_then_nightly_backup", "kill")]
 
 
 @pytest.mark.parametrize(("name", "fault"), select_cases(product(SCENES, FAULTS), in_ci=IN_CI))
