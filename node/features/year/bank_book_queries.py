@@ -105,7 +105,7 @@ class BankBook:
             for entry in _list_money_entries(council)
             if entry.body.mark is not None and self._get_amount_moved(entry.body) and council.book.counts(entry.id)
         }
-        self._marks = marks
+        self.marks = marks
         self._entries = [entry for entry in _list_money_entries(council) if self.is_accepted(entry.id)]
         self.own = [entry for entry in self._entries if self._get_amount_moved(entry.body)]
         """The accepted entries of this bank account."""
@@ -133,7 +133,7 @@ class BankBook:
             return True
         book = self._council.book
         body = entry.body
-        is_import = body.mark is not None and (body.mark in self._marks or entry.author in self._importers)
+        is_import = body.mark is not None and (body.mark in self.marks or entry.author in self._importers)
         is_plain = sum(amount for _, _, amount in body.lines if amount > 0) == abs(self._get_amount_moved(body))
         return is_import and is_plain and book.keepers().isdisjoint(book.said(entry.id, no=True))
 

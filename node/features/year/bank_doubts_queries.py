@@ -47,8 +47,7 @@ def look_up_marks(
     claims = []
     for index, (payment, mark) in enumerate(lines):
         yield from pause_at(index)
-        # Entries store this hash, so it must never change.
-        own_mark = sha256(encode(["folkmoot bank line of", book.place.name, mark])).digest()
+        own_mark = compute_own_mark(book, mark)
         ids = book.list_uncorrected_entries(imported.get(mark, ()))
         if answered := book.list_uncorrected_entries(imported.get(own_mark, ())):
             result.lines[index] = (payment, own_mark)
@@ -71,6 +70,11 @@ def look_up_marks(
             result.lines[index] = (payment, own_mark)
             result.doubts[own_mark] = Doubt("skipped", ids[0])
     return result
+
+
+def compute_own_mark(book: BankBook, mark: bytes) -> bytes:
+    """Return the mark for a line whose usual one is on another payment's entry. Never change it: entries store it."""
+    return sha256(encode(["folkmoot bank line of", book.place.name, mark])).digest()
 
 
 def predict_balance(book: BankBook, balance: Balance, matches: Iterable[MatchedPayment]) -> int:

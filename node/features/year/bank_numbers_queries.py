@@ -1,20 +1,18 @@
 """Notice a statement that is imported under another bank account's name, by the account number in its file.
 
-The accounts do not store these numbers, so each computer learns them from the files that it has seen recorded.
+The accounts store neither these numbers nor the balances at which files ended, so each computer learns them from the
+files that it has seen recorded.
 """
 
 import re
 from collections.abc import Iterator, Sequence
-from itertools import islice
 from typing import Final, NamedTuple
-
-from msgspec.structs import replace
 
 from node.features.accounts.corrected_entries_queries import list_corrected_entries
 from node.features.accounts.schemas import BankAnswer, BankNumberAnswer
 from node.features.year.cash_links_queries import sum_moved
 from node.formats.file_formats.accounts.bank_file import mark_payments
-from node.formats.file_formats.accounts.bank_statement import Statement
+from node.formats.file_formats.accounts.bank_statement import Balance, Statement
 from protocol.council.accounting.accounts import PLACE_ACCOUNT, Account
 from protocol.council.council import Council
 
@@ -23,40 +21,80 @@ _BANK_CODE: Final = re.compile(r"^\w{8,11}/(?=\w{5})")
 _MIN_LENGTH: Final = 6
 """Shorter numbers are padded with zeros, so that 1001 is not taken for the end of 21001."""
 _MAX_LENGTH: Final = 80
-_MAX_NUMBERS: Final = 50
+_MAX_FILES: Final = 50
+"""The number of files that are remembered for each bank account."""
 
 
 class KnownNumber(NamedTuple):
-    """The number that a file stated for the bank account `place`.
+    """The number and the closing balance that a file stated for the bank account `place`. It may lack either.
 
-    entry: the id of an entry from that file. Undoing it, as after a slip, makes the number unknown again.
+    entry: the id of an entry from that file. Undoing it, as after a slip, makes the file unknown again.
     """
 
     place: str
     number: str
     entry: bytes
+    balance: Balance | None = None
 
 
-def check_number(
+def list_closings(council: Council, place: str, known: Sequence[KnownNumber]) -> list[Balance]:
+    """Return the balances at which the known files of a bank account ended."""
+    return [one.balance for one in _list_standing(council, known) if one.balance and _is_for(one, place)]
+
+
+def has_own_number(council: Council, statement: Statement, place: str, known: Sequence[KnownNumber]) -> bool:
+    """Return whether a file has a number by which the bank account `place` is known."""
+    return any(_is_for(one, place) and _has_number(statement, one) for one in _list_standing(council, known))
+
+
+def find_foreign_number(
     council: Council, statement: Statement, place: str, answer: BankAnswer, known: Sequence[KnownNumber]
-) -> tuple[BankAnswer, list[KnownNumber]]:
-    """Return `answer` with `foreign` set if the file's number speaks against `place`, and the numbers to remember."""
-    account = _to_account(place)
+) -> BankNumberAnswer | None:
+    """Return a file's number if it speaks against `place`, and `answer` does not prove that account."""
+    if not statement.account or answer.unit is None or has_own_number(council, statement, place, known):
+        return None
+    if answer.is_proved or _is_recorded(answer):
+        return None
+    numbered = [one for one in _list_standing(council, known) if one.number]
+    owner = next((one.place for one in numbered if _has_number(statement, one)), None)
+    if owner is None and not any(_is_for(one, place) for one in numbered):
+        return None
+    return BankNumberAnswer(statement.account[:_MAX_LENGTH], owner)
+
+
+def learn_file(
+    council: Council, statement: Statement, place: str, answer: BankAnswer, known: Sequence[KnownNumber]
+) -> list[KnownNumber]:
+    """Return what to remember in place of `known`. That includes this file if `answer` shows it to be recorded."""
+    known = _list_standing(council, known)
+    is_own = _is_recorded(answer) if answer.balance is None else bool(answer.known)
+    if not is_own or answer.foreign or answer.misfit:
+        return known
     number = statement.account[:_MAX_LENGTH]
-    known = [one for one in known if _is_standing(council, one.entry, _to_account(one.place))]
-    if not number or answer.unit is None:
-        return answer, known
-    own = [one for one in known if _to_account(one.place) == account]
-    same = [one for one in known if _is_same_number(one.number, number)]
-    if set(own) & set(same):
-        return answer, known
+    own = [one for one in known if _is_for(one, place)]
+    if (number, statement.balance) in [("", None), *((one.number, one.balance) for one in own)]:
+        return known
+    if entry := next(_list_entries(council, statement, _to_account(place)), None):
+        own.append(KnownNumber(place, number, entry, statement.balance))
+    return [*(one for one in known if not _is_for(one, place)), *own[-_MAX_FILES:]]
+
+
+def _is_recorded(answer: BankAnswer) -> bool:
     # One recorded line proves nothing, since two accounts can be charged the same fee.
-    if answer.known > len(answer.lines) and answer.book == answer.balance:
-        learned = [KnownNumber(place, number, id) for id in islice(_list_entries(council, statement, account), 1)]
-        return answer, [*known, *learned][-_MAX_NUMBERS:]
-    if (own or same) and not answer.is_proved:
-        return replace(answer, foreign=BankNumberAnswer(number, same[0].place if same else None)), known
-    return answer, known
+    return answer.known > len(answer.lines) and answer.book == answer.balance
+
+
+def _list_standing(council: Council, known: Sequence[KnownNumber]) -> list[KnownNumber]:
+    return [one for one in known if _is_standing(council, one.entry, _to_account(one.place))]
+
+
+def _is_for(known: KnownNumber, place: str) -> bool:
+    return _to_account(known.place) == _to_account(place)
+
+
+def _has_number(statement: Statement, known: KnownNumber) -> bool:
+    number = statement.account[:_MAX_LENGTH]
+    return bool(number and known.number) and _is_same_number(known.number, number)
 
 
 def _to_account(place: str) -> Account:

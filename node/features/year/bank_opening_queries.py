@@ -12,7 +12,13 @@ from node.features.accounts.period_totals import reverse_lines
 from node.features.accounts.schemas import BankOpeningAnswer
 from node.features.year.bank_book_queries import BankBook
 from node.features.year.cash_links_queries import sum_moved
-from node.formats.file_formats.accounts.bank_statement import Balance, Payment, Statement, find_closing_day
+from node.formats.file_formats.accounts.bank_statement import (
+    Balance,
+    Payment,
+    Statement,
+    compute_start,
+    find_closing_day,
+)
 from protocol.ids import format_operation_id
 
 
@@ -39,7 +45,7 @@ def plan_opening(book: BankBook, statement: Statement, new: Sequence[Payment], m
     """
     unit = statement.payments[0].unit
     first = min(payment.day for payment in statement.payments)
-    stated = _compute_stated(statement, unit)
+    stated = compute_start(statement)
     entries = [entry for entry in book.own if entry.body.unit == unit]
     openings = [entry for entry in entries if is_opening_balance(entry.body)]
     older = [
@@ -80,9 +86,8 @@ def plan_opening(book: BankBook, statement: Statement, new: Sequence[Payment], m
     return OpeningPlan(is_open, stated, start, recorded)
 
 
-def _compute_stated(statement: Statement, unit: str) -> int | None:
-    balance = statement.balance
-    if balance is None or balance.unit != unit:
-        return None
-    moved = sum(one.amount for one in statement.payments if one.unit == unit and one.day <= balance.day)
-    return balance.amount - moved - statement.missing
+def find_opening(book: BankBook, unit: str) -> Balance:
+    """Return the opening balance of an account that has entries. Without one, it began at zero with its first entry."""
+    openings = [entry for entry in book.own if entry.body.unit == unit and is_opening_balance(entry.body)]
+    day = min(entry.body.day for entry in openings or book.own)
+    return Balance(day, unit, sum(sum_moved(entry.body, book.place) for entry in openings))

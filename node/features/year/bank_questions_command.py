@@ -21,7 +21,7 @@ CASH: Final = "cash"
 _SHORT_MARK: Final = slice(8)
 
 
-def check_place(statement: BankAnswer, *, is_named: bool, write: bool, is_script: bool) -> None:
+def check_place(statement: BankAnswer, place: str, *, is_named: bool, write: bool, is_script: bool) -> None:
     """Warn if a file starts a further bank account, or seems another's. Raise `Refused` if that looks like a slip.
 
     is_named: whether the user gave `--place`.
@@ -29,9 +29,12 @@ def check_place(statement: BankAnswer, *, is_named: bool, write: bool, is_script
     warnings = [clean_text(sentence) for sentence in words.describe_place(statement, terminal_language())]
     if not warnings:
         return
-    if write and statement.foreign is not None:
-        advice = "Name the file's account with --place. If this account really has that number, add --new-number."
-        raise Refused("bank-place", " ".join([*warnings, advice]))
+    if statement.foreign is not None or statement.misfit:
+        warnings.append(
+            f"Name the file's account with --place. If it really is '{clean_text(place)}', add --new-number."
+        )
+        if write:
+            raise Refused("bank-place", " ".join(["Nothing was recorded.", *warnings]))
     # A script repeats names that someone chose, such as `fund A` and `fund B`, so a similar name is no slip there.
     is_suspect = statement.resembles is not None and not (is_script and statement.name_only)
     if write and (not is_named or (statement.others and is_suspect)):

@@ -62,6 +62,7 @@ class Treasurer:
         output = " ".join((err if self._manner == "script" else out + err).split())
         codes = tuple(re.findall(r"Left open: .*?\(line (\w+)\)", output))
         questions += "--new-place" in options and bool(preview.resembles)
+        questions += "--new-number" in options
         return Import(output, {payment for mark, payment in payments.items() if mark.startswith(codes)}, questions)
 
     def _choose_options(self, preview: BankAnswer, download: Download) -> list[str]:
@@ -70,6 +71,8 @@ class Treasurer:
         # This stands for her yes at the terminal, or for following the advice of a refusal.
         if _CAN_ASK and is_first and (self._manner == "defaults" or preview.resembles):
             options.append("--new-place")
+        if getattr(preview, "misfit", False):
+            options.append("--new-number")
         if self._manner == "script":
             options.append("--json")
         gives_balance = {"truthful": asks_for_opening(preview), "defaults": is_first, "script": True}[self._manner]

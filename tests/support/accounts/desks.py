@@ -2,6 +2,7 @@
 
 import contextlib
 import io
+import sys
 import tempfile
 from contextlib import suppress
 from pathlib import Path
@@ -22,8 +23,8 @@ from tests.life.commune import MemoryService
 from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.councils.small_councils import Person, World
 
-_HAS_NUMBERS = Path(bank_command.__file__).with_name("bank_numbers_queries.py").exists()
-"""False for the earlier releases with which the generated years also run this module."""
+_NUMBERS = sys.modules.get("node.features.year.bank_numbers_queries")
+"""None in the earlier releases with which the generated years also run this module. Their comparison takes none."""
 ADA = Person("Ada")
 WATER = Line("2025-04-20", -3100, "Waterworks", "water")
 POWER = Line("2025-05-19", -4400, "Power company", "power")
@@ -55,11 +56,11 @@ class Desk:
             self._statements[data, account] = statement
         statement = self._statements[data, account]
         council = self.world.council
-        answer = compare_statement(self.service, council, PeopleNames(self.service, council), statement, place)
-        if _HAS_NUMBERS:
-            from node.features.year.bank_numbers_queries import check_number
-
-            answer, self._numbers = check_number(council, statement, place, answer, self._numbers)
+        names = PeopleNames(self.service, council)
+        if _NUMBERS is None:
+            return compare_statement(self.service, council, names, statement, place)
+        answer = compare_statement(self.service, council, names, statement, place, self._numbers)
+        self._numbers = _NUMBERS.learn_file(council, statement, place, answer, self._numbers)
         return answer
 
     def send(self, _path: str, body: bytes, _type: type) -> BankAnswer:

@@ -147,6 +147,7 @@ def test_the_next_report_begins_where_the_closed_year_ended(change: str) -> None
     assert len(world.council.book.periods()) == 1
     if change == "undone":
         desk.undo(format_operation_id(world.council.book.entries()[0].id))
-    bring(desk, "camt", JANUARY, 100000)
+    confirmation = ["--new-number"] if change == "left out" else []  # That account seems to have begun at zero.
+    bring(desk, "camt", JANUARY, 100000, *confirmation)
     report = build_report()
     assert (report.start, report.end) == (closed.end, 159200)

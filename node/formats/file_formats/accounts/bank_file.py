@@ -15,10 +15,12 @@ from typing import Final, Literal
 from zipfile import ZipFile
 
 from node.formats.file_formats.accounts.bank_statement import (
+    Balance,
     Payment,
     PaymentBatch,
     Statement,
     add_closing_balance,
+    compute_start,
     join_notices,
     note_accounts,
 )
@@ -94,9 +96,10 @@ def read_bank_file(
 
 
 def _disagree(statements: Sequence[Statement]) -> bool:
-    """Return whether a file lacks another's payment from within its own period, and so may be another account's.
+    """Return whether the files may be from several accounts. Account numbers settle that question.
 
-    Account numbers settle that question. The first and the last day may be divided between files.
+    They may if their balances do not join up, or one lacks another's payment from within its own period. The first and
+    the last day may be divided between files.
     """
     if all(any(one.notices.accounts) for one in statements):
         return False
@@ -107,7 +110,12 @@ def _disagree(statements: Sequence[Statement]) -> bool:
         last, _ = max(own)
         if any(first < day < last for day, _ in paid - own):
             return True
-    return False
+    balanced = [one for one in statements if one.payments]
+    if not balanced or any(one.balance is None for one in balanced):
+        return False
+    first_day, _ = min(paid)
+    starts = {compute_start(one) for one in balanced if min(one.payments).day == first_day}
+    return compute_start(join_statements(statements)) not in starts
 
 
 def read_bank_upload(
@@ -277,9 +285,15 @@ def join_statements(statements: Sequence[Statement]) -> Statement:
     payments = list[Payment]()
     batches = list[PaymentBatch]()
     known = set[bytes]()
+    closing = None
     for statement in statements:
         new_indices = dict[int, int]()
         marked = list(mark_payments(statement.payments))
+        repeated = [payment for payment, mark in marked if mark in known]
+        if _divides_day(closing, statement, repeated):
+            same_day = [payment for payment in payments if payment.day == repeated[0].day]
+            marked = list(mark_payments([*same_day, *statement.payments]))[len(same_day) :]
+        closing = statement.balance if statement.payments else closing
         for index, (payment, mark) in enumerate(marked):
             if mark not in known:
                 new_indices[index] = len(payments)
@@ -303,3 +317,10 @@ def join_statements(statements: Sequence[Statement]) -> Statement:
         batches=batches,
     )
     return add_closing_balance(joined, stated) if stated else joined
+
+
+def _divides_day(closing: Balance | None, statement: Statement, repeated: Sequence[Payment]) -> bool:
+    """Return whether a statement begins at the previous one's `closing`, so that its `repeated` payments are new."""
+    if closing is None or closing.amount != compute_start(statement):
+        return False
+    return {payment.day for payment in repeated} == {closing.day} and sum(payment.amount for payment in repeated) != 0
