@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.till.contributions_queries import list_open_contributions
-from node.features.till.decision_queries import build_decision_money, build_spending
+from node.features.till.decision_queries import build_decision_money, build_spending, is_decided
 from node.features.till.queries import list_unpaid_claims
 from node.features.till.surplus_queries import build_effort
 from node.features.year.queries import get_period_sums
@@ -136,11 +136,19 @@ def _compute_cost(body: Entry, entries: dict[bytes, Entry]) -> int:
 
 def _check_payments(c: Commune, names: PeopleNames, entries: dict[bytes, Entry]) -> Iterator[str]:
     report = get_period_sums(c.shelf, c.council, names, "EUR", "2000-01-01")
-    shown = report.undecided + sum(one.amount for one in report.decided)
+    if report.undecided + sum(one.amount for one in report.decided) > sum(one.amount for one in report.went):
+        yield "a report says that more was paid than went out"
+    spending = build_spending(c.shelf, c.council, names)
+    shown = sum(one.amount for one in spending.undecided if one.unit == "EUR") + sum(
+        sums.paid
+        for one in spending.decisions
+        for sums in one.sums
+        if sums.unit == "EUR" and is_decided(c.council, names, parse_operation_id(one.id))
+    )
     if shown != (spent := sum(_compute_cost(body, entries) for body in entries.values())):
         yield f"{shown} was paid with and without decisions, and {spent} by the entries"
     used = Counter[bytes]()
-    for line in build_spending(c.shelf, c.council, names).decisions:
+    for line in spending.decisions:
         id = parse_operation_id(line.id)
         money, listed = build_decision_money(c.shelf, c.council, names, id), Counter[tuple[str, str]]()
         for one in money.entries:

@@ -1,5 +1,7 @@
 """Test of importing a bank file: it is previewed, only new payers need an answer, and nothing is recorded twice."""
 
+import re
+
 import pytest
 from playwright.sync_api import Page, expect
 
@@ -32,17 +34,19 @@ def test_bank_file_is_recorded_once(phones: Phones, hall: RunningHall) -> None:
     expect(ada.get_by_label("Elverket power (1 more line)")).to_be_visible()  # The last preview had Novak too.
     expect(ada.get_by_label("SEK 50.00 N. Novak flat 21 May")).to_be_visible()
     expect(ada.get_by_role("button", name="That is right")).to_be_hidden()
-    ada.get_by_label("SEK 50.00 N. Novak flat 21 May").select_option("A household that is not listed yet")
-    ada.get_by_label("What is it called?").and_(ada.locator(":visible")).fill("flat 21")
     ada.get_by_text("Several accounts, or another currency?").click()
     place = ada.get_by_label("What do we call this account?")
     previewed = place.input_value()
     place.fill("savings")
+    expect(ada.get_by_role("button", name="Record it")).to_be_hidden()
+    ada.reload()
+    expect(ada.locator("html")).not_to_have_attribute("data-starting", re.compile(".*"))
+    expect(ada.locator("#place")).to_have_value(previewed)  # The name is no draft.
+    preview_file(ada, HEAD + MAY)
+    ada.get_by_label("SEK 50.00 N. Novak flat 21 May").select_option("A household that is not listed yet")
+    ada.get_by_label("What is it called?").and_(ada.locator(":visible")).fill("flat 21")
     ada.get_by_role("button", name="Record it").click()
-    expect(ada.get_by_text("You changed the name of the account.")).to_be_visible()
-    place.fill(previewed)
-    ada.get_by_role("button", name="Record it").click()
-    expect(ada.get_by_text("1 line is already in the accounts.")).to_be_visible()
+    expect(ada.get_by_text("Payments recorded just now: 1. Left for later: 2.")).to_be_visible()
 
     ada.get_by_label("Elverket power (1 more line)").select_option("General")
     intercept_next(ada, f"{hall.path}/operations", drop_response)
@@ -55,15 +59,17 @@ def test_bank_file_is_recorded_once(phones: Phones, hall: RunningHall) -> None:
     # A payment can be split for this time only.
     preview_file(ada, HEAD + MAY + "01.06.2026;N. Novak;June;50,00;SEK\n")
     ada.get_by_text("SEK 50.00 N. Novak: flat 21").click()
-    ada.get_by_label("Whose is it this time?").first.select_option("flat 21")
     ada.get_by_role("button", name="Several share it").and_(ada.locator(":visible")).click()
-    ada.get_by_label("How much of it?").nth(0).fill("20")
+    ada.get_by_label("How much of it?").nth(1).fill("30")
+    ada.get_by_role("button", name="Record it").click()
+    expect(ada.get_by_text("A payment cannot be recorded in part.")).to_be_visible()
     ada.get_by_label("Whose is it this time?").last.select_option("General")
     assert find_barriers(ada) == []
     ada.get_by_role("button", name="Record it").click()
     expect(ada.get_by_text("4 lines are already in the accounts.")).to_be_visible()
     ada.goto(f"{hall.path}/year")
     expect(ada.get_by_text("bank: SEK 67.00", exact=True)).to_be_visible()
+    expect(ada.get_by_text("We owe SEK 70.00 to 1 person")).to_be_visible()
 
 
 def test_long_name_is_refused_and_not_cut(phones: Phones, hall: RunningHall) -> None:
@@ -84,3 +90,6 @@ def test_long_name_is_refused_and_not_cut(phones: Phones, hall: RunningHall) -> 
     whose.first.select_option("General")
     expect(warning).to_be_hidden()
     expect(blocking).to_have_count(0)
+    expect(name.first).to_be_hidden()
+    ada.get_by_label("The file", exact=True).set_input_files({"name": "b.csv", "mimeType": "text/csv", "buffer": b"x"})
+    expect(ada.get_by_role("button", name="Record it")).to_be_hidden()

@@ -29,5 +29,8 @@ def test_splitwise_list_is_checked_and_recorded_once(phones: Phones, hall: Runni
     ada.get_by_role("button", name="Record it").click()
     expect(ada.get_by_text("No one here owes anyone here anything that is not already recorded.")).to_be_visible()
     expect(ada.get_by_role("button", name="Record it")).to_be_hidden()
+    expect(ada.get_by_text("Recorded.", exact=True)).to_be_visible()
+    ada.get_by_label("Which currency").select_option("CHF")
+    expect(ada.locator("#lines")).to_be_hidden()
     ada.goto(f"{hall.path}/money")
     expect(ada.get_by_text("imported from our house.csv")).to_be_visible()

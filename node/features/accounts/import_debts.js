@@ -3,6 +3,7 @@
 import { encode } from "./codec.js";
 import { account, lines } from "./entries.js";
 import { addEncoding, uploadWithEncodings } from "./file_encodings.js";
+import { watchFileForm } from "./file_previews.js";
 import { bytesOf } from "./files.js";
 import { unhex } from "./ids.js";
 import { afresh, sayMany } from "./batch_submit.js";
@@ -22,8 +23,11 @@ function buildQuestion(name, index) {
 let [preview, matches] = [null, {}];
 async function loadPreview() {
   const fileForm = byId("file"), others = new FormData(fileForm).getAll("others");
+  const hasChanged = watchFileForm();
   const body = encode([await bytesOf(fileForm), fileForm.elements.unit?.value ?? "", others, matches]);
-  preview = await uploadWithEncodings(fileForm, (encodings) => callPatiently(addEncoding(location.pathname, encodings), body, "application/cbor"));
+  const reply = await uploadWithEncodings(fileForm, (encodings) => callPatiently(addEncoding(location.pathname, encodings), body, "application/cbor"));
+  if (hasChanged()) return;
+  preview = reply;
   afresh();
   const { asked, shown, debts, told } = preview;
   change(() => {
@@ -52,7 +56,8 @@ export async function listWrite(context, { text }) {
     const body = { day: preview.day, unit, lines: lines(account("member", whom), account("member", who), amount), text: 0, heading: preview.heading, mark: unhex(mark) };
     return [mark, ["book.entry", body, { texts: [description] }]];
   });
+  const hasChanged = watchFileForm();
   await sayMany(context, items);
-  await loadPreview();  // show what is left, and that the rest is in the book
+  if (!hasChanged()) await loadPreview();  // show what is left, and that the rest is in the book
   return { stay: true };
 }

@@ -51,7 +51,7 @@ def build_hours(
     denied = (entry for entry in own_entries if _split_entry(entry)[1] == me and book.counts(entry.id))
     return HoursAnswer(
         balance=compute_balances(council)[me],
-        denied=sum(_split_entry(entry)[2] for entry in denied if me in book.said(entry.id, no=True)),
+        denied=sum(_split_entry(entry)[2] for entry in denied if me in book.list_objectors(entry.id)),
         asked=[
             _build_entry(service, council, names, entry, undone, duplicates.get(entry.id)) for entry in reversed(shown)
         ],
@@ -191,6 +191,8 @@ def _build_entry(
     missing = council.book.missing(entry.id)
     giver, receiver, minutes = _split_entry(entry)
     awaited = next((Membership(account.name) for account in missing if account.sort == MEMBER_ACCOUNT), None)
+    # Until an entry counts, a denial keeps its effect even if the same member has also confirmed it.
+    deniers = council.book.said(entry.id, no=True) if missing else council.book.list_objectors(entry.id)
     return EntryAnswer(
         entry=format_operation_id(entry.id),
         author=names.person(entry.author),
@@ -207,7 +209,7 @@ def _build_entry(
         waits=None if awaited is None else names.person(awaited),
         left=awaited is not None and awaited not in council.head.members,
         anybody=any(account.sort != MEMBER_ACCOUNT for account in missing),
-        no=[names.person(member) for member in sorted(council.book.said(entry.id, no=True))],
+        no=[names.person(member) for member in sorted(deniers)],
         silence=find_silence(council.book, entry.id),
         alike=duplicate,
         remarks=_count_comments(council, entry.id),

@@ -1,5 +1,6 @@
 // Invite everyone on a list, each with an invitation of their own. form_actions.js passes these functions on to the pages.
 import { addEncoding, uploadWithEncodings } from "./file_encodings.js";
+import { watchFileForm } from "./file_previews.js";
 import { bytesOf } from "./files.js";
 import { createInvitation } from "./invitations.js";
 import { showTables } from "./member_table.js";
@@ -12,8 +13,10 @@ const splitLines = (text) => text.split("\n").filter((line) => line.trim());
 // deleted in the field stays as it is.
 // replaced: the lines of the field from which the list was made.
 async function showList(path, bytes, replaced = [], encodings = {}) {
+  const hasChanged = watchFileForm();
   const { tables } = await callPatiently(addEncoding(`${path}/letters/names`, encodings), bytes, "application/octet-stream");
   const field = document.getElementById("names"), section = document.getElementById("read");
+  if (hasChanged()) return section;
   let before = replaced;
   showTables(section, tables, (names) => {
     const lines = splitLines(field.value), others = lines.filter((line) => !before.includes(line));

@@ -44,6 +44,19 @@ def describe_debt(answer: OwedAnswer, reader: Reader) -> str:
     return language.gettext("%(name)s owes you %(amount)s.", name=answer.who.name, amount=amount)
 
 
+def describe_waiting_repayment(answer: OwedAnswer, reader: Reader) -> str:
+    """Say how much of a debt was paid back, and is not confirmed yet. Empty if that is nothing."""
+    if not answer.given:
+        return ""
+    language = reader.language
+    amount = language.money(answer.given, answer.unit)
+    if answer.who.membership == reader.me:
+        return language.gettext(
+            "You paid back %(amount)s. %(name)s has not confirmed it yet.", amount=amount, name=answer.whom.name
+        )
+    return language.gettext("%(name)s says they paid you back %(amount)s.", amount=amount, name=answer.who.name)
+
+
 def describe_recorded_payments(answer: EvenAnswer, reader: Reader) -> str:
     """Describe who recorded a settlement plan (payments that clear all debts), and how many payments are left."""
     language = reader.language
@@ -97,9 +110,15 @@ def describe_shares(answer: BillAnswer, reader: Reader, *, is_brief: bool = Fals
     """
     language = reader.language
     payer = answer.by.membership
-    shares = [(part.had, part.amount) for part in answer.parts if part.state not in ("back", "no")]
-    if answer.own > 0:
-        shares.insert(0, (answer.by, answer.own))
+    if all(part.state == "back" for part in answer.parts):
+        # A split that was undone is shown as it was recorded. The payer has not taken over the others' shares.
+        shares = [(part.had, part.amount) for part in answer.parts]
+        own = answer.paid - sum(part.amount for part in answer.parts)
+    else:
+        shares = [(part.had, part.amount) for part in answer.parts if part.state not in ("back", "no")]
+        own = answer.own
+    if own > 0:
+        shares.insert(0, (answer.by, own))
 
     def describe_share(person: PersonAnswer, amount: str) -> str:
         if person.membership == reader.me:

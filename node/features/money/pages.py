@@ -124,6 +124,7 @@ def show_money(visit: VisitDependency, what: FromQuery[str] = "") -> Response[st
         repeats=build_repeat_views(visit, "money"),
         evens=[messages.describe_recorded_payments(plan, reader) for plan in money.evens],
         owed=[(debt, messages.describe_debt(debt, reader)) for debt in money.owed if debt not in later_debts],
+        repaid=lambda debt: messages.describe_waiting_repayment(debt, reader),
         since=reader.language.gettext(messages.LATER_DEBTS_HEADING),
         apart=[(debt, messages.describe_debt(debt, reader)) for debt in later_debts],
         asked=[

@@ -5,7 +5,8 @@ from typing import Final
 
 from node.features.accounts.amounts_messages import describe_amount_error
 from node.features.accounts.silent_entries_messages import describe_objection_time, describe_unconfirmed
-from node.features.money.messages import describe_missing_confirmations
+from node.features.money.messages import describe_missing_confirmations, describe_waiting_repayment
+from node.features.money.schemas import OwedAnswer
 from node.features.order.articles import MAX_ARTICLES, MAX_PIECES, ArticleInput, ArticleProblem, parse_articles
 from node.features.order.schemas import ArticleAnswer, OrderAnswer, PartAnswer
 from node.features.order.units import add_unit
@@ -254,25 +255,33 @@ def describe_stage(order: OrderAnswer, reader: Reader) -> str:
     return language.gettext("Ordered.")
 
 
-def describe_repayments(order: OrderAnswer, debts: Sequence[tuple[PartAnswer, int]], reader: Reader) -> list[str]:
-    """Say who still owes money to an order's organizer, and who does not.
+def describe_repayments(order: OrderAnswer, debts: Sequence[OwedAnswer], reader: Reader) -> list[str]:
+    """Say who still owes money to an order's organizer, whose repayment waits for a confirmation, and who owes nothing.
 
     debts: the result of `list_open_debts`. A repayment names no order, so these are whole debts.
     """
     language = reader.language
     if not debts:
         return []
+    sentences = [describe_waiting_repayment(debt, reader) for debt in debts if debt.given]
+    owing = [
+        (debt.who.name, language.money(debt.amount - debt.given, debt.unit))
+        for debt in debts
+        if debt.amount > debt.given
+    ]
+    even = [debt.who.name for debt in debts if not debt.amount]
     if order.by.membership != reader.me:
-        ((_, amount),) = debts
-        if not amount:
-            return [language.gettext("You owe %(name)s nothing now.", name=order.by.name)]
-        money = language.money(amount, order.money)
-        return [language.gettext("In total, you still owe %(name)s %(amount)s.", name=order.by.name, amount=money)]
-    sentences = []
-    if owing := [f"{part.who.name} ({language.money(amount, order.money)})" for part, amount in debts if amount]:
-        names = language.format_list(owing)
+        for _, money in owing:
+            sentences.append(
+                language.gettext("In total, you still owe %(name)s %(amount)s.", name=order.by.name, amount=money)
+            )
+        if even:
+            sentences.append(language.gettext("You owe %(name)s nothing now.", name=order.by.name))
+        return sentences
+    if owing:
+        names = language.format_list([f"{name} ({money})" for name, money in owing])
         sentences.append(language.gettext("Still owed to you, for this and anything else: %(names)s.", names=names))
-    if even := [part.who.name for part, amount in debts if not amount]:
+    if even:
         names = language.format_list(even)
         sentences.append(language.gettext("You are owed nothing more by %(names)s.", names=names))
     return sentences

@@ -7,6 +7,7 @@ import { operationText, parseOperation } from "./ids.js";
 import { call, handInAll, isUnanswered, place, prepared } from "./submit_operation.js";
 
 export async function offer({ path, say }, _, formData, form) {
+  if (typed(form).some(([name, price]) => price && !name)) throw new Error("nameless");
   const { money, articles } = await call(`${path}/orders/articles`, { rows: typed(form), unit: formData.get("unit") });
   const text = formData.get("text").trim();
   const texts = [formData.get("title").trim(), ...(text ? [text] : [])];

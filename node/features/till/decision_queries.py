@@ -1,7 +1,7 @@
 """The money of a decision: what it allocated and what was paid, or what members promised and what was received."""
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from typing import Final, Literal
 
 from node.engine.councils.visitor_view import CouncilSource
@@ -22,9 +22,7 @@ from node.views.queries.cache import cache_value
 from node.views.queries.motions.decisions import list_decisions
 from node.views.queries.news_times import NewsTimes
 from protocol.codec import decode
-from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.council import Council
-from protocol.council.operations.accounts import Entry
 from protocol.council.units import get_decimal_places
 from protocol.council.voting.ballot import Ballot
 from protocol.counting.elections import BudgetElection
@@ -155,20 +153,10 @@ def build_spending(service: CouncilSource, council: Council, names: PeopleNames)
     )
 
 
-def sum_payments(council: Council, is_included: Callable[[SignedEntry[Entry]], bool]) -> dict[bytes | None, int]:
-    """Map each decision to what some entries, all in one currency, paid under it."""
-    totals: dict[bytes | None, int] = {}
-    for decision, parts in get_spending(council).paid.items():
-        total = sum(amount for entry, amount in parts if is_included(entry))
-        if total:
-            totals[decision] = total
-    return totals
-
-
 def name_payments(
     service: CouncilSource, council: Council, names: PeopleNames, sums: dict[bytes | None, int]
 ) -> list[SumAnswer]:
-    """Return those results of `sum_payments` that were decided, by title."""
+    """Return the sums of those proposals and ballots that were decided, by title."""
     return [
         SumAnswer(format_decision_title(service, council, names, id), amount)
         for id, amount in sums.items()

@@ -45,7 +45,7 @@ def describe_balance(answer: PurseAnswer, reader: Reader) -> list[str]:
     if answer.there < 0:
         shortfall = language.money(-answer.there, unit)
         sentences = [
-            language.gettext("%(amount)s more left the common fund than came in. Count the money.", amount=shortfall)
+            language.gettext("%(amount)s more left the cash box than came in. Count the money.", amount=shortfall)
         ]
     else:
         total = answer.there + sum(place.amount for place in answer.places)
@@ -238,9 +238,9 @@ def describe_difference(difference: int, unit: str, language: Language) -> str:
 
 
 def get_place_names(language: Language) -> dict[str, str]:
-    """Map the built-in account names, such as `till` for the common fund, to their labels in the reader's language."""
+    """Map the built-in account names, such as `till` for the cash box, to their labels in the reader's language."""
     return {
-        "till": language.gettext("common fund"),
+        "till": language.gettext("cash box"),
         "bank": language.gettext("bank"),
         "moving": language.gettext("money on its way between our accounts"),
     }

@@ -5,7 +5,7 @@ the order in which it was set aside. What exceeds the pot counts under the decis
 """
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from node.errors import Refused
@@ -76,11 +76,12 @@ def _split_over_pot(pot: Counter[bytes | None], amount: int) -> Iterator[tuple[b
         yield last, amount
 
 
-def _compute_spending(council: Council) -> Spending:
+def compute_spending(council: Council, entries: Iterable[SignedEntry[Entry]]) -> Spending:
+    """Assign `entries` to decisions. They are in the log's order, without pairs that cancel out."""
     spending = Spending({}, {})
     pots = defaultdict[tuple[str, Account], Counter[bytes | None]](Counter)
     counted_under = dict[bytes, bytes | None]()
-    for entry in list_fund_entries(council):
+    for entry in entries:
         lines = [line for line in entry.body.lines if line[0] == COMMON_ACCOUNT]
         if not lines:
             continue
@@ -109,5 +110,7 @@ def _compute_spending(council: Council) -> Spending:
     return spending
 
 
-get_spending = cache_value(_compute_spending, lambda council: (list_fund_entries(council),))
+get_spending = cache_value(
+    lambda council: compute_spending(council, list_fund_entries(council)), lambda council: (list_fund_entries(council),)
+)
 """Return a council's `Spending`. It is shared: do not change it."""

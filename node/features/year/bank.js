@@ -3,6 +3,7 @@
 import { compare, encode } from "./codec.js";
 import { SHARES_HEADING, account, lines, unpackDraft } from "./entries.js";
 import { forgetEncodings, uploadWithEncodings } from "./file_encodings.js";
+import { watchFileForm } from "./file_previews.js";
 import { bytesOf } from "./files.js";
 import { parseOperation, unhex } from "./ids.js";
 import { afresh, sayMany } from "./batch_submit.js";
@@ -33,13 +34,13 @@ function buildQuestion({ words, lines: payments }) {
 }
 
 // Build the row for a payment by a known payer, which can be assigned to a different account this time.
-function buildKnownRow(summary, name) {
+function buildKnownRow(summary, payment) {
   const line = document.getElementById("known-line").content.cloneNode(true), question = document.getElementById("ask").content.cloneNode(true);
   line.querySelector("summary").textContent = summary;
   const { as, later } = line.querySelector("details").dataset, select = question.querySelector("select");
   question.querySelector("label").textContent = as;
-  select.options[0].textContent = name || "–";  // unchanged
-  select.options[0].after(Object.assign(element("option", later), { value: "later" }));
+  select.options[0].textContent = later;
+  select.prepend(new Option(payment.name || "–", `${payment.sort} ${payment.account}`, true, true));
   line.querySelector("details").append(fillAccounts(question));
   return line;
 }
@@ -91,7 +92,7 @@ function showCashQuestions() {
   document.getElementById("cash").hidden = !marks.length;
 }
 
-// A text that is too long must not block the form once its field is hidden.
+// hall.css hides a disabled field, and a text in it that is too long does not block the form.
 function disableUnusedFields() {
   for (const row of document.querySelectorAll(".asked [data-of]")) {
     const [name, size] = row.querySelectorAll("input");
@@ -124,17 +125,19 @@ function readCashSide({ mark }) {
   return preview.cash[mark].choices[answer]?.side;
 }
 
-// Return the chosen accounts and the share of each: an empty list if the payment was postponed, or null if the account
-// is unchanged.
+// Return the chosen accounts and the share of each, or an empty list if the payment was postponed.
 function readAccounts(question, missingName) {
   const rows = [...question.querySelectorAll("[data-of]")].map((row) => {
     const [value, typed, size] = [row.querySelector("select").value, ...[...row.querySelectorAll("input")].map((input) => input.value.trim())];
     if (value.startsWith("new ") && !typed) throw new Error(missingName);
     if (value.startsWith("new ")) return [value.slice(4), typed, size];
-    return value && [value.slice(0, value.indexOf(" ")), value.slice(value.indexOf(" ") + 1), size];
+    return [value.split(" ")[0], value.slice(value.indexOf(" ") + 1), size];
   });
-  if (rows[0] && rows[0][0] === "late") return [];
-  return rows.some(Boolean) ? rows.filter(Boolean) : null;
+  if (!rows.some(([kind]) => kind)) return [];
+  // A line is recorded only once, so no part of it can follow later. Only an added row may stay empty.
+  const used = rows.filter(([kind, , size], index) => !index || kind || size);
+  if (used.some(([kind]) => !kind)) throw new Error("partly");
+  return used;
 }
 
 // Return the shares of one payment: the amounts that someone typed, and equal shares of the rest.
@@ -153,17 +156,21 @@ async function splitPayment({ path }, payment, rows, errorMessage) {
 document.addEventListener("click", ({ target }) => {
   if (!target.closest("[data-share]")) return;
   const question = target.closest(".asked"), rows = question.querySelectorAll("[data-of]"), another = rows[0].cloneNode(true);
+  const select = another.querySelector("select");
+  for (const option of select.querySelectorAll(':scope > :first-child, [value=""]')) option.remove();
+  select.prepend(new Option(target.closest("[data-share]").dataset.share, "", true, true));
   selectCount += 1;
-  another.querySelector("select").id = `whose-${selectCount}`;
-  another.querySelector("select").setAttribute("aria-label", question.querySelector("label").textContent);
+  select.id = `whose-${selectCount}`;
+  select.setAttribute("aria-label", question.querySelector("label").textContent);
   for (const input of another.querySelectorAll("input")) input.value = "";
   for (const warning of another.querySelectorAll(".over")) warning.remove();
   rows[rows.length - 1].after(another);
   for (const size of question.querySelectorAll("[data-size]")) size.hidden = false;
+  disableUnusedFields();
 });
 
 let preview = null;
-let previewedPlace = "";  // The field can be edited after the preview.
+let previewedPlace = "";
 function show(form, isRecorded) {
   const { asked, doubts, first, opening, shown, told, twice, lines, unfinished, warnings } = preview;
   const hasLines = [asked, doubts, lines, twice, unfinished].some((items) => items.length);
@@ -171,7 +178,7 @@ function show(form, isRecorded) {
   change(() => {
     document.getElementById("told").replaceChildren(...told.map((text) => element("p", text)));
     document.getElementById("asked").replaceChildren(...asked.map(buildQuestion));
-    document.getElementById("shown").replaceChildren(...shown.map((summary, index) => buildKnownRow(summary, newLines[index].name)));
+    document.getElementById("shown").replaceChildren(...shown.map((summary, index) => buildKnownRow(summary, newLines[index])));
     form.elements.before.value = preview.before;
     // Older payments are part of the recorded opening balance, and would count twice unless it moves.
     form.elements.before.required = Boolean(first && opening && (first < opening.day || preview.before));
@@ -179,6 +186,7 @@ function show(form, isRecorded) {
     document.getElementById("doubts").replaceChildren(...doubts.map(buildDoubt));
     document.getElementById("cash-days").replaceChildren();
     showCashQuestions();
+    disableUnusedFields();
     document.getElementById("warnings").textContent = warnings.join(" ");
     form.elements.rightPlace.checked = false;
     form.elements.rightPlace.required = warnings.length > 0;
@@ -214,12 +222,11 @@ function offerAccounts(fileForm, accounts) {
   document.getElementById("several").hidden = select.disabled;
 }
 
-// Each account of a file needs a name of its own, so the previous one's name and preview must not stay.
+// Each account of a file needs a name of its own, so the previous one's name must not stay.
 function askForName(fileForm) {
   const { place } = fileForm.elements;
   place.value = "";
   place.closest("details").open = true;
-  for (const id of ["lines", "means"]) document.getElementById(id).hidden = true;
 }
 
 document.addEventListener("change", ({ target }) => {
@@ -230,9 +237,10 @@ document.addEventListener("change", ({ target }) => {
 async function loadPreview({ path }, fileForm, { isRecorded = false, asksAgain = false } = {}) {
   const { unit, place, account: chosen } = fileForm.elements, choiceForm = document.getElementById("means");
   const name = place.value.trim();
+  const hasChanged = watchFileForm();
   const data = await bytesOf(fileForm);
   const upload = (encodings) => callPatiently(`${path}/year/bank`, encode([data, unit.value, name, columnChoice, asksAgain ? "" : (encodings[0] ?? null), true, chosen.value || null]), "application/cbor");
-  preview = await uploadWithEncodings(fileForm, upload).catch((error) => {
+  const reply = await uploadWithEncodings(fileForm, upload).catch((error) => {
     if (error.rule === "file.encoding") document.getElementById("lines").hidden = true;  // its letters are in doubt
     if (error.rule === "bank.accounts") {
       offerAccounts(fileForm, error.reply.accounts);
@@ -240,6 +248,8 @@ async function loadPreview({ path }, fileForm, { isRecorded = false, asksAgain =
     }
     throw error;
   });
+  if (hasChanged()) return;
+  preview = reply;
   forgetEncodings(fileForm);  // the hall remembers it for this account
   previewedPlace = name;
   afresh();
@@ -298,8 +308,9 @@ function buildSamePayment(payment, place) {
 // Build the operations for a payment from the accounts that were chosen for it.
 async function assignPayment(context, payment, place, rows, errorMessage) {
   if (rows.filter(([kind]) => kind === "place").length > 1) throw new Error("places");
+  const shares = await splitPayment(context, payment, rows, errorMessage);
   if (rows.length === 1 && rows[0][0] === "place") return buildTransfer({ ...payment, heading: null }, place, rows[0][1]);
-  if (!rows.some(([kind]) => kind === "shares")) return buildOperations(payment, place, await splitPayment(context, payment, rows, errorMessage));
+  if (!rows.some(([kind]) => kind === "shares")) return buildOperations(payment, place, shares);
   if (rows.length > 1) throw new Error("whole");
   const [[, holder]] = rows;
   return buildOperations({ ...payment, heading: SHARES_HEADING }, place, [[...account("member", holder), payment.amount]]);
@@ -309,8 +320,7 @@ async function assignPayment(context, payment, place, rows, errorMessage) {
 async function buildLine(context, { payment, question, answer }, place, { called, wrong }) {
   if (answer === "later") return null;
   if (answer === "same") return buildSamePayment(payment, place);
-  const usual = payment.sort ? [[payment.sort, payment.account, ""]] : [];
-  const rows = answer === "cash" ? [["place", "till", ""]] : (readAccounts(question, called) ?? usual);
+  const rows = answer === "cash" ? [["place", "till", ""]] : readAccounts(question, called);
   if (!rows.length) return null;
   const cash = rows.find(([kind, name]) => kind === "place" && name === "till");
   if (!cash) return assignPayment(context, payment, place, rows, wrong);
@@ -343,16 +353,20 @@ async function buildOpeningBalance({ path }, place, typed) {
 }
 
 export async function bankWrite(context, sentences, _, form) {
-  const fileForm = document.getElementById("file"), place = fileForm.elements.place.value.trim(), items = [];
-  if (place !== previewedPlace) throw new Error("renamed");
+  const fileForm = document.getElementById("file"), place = previewedPlace, items = [];
+  const hasChanged = watchFileForm();
   for (const payment of preview.lines.filter(({ entry }) => entry)) items.push(buildOperations(payment, place, []));
   for (const line of listQuestions()) items.push(await buildLine(context, line, place, sentences));
   const reversals = preview.twice.map((entry) => buildReversal(entry, preview.day));
   const opening = preview.first && form.elements.before.value.trim() ? await buildOpeningBalance(context, place, form.elements.before.value) : [];
-  await sayMany(context, [...opening, ...reversals, ...items.filter(Boolean)]);
-  await loadPreview(context, fileForm, { isRecorded: true });  // show what is left, and that the rest is in the book
-  if (preview.unfinished.length) await finishLines(context);
-  return { stay: true };
+  const payments = items.filter(Boolean);
+  const isOtherWork = !payments.length && [opening, reversals, preview.unfinished].some(({ length }) => length);
+  await sayMany(context, [...opening, ...reversals, ...payments]);
+  if (!hasChanged()) await loadPreview(context, fileForm, { isRecorded: true });  // show what is left
+  if (!hasChanged() && preview.unfinished.length) await finishLines(context);
+  const recorded = isOtherWork ? sentences.recorded : sentences.payments.replace("{number}", payments.length);
+  const left = items.length - payments.length;
+  return { stay: true, told: left ? `${recorded} ${sentences.left.replace("{number}", left)}` : recorded };
 }
 
 // The settings from the last file of this bank were wrong, so ask again.

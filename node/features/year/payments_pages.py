@@ -73,14 +73,16 @@ def show_sample(
     """Show a random sample of payments, for people who audit the accounts.
 
     lot: the random seed, any text. The same text selects the same payments on every computer.
-    year, unit: the year and the currency of the payments.
+    year, unit: the year and the currency of the payments. By default, the latest year that has ended.
     count: the approximate size of the sample.
     """
     reader = get_reader(visit)
     book = visit.council.book
     units = [code for code in book.units() if is_money(code)]
     years = sorted({month[:4] for month in list_months(visit.council)}, reverse=True)
-    chosen_year = year if year in years else today(reader.now, reader.language.zone).isoformat()[:4]
+    this_year = today(reader.now, reader.language.zone).isoformat()[:4]
+    last_ended = next((one for one in years if one < this_year), this_year)
+    chosen_year = year if year in years else last_ended
     currency = unit if unit in units else next(iter(units), "")
     sample = (
         draw_sample(

@@ -363,6 +363,19 @@ class Book:
         """
         return {response.author for response in self._list_responses(id, no) if self._rights.holds(response.id)}
 
+    def list_objectors(self, id: bytes) -> set[Membership]:
+        """Return the members who have disputed an entry, and have not confirmed it later in the log."""
+        objectors = set[Membership]()
+        responses = [*self._list_responses(id), *self._list_responses(id, no=True)]
+        for response in sorted((one for one in responses if self._rights.holds(one.id)), key=get_log_position):
+            if not _has_body_type(response, Sign):
+                continue  # Signing an entry again after a restore is no answer.
+            if response.body.no:
+                objectors.add(response.author)
+            else:
+                objectors.discard(response.author)
+        return objectors
+
     def is_signed_by_treasurer(self, id: bytes) -> bool:
         """Return whether someone wrote or confirmed an entry while they were a treasurer."""
         signers = [one for one in self._list_responses(id) if self._rights.holds(one.id, keeper=True)]

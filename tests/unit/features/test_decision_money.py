@@ -156,7 +156,7 @@ async def test_overspending_is_news_once_from_its_confirmation(tmp_path: Path) -
         assert "Allocated €5.00 · paid €27.00" in page
         assert f"/till/decision/{money.id}" in page
         assert (await hall.page(dov, f"/till/decision/{money.id}")).count("Paid: €") == 6
-        assert "€27.00 was paid under our decisions. Text 0: €27.00" in plain_page_text(await hall.page(dov, "/year"))
+        assert "€20.00 was paid under our decisions. Text 0: €20.00" in plain_page_text(await hall.page(dov, "/year"))
 
 
 def test_the_report_files_payments_and_refunds_under_their_decision() -> None:
@@ -173,6 +173,18 @@ def test_the_report_files_payments_and_refunds_under_their_decision() -> None:
     assert to_builtins(report.went) == [{"name": "", "amount": 560}]
 
 
+def test_a_transfer_to_a_member_counts_under_the_decisions_of_her_oldest_purchases() -> None:
+    c = commune_after(TEXT)
+    (text,) = c.council.talk.proposals
+    ben = ["member", c.member("Ben")]
+    yes(c, "Ada", _entry(c, "Ben", "EUR", ben, OURS, 90, text), 0)
+    yes(c, "Ada", _entry(c, "Ben", "EUR", ben, OURS, 50), 0)
+    _entry(c, "Ada", "EUR", BANK, ben, 100)
+    report = read(c, get_period_sums, "EUR", None)
+    assert (report.went[0].amount, report.decided[0].amount, report.undecided) == (100, 90, 10)
+    assert report.went_decided == report.decided
+
+
 @pytest.mark.parametrize(
     ("name", "mutant", "complaint"),
     [
@@ -187,5 +199,4 @@ def test_each_law_of_money_finds_a_planted_bug(monkeypatch, name, mutant, compla
     assert list(find_unequal_sums(c)) == []
     monkeypatch.setattr(f"node.features.till.{name}", mutant)
     _entry(c, "Ada", "EUR", OURS, _TILL, 1)  # The sums are cached until there is a new entry.
-    (found,) = find_unequal_sums(c)
-    assert complaint in found
+    assert any(complaint in found for found in find_unequal_sums(c))

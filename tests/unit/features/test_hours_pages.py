@@ -88,9 +88,14 @@ async def test_objection_after_confirmation_is_shown(hall: PageClient) -> None:
 
 
 async def test_a_no_pressed_by_mistake_can_be_undone(hall: PageClient) -> None:
-    confirm_entries(hall.world, ADA, write_entry(hall.world, BEN, (BEN, 120), (ADA, -120)), no=True)
+    entry = write_entry(hall.world, BEN, (BEN, 120), (ADA, -120))
+    confirm_entries(hall.world, ADA, entry, no=True)
     assert "You said this was wrong. Yes, it’s correct" in await fetch_page_text(hall)
     assert "Yes, it’s correct" not in await fetch_page_text(hall, BEN)
+    confirm_entries(hall.world, ADA, entry)
+    page = await fetch_page_text(hall)
+    assert "was wrong" not in page
+    assert "of this is wrong" not in page
 
 
 async def test_departed_members_are_not_waited_for(hall: PageClient) -> None:

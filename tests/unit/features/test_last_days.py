@@ -112,6 +112,20 @@ def test_a_december_payment_that_is_corrected_in_the_new_year_counts_once(books)
     assert books.sample(*NEW_YEAR) == set()
 
 
+def test_what_was_paid_is_a_part_of_what_went_out_in_the_same_year(books):
+    world = books.world
+    rent = books.pay_in("2026-12-20", -23590)
+    purchase = record(world, BEN, (BEN, 1230), (FUND, -1230), day="2026-12-28")
+    world.say(ADA, "book.sign", {"entries": [purchase]}, (purchase,))
+    record(world, ADA, (BANK, 1230), (BEN, -1230), day="2027-01-05")
+    assert books.read(get_period_sums, "EUR", None, NEW_YEARS_EVE).undecided == 23590
+    books.close(NEW_YEARS_EVE)
+    december = books.read(get_period_sums, "EUR", "2026-12-01", NEW_YEARS_EVE)
+    books.undo(rent)
+    assert books.read(get_period_sums, "EUR", "2026-12-01", NEW_YEARS_EVE) == december
+    assert books.read(get_period_sums, "EUR", None).undecided == 1230
+
+
 def test_what_comes_too_late_changes_neither_the_closed_year_nor_its_sample(books):
     wrong = books.pay_in("2026-12-20", 5000)
     books.close(NEW_YEARS_EVE)

@@ -216,6 +216,21 @@ async def test_objection_after_confirmation_is_shown(house: PageClient) -> None:
     assert await describe_debts(house, BEN) == ["You owe Ada €10.00."], "it undoes nothing"
 
 
+async def test_an_objection_that_was_withdrawn_is_not_shown(house: PageClient) -> None:
+    share = record_bill(house, ADA, 1000, ADA, BEN)["Ben"]
+    sign_entry(house, BEN, share, no=True)
+    sign_entry(house, BEN, share)
+    assert "this was wrong" not in await load_money_page(house, CYD)
+
+
+async def test_a_split_that_was_undone_keeps_its_shares(house: PageClient) -> None:
+    for share in record_bill(house, CYD, 4920, ADA, BEN).values():
+        sign_entry(house, CYD, share, no=True)
+    page = await load_money_page(house, DOV)
+    assert "€24.60 for Ada, €24.60 for Ben" in page
+    assert "for Cyd" not in page
+
+
 async def test_a_mistaken_payment_is_undone_with_the_payers_agreement(house: PageClient) -> None:
     payment = record_payment(house, ADA, BEN, ADA, 1500)
     lines = [[kind, name, -amount] for kind, name, amount in house.world.council.book.entry(payment).body.lines]

@@ -191,6 +191,12 @@ async def test_an_order_says_that_its_bill_is_split_and_who_still_owes_money(tmp
         ada, ben, cyd = [plain_page_text(await hall.page(who, path)) for who in (ADA, BEN, CYD)]
         names = PeopleNames(hall.node.service, world.council)
         paid_up, owing = (names.person(membership(world, who)).name for who in (BEN, CYD))
+        write_entry(world, CYD, (CYD, 900), (ADA, -900), unit="EUR")
+        await hall.hears()
+        for who, words in ((CYD, "You paid back €9.00."), (ADA, "says they paid you back €9.00.")):
+            page = plain_page_text(await hall.page(who, path))
+            assert words in page
+            assert "still owe" not in page.lower()
     assert f"anything else: {owing} (€9.00). You are owed nothing more by {paid_up}." in ada
     assert "nothing now." in ben
     assert "(€9.00)" not in ben

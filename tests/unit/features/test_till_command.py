@@ -76,5 +76,5 @@ def test_a_purchase_is_repaid_and_its_receipt_kept(tmp_path: Path) -> None:
             paid = ana.sign("till", "put", *payment)
             assert "Recorded as a contribution from ana. To record general income, use --gift." in paid.err
             assert ("Warning: this counts as your contribution" in paid.err) == ("the rest" in payment)
-            assert paid.out == f"€{payment[0]}.00 from ana to common fund.\n"
+            assert paid.out == f"€{payment[0]}.00 from ana to cash box.\n"
         assert ana.moot("year", "settle").out == "No contribution is due.\n"

@@ -32,9 +32,9 @@ async def test_treasurer_sees_the_whole_amount_and_all_accounts(house: PageClien
     await house.hears()
     page = plain_page_text(await house.page(ADA, "/till"))
     sentences = [
-        "€901.00 from money held for Eve, no. 7 to common fund",
+        "€901.00 from money held for Eve, no. 7 to cash box",
         "€5.00 from Cyd to no. 8",
-        "€7.00 from Cyd, common fund to all of us",
+        "€7.00 from Cyd, cash box to all of us",
         "€8.00 from party to roof",
     ]
     assert [one for one in sentences if one not in page] == []

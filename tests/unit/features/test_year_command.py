@@ -68,7 +68,7 @@ def test_only_new_payers_are_asked_about_and_each_line_is_written_once(tmp_path:
         assert "€50.00 from 1 household. Recorded.\n" in again.out
         told = ana.moot("year", "report", "--since", "2027-05-01").out
         assert told.splitlines() == [
-            "We began with €100.75 in the common fund and at the bank.",
+            "We began with €100.75 in cash and at the bank.",
             "€150.00 came in.",
             "- everything else: €50.00",
             "- contributions: €100.00",
@@ -87,11 +87,7 @@ def test_only_new_payers_are_asked_about_and_each_line_is_written_once(tmp_path:
         assert drawn == ana.moot("year", "sample", "2", "--lot", "6 from 49").out
         assert "no receipt" in drawn
         sheet = ana.moot("year", "sheet", "2027-05").out.splitlines()
-        assert sheet[:3] == [
-            "Mill, May 2027",
-            "We began with €100.75 in the common fund and at the bank.",
-            "€100.00 came in.",
-        ]
+        assert sheet[:3] == ["Mill, May 2027", "We began with €100.75 in cash and at the bank.", "€100.00 came in."]
         assert "There was €170.75 at the end." in sheet
         power = next(row[8] for row in rows if row[5] == "31.50")
         assert ana.sign("year", "undo", power).out == "Undone. Now record the right details.\n"

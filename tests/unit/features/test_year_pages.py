@@ -51,7 +51,7 @@ async def test_a_months_sheet_has_totals_and_no_personal_accounts(house: PageCli
     ):
         assert expected in february
     march = unescape(await house.page(BEN, "/year/sheet?month=2026-03"))
-    assert "We began with €38.00 in the common fund and at the bank." in march
+    assert "We began with €38.00 in cash and at the bank." in march
     assert "There was €31.00 at the end." in march
     assert "Flat 07" not in february + march
 
@@ -62,6 +62,14 @@ async def test_randomly_chosen_entries_are_listed_for_discussion(house: PageClie
         assert expected in drawn
     assert "requested from" not in drawn, "no money has moved, and there is no receipt"
     assert drawn == unescape(await house.page(BEN, "/year/sample?lot=4+8+15&year=2026&count=40"))
+
+
+async def test_a_check_of_the_accounts_begins_with_the_last_year_that_has_ended(house: PageClient) -> None:
+    year = today(house.node.service.clock()).year
+    for day in (f"{year - 1}-12-20", f"{year}-01-01"):
+        write_entry(house.world, ADA, (BANK, 100), (KITCHEN, -100), unit="EUR", day=day)
+    await house.hears()
+    assert f'<option value="{year - 1}" selected>' in await house.page(BEN, "/year/sample")
 
 
 async def test_a_payment_is_shown_with_its_receipt_and_comments(house: PageClient) -> None:
@@ -92,7 +100,7 @@ async def test_opening_balance_is_not_counted_as_income(house: PageClient) -> No
     )
     await house.hears()
     february = unescape(await house.page(BEN, "/year/sheet?month=2026-02"))
-    assert "We began with €85.00 in the common fund and at the bank." in february
+    assert "We began with €85.00 in cash and at the bank." in february
     assert "found when the money was counted: €3.00" in february
     assert "kitchen: €9.00" in february, "what went back is told by what was bought"
 

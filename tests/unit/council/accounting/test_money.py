@@ -44,6 +44,15 @@ def test_each_share_of_a_bill_counts_once_its_debtor_confirms(world: World) -> N
     assert book.units() == ["EUR"]
 
 
+def test_the_last_answer_decides_who_objects(world: World) -> None:
+    payment = write_entry(world, ADA, (ADA, 1000), (BEN, -1000), unit="EUR")
+    confirm_entries(world, BEN, payment, no=True)
+    confirm_entries(world, BEN, payment)
+    assert world.council.book.list_objectors(payment) == set()
+    confirm_entries(world, BEN, payment, no=True)
+    assert world.council.book.list_objectors(payment) == {membership(world, BEN)}
+
+
 def test_a_share_has_its_bills_currency_and_goes_to_the_payer(world: World) -> None:
     supper = record_bill(world, BEN, 3000, ADA)
     write_shares(world, BEN, supper, CYD, (BEN, 1000))

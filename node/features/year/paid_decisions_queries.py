@@ -1,0 +1,87 @@
+"""Find the decisions under which the money of a report went out.
+
+A member's purchase counts when she is paid back. Only the report's own entries are read, so later ones change nothing.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Mapping, Sequence
+
+from node.features.accounts.corrected_entries_queries import list_cancelled_entries, list_corrected_entries
+from node.features.accounts.entry_lines import NamedEntry
+from node.features.accounts.period_totals import find_root_entry, sum_cash_flow
+from node.features.accounts.shares_queries import is_share_entry
+from node.features.till.spending_queries import compute_spending
+from protocol.council.accounting.accounts import MEMBER_ACCOUNT, PLACE_ACCOUNT
+from protocol.council.accounting.signed_entry import SignedEntry
+from protocol.council.council import Council
+from protocol.council.operations.accounts import Entry
+from protocol.ids import format_operation_id, parse_operation_id
+
+Amounts = Counter[bytes | None]
+"""Amounts by decision. None stands for no decision."""
+
+
+def sum_paid_by_decision(
+    council: Council, moves: Sequence[NamedEntry], by_id: Mapping[str, NamedEntry], unit: str
+) -> tuple[Amounts, Amounts]:
+    """Return what went out in `moves` under each decision, and the part of that which has no heading.
+
+    by_id: all entries up to the report's last day.
+    """
+    costs = _map_costs(council, by_id, unit)
+    groups = defaultdict[str, list[NamedEntry]](list)
+    for item in moves:
+        groups[find_root_entry(item, by_id).id].append(item)
+    paid = Amounts()
+    unheaded = Amounts()
+    for root, group in groups.items():
+        for heading, amount in sum_cash_flow(group, by_id, unit).outgoing.items():
+            taken = _take(costs[parse_operation_id(root)], amount)
+            paid.update(taken)
+            if not heading:
+                unheaded.update(taken)
+    return paid, unheaded
+
+
+def _map_costs(council: Council, by_id: Mapping[str, NamedEntry], unit: str) -> defaultdict[bytes, Amounts]:
+    """Map each payment to the costs that it covers."""
+    present = [one for one in council.book.entries() if one.body.unit == unit and format_operation_id(one.id) in by_id]
+    cancelled = list_cancelled_entries(list_corrected_entries(council), {entry.id for entry in present})
+    entries = [entry for entry in present if entry.id not in cancelled and not is_share_entry(council.book, entry)]
+    costs = defaultdict[bytes, Amounts](Counter)
+    for decision, parts in compute_spending(council, entries).paid.items():
+        for entry, amount in parts:
+            # Money that came back lowers the cost of the entry that it names.
+            costs[entry.id if amount > 0 else entry.body.on or b""][decision] += amount
+    _move_costs_to_refunds(costs, sorted(entries, key=lambda entry: by_id[format_operation_id(entry.id)].day))
+    return costs
+
+
+def _move_costs_to_refunds(costs: defaultdict[bytes, Amounts], entries: Sequence[SignedEntry[Entry]]) -> None:
+    """Let each refund to a member cover the purchase that it names, and then her oldest ones. A transfer names none."""
+    purchases = defaultdict[bytes, list[bytes]](list)
+    for entry in entries:
+        for kind, member, amount in entry.body.lines:
+            if kind == MEMBER_ACCOUNT and amount > 0:
+                purchases[member].append(entry.id)
+    for entry in entries:
+        if not any(kind == PLACE_ACCOUNT and amount > 0 for kind, _, amount in entry.body.lines):
+            continue
+        refunds = {name: -amount for kind, name, amount in entry.body.lines if kind == MEMBER_ACCOUNT and amount < 0}
+        for member, refund in refunds.items():
+            covered = Amounts()
+            for purchase in sorted(purchases[member], key=lambda id: id != entry.body.on):
+                covered.update(_take(costs[purchase], refund - covered.total()))
+                if covered.total() == refund:
+                    break
+            costs[entry.id].update(covered)
+            purchases[member] = [id for id in purchases[member] if any(costs[id].values())]
+
+
+def _take(costs: Amounts, amount: int) -> Amounts:
+    """Remove up to `amount` from `costs`, and return what was removed."""
+    taken = Amounts()
+    for decision, cost in (+costs).items():
+        taken[decision] = min(cost, amount - taken.total())
+    costs.subtract(taken)
+    return +taken
