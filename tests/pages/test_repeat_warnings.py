@@ -1,4 +1,4 @@
-"""Tests of the warning that a member gets on a phone after recording the same twice."""
+"""Tests of the question and the warning that a member gets on a phone when recording the same twice."""
 
 from collections.abc import Callable
 
@@ -20,6 +20,12 @@ def record_twice_and_undo(page: Page, act: str, fill: Callable[[Locator], None])
         fill(form)
         form.get_by_label("What was it?").fill(f"shelves {count}")
         button.click()
+        if count:
+            expect(page.get_by_role("dialog")).to_contain_text("(shelves 0) Did it happen a second time?")
+            page.get_by_role("button", name="No, only once").click()
+            expect(form).to_contain_text("Nothing new was recorded.")
+            button.click()
+            page.get_by_role("button", name="Yes, record it again").click()
         expect(page.get_by_text(f"shelves {count}").first).to_be_visible()
         expect(warning).to_have_count(count)
     expect(warning).to_be_in_viewport(ratio=0.9)

@@ -3,10 +3,10 @@
 from collections.abc import Callable, Mapping
 from typing import TypeVar
 
-from node.features.accounts.common_fund import COUNT_HEADING, find_movement
+from node.features.accounts.common_fund import COUNT_HEADING
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
 from node.features.accounts.period_totals import reverse_lines
-from protocol.council.accounting.accounts import MEMBER_ACCOUNT, TRANSIT_ACCOUNT, Account, is_between_members
+from protocol.council.accounting.accounts import MEMBER_ACCOUNT, TRANSIT_ACCOUNT, Account
 from protocol.council.accounting.book import Book, SignedEntry
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
@@ -46,20 +46,9 @@ def find_reversed_entry(book: Book, entry: SignedEntry[Entry]) -> SignedEntry[En
 
 @cached_by_entry
 def _find_reversal_pair(book: Book, entry: SignedEntry[Entry]) -> tuple[bytes, bytes] | None:
-    """Return the ids of the accounting entry that was reversed and of `entry`, its reversal.
-
-    None if `entry` is not a reversal, or if it does not count because someone denied it. A reversal in the common fund
-    that does not count yet needs a treasurer's signature, since any member can write one.
-    """
-    original = find_reversed_entry(book, entry)
-    if original is None:
-        return None
-    if is_between_members(entry.body) and not book.counts(original.id):
-        return None  # There is nothing to undo, so this is a new debt.
-    if book.counts(entry.id):
-        return original.id, entry.id
-    is_authorized = find_movement(entry.body) is None or book.is_signed_by_treasurer(entry.id)
-    return (original.id, entry.id) if is_authorized and not book.said(entry.id, no=True) else None
+    """Return the ids of the accounting entry that was reversed and of `entry`, or None if `entry` undoes nothing."""
+    original = find_reversed_entry(book, entry) and book.repeats.find_undone(entry)
+    return None if original is None else (original.id, entry.id)
 
 
 @cached_sum(_find_reversal_pair)

@@ -8,18 +8,21 @@ from typing import Final, NamedTuple
 
 from node.features.accounts.amounts_messages import format_duration
 from node.features.accounts.corrected_entries_queries import find_reversed_entry
+from node.features.accounts.repeats_queries import get_book_name
+from node.features.accounts.withdrawn_entries_queries import list_withdrawn_entries
 from node.formats.i18n.languages import gettext_noop
 from node.views.pending import hooks
 from node.views.pending.feature import (
     ActionRequest,
     CouncilSnapshot,
     Feature,
+    ItemKind,
     MemberSet,
     PendingItem,
     QuickAnswer,
     Responsibility,
 )
-from protocol.council.accounting.accounts import MEMBER_ACCOUNT, is_between_members
+from protocol.council.accounting.accounts import MEMBER_ACCOUNT
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.operations.accounts import Entry
 from protocol.council.units import MINUTES
@@ -30,6 +33,7 @@ ENTRY_DISPUTED: Final = gettext_noop("%(name)s says this was wrong after all: %(
 
 
 _ENTRY_DENIED: Final = gettext_noop("%(name)s says that what you recorded is wrong. Talk to them, or undo it.")
+_WITHDRAWN: Final = gettext_noop("An entry that you withdrew counts anyway. Undo it if it is wrong.")
 
 
 class UnconfirmedEntry(NamedTuple):
@@ -142,12 +146,7 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
         total = sum(amount for *_, amount in body.lines if amount > 0)
         amount = format_duration(total, language) if body.unit == MINUTES else language.money(total, body.unit)
         asked_names = language.format_list(sorted(snapshot.names.person(Membership(who)).name for who in pending.asked))
-        if body.unit == MINUTES:
-            page = "hours"
-        elif is_between_members(body):
-            page = "money"
-        else:
-            page = "till"
+        page = get_book_name(body)
         author_text = gettext_noop("You recorded this, and it still has to be confirmed: %(words)s")
         yield Responsibility(
             pending.entry.author, author_text, page, f"{amount} ({asked_names})" if asked_names else amount
@@ -172,6 +171,23 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
             )
 
 
+def _list_withdrawn_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
+    """Ask the authors of withdrawn entries that count to undo them."""
+    for entry, since, until in list_withdrawn_entries(snapshot.council):
+        if entry.author in snapshot.members and not snapshot.has_passed(until):
+            author = frozenset({entry.author})
+            kind = "withdrawn-hours" if entry.body.unit == MINUTES else "withdrawn-money"
+            request = ActionRequest(kind, author, since, page=get_book_name(entry.body))
+            yield PendingItem(format_operation_id(entry.id), (request,), can={"book.entry": author})
+
+
 FEATURE: Final = hooks.pending_items.provide(
-    Feature(item_kinds={}, list_items=lambda _: iter(()), list_responsibilities=_list_responsibilities)
+    Feature(
+        item_kinds={
+            "withdrawn-hours": ItemKind(6, _WITHDRAWN, ("look",), "hours", "moot hours undo {id}"),
+            "withdrawn-money": ItemKind(6, _WITHDRAWN, ("look",), "money", "moot year undo {id}"),
+        },
+        list_items=_list_withdrawn_items,
+        list_responsibilities=_list_responsibilities,
+    )
 )

@@ -1,9 +1,13 @@
-"""The web route for downloading a council's bookkeeping (hours or money) as XLSX, CSV, hledger or Beancount files."""
+"""The web routes that all accounts share: downloads, and the question about what may already be recorded."""
 
-from litestar import Response, get
-from litestar.params import FromPath
+from litestar import Response, get, post
+from litestar.params import FromPath, JSONBody
 
 from node.features.accounts.account_exports_queries import export_accounts
+from node.features.accounts.repeats_messages import SECOND_TIME_QUESTION, describe_earlier_entry
+from node.features.accounts.repeats_queries import list_recorded
+from node.features.accounts.repeats_schemas import TypedEntry
+from node.support.text_files import shorten_text
 from node.web import hooks, operation_hooks
 from node.web.rendering import get_reader
 from node.web.visits import VisitDependency
@@ -23,10 +27,29 @@ async def download_accounts(visit: VisitDependency, file: FromPath[str]) -> Resp
     return Response(data, media_type=media_type, headers={"content-disposition": f'attachment; filename="{file}"'})
 
 
+@post("/c/{council:str}/recorded", status_code=200, sync_to_thread=False)
+def ask_about_repeats(visit: VisitDependency, data: JSONBody[list[TypedEntry]]) -> dict[str, str | list[str]]:
+    """Return the question to ask before the member signs these entries. It is empty if none may be recorded already."""
+    reader = get_reader(visit)
+    sentences = []
+    for earlier in list_recorded(visit.service, visit.council, visit.names, visit.me, data):
+        sentences.append(describe_earlier_entry(earlier, reader))
+        if earlier.text:
+            sentences.append(f"({shorten_text(earlier.text)})")
+    if not sentences:
+        return {}
+    language = reader.language
+    return {
+        "words": " ".join([*sentences, language.gettext(SECOND_TIME_QUESTION)]),
+        "labels": [language.gettext("Yes, record it again"), language.gettext("No, only once")],
+        "declined": language.gettext("Nothing new was recorded."),
+    }
+
+
 @operation_hooks.find_page_path.implement
 def find_page_path(council: Council, id: bytes) -> str | None:
     """Return the page of an accounting entry."""
     return None if council.book.entry(id) is None else f"w/{format_operation_id(id)}"
 
 
-ROUTES = hooks.page_routes.provide([download_accounts])
+ROUTES = hooks.page_routes.provide([ask_about_repeats, download_accounts])

@@ -8,11 +8,8 @@ from typing import Final, NamedTuple
 
 from node.features.accounts.deposits import find_deposit_owner
 from node.features.accounts.entry_lines import NamedEntry
+from protocol.council.accounting.accounts import CONTRIBUTIONS_HEADING as CONTRIBUTIONS_HEADING
 from protocol.council.operations.accounts import EntryLine as BookLine
-
-CONTRIBUTIONS_HEADING: Final = "contributions"
-"""The heading of what households contribute each month."""
-
 
 DEPOSIT_HEADING: Final = "held"
 """The heading of money that is kept for others, such as a deposit."""
@@ -72,10 +69,12 @@ def sum_cash_flow(items: Iterable[NamedEntry], entries_by_id: Mapping[str, Named
 def find_root_entry(item: NamedEntry, entries_by_id: Mapping[str, NamedEntry]) -> NamedEntry:
     """Return the entry that `item` corrects, or `item` itself if it is no correction.
 
-    A count is also corrected by its offsets and their reversals.
+    A correction's own corrections have the same root, so a surplus reversal and its undoing cancel out. A count is also
+    corrected by its offsets and their reversals.
     """
-    corrected = entries_by_id.get(item.corrected_id or "")
-    root = corrected if corrected is not None and is_correction(item, corrected) else item
+    root = item
+    while (corrected := entries_by_id.get(root.corrected_id or "")) is not None and is_correction(root, corrected):
+        root = corrected
     count = entries_by_id.get(root.corrected_id or "")
     return count if count is not None and _is_offset(root, count) else root
 

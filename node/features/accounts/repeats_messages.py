@@ -1,26 +1,27 @@
 """Translated warnings about a typed entry that may repeat an earlier one."""
 
+from typing import Final
+
 from node.features.accounts.amounts_messages import format_duration
-from node.features.accounts.repeats_schemas import RepeatAnswer
-from node.formats.i18n.languages import Language
+from node.features.accounts.repeats_schemas import EarlierEntryAnswer, RepeatAnswer
+from node.formats.i18n.languages import Language, gettext_noop
 from node.views.messages.reader_context import Reader
 from protocol.council.units import MINUTES
 
-
-def format_repeated_amount(repeat: RepeatAnswer, language: Language) -> str:
-    """Format the entry's money or duration."""
-    if repeat.unit == MINUTES:
-        return format_duration(repeat.amount, language)
-    return language.money(repeat.amount, repeat.unit)
+SECOND_TIME_QUESTION: Final = gettext_noop("Did it happen a second time?")
 
 
-def describe_earlier_entry(repeat: RepeatAnswer, reader: Reader) -> str:
+def format_entry_amount(amount: int, unit: str, language: Language) -> str:
+    """Format an entry's money or duration."""
+    return format_duration(amount, language) if unit == MINUTES else language.money(amount, unit)
+
+
+def describe_earlier_entry(earlier: EarlierEntryAnswer, reader: Reader) -> str:
     """Say who recorded the amount before, and for which day."""
     language = reader.language
-    earlier = repeat.earlier
     values = {
         "name": earlier.author.name,
-        "amount": format_repeated_amount(repeat, language),
+        "amount": format_entry_amount(earlier.amount, earlier.unit, language),
         "date": language.format_calendar_day(earlier.day, reader.now),
     }
     if earlier.bank:

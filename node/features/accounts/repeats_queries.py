@@ -1,181 +1,64 @@
-"""Find typed entries that may record a payment, or hours of help, for a second time.
-
-Only the people involved can tell, so the results are warnings, and change no balance.
-"""
+"""Build the warnings about typed entries that may record a payment, or hours of help, for a second time."""
 
 from collections import defaultdict
-from collections.abc import Hashable, Iterator, Sequence
-from datetime import date
-from itertools import chain, islice
-from typing import Final, NamedTuple
+from collections.abc import Sequence
+from itertools import islice
+from sys import maxsize
+from typing import Final
 
 from node.engine.councils.visitor_view import CouncilSource
-from node.features.accounts.common_fund import COUNT_HEADING, TILL, find_movement
-from node.features.accounts.corrected_entries_queries import cached_by_standing_entry, is_in_transit
+from node.features.accounts.corrected_entries_queries import (
+    cached_by_standing_entry,
+    find_reversed_entry,
+    is_in_transit,
+)
 from node.features.accounts.derived_values import cached_sum
 from node.features.accounts.doubled_entries_queries import map_doubled_entries
-from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING
-from node.features.accounts.repeats_schemas import BookName, EarlierEntryAnswer, RepeatAnswer
+from node.features.accounts.repeats_schemas import BookName, EarlierEntryAnswer, RepeatAnswer, TypedEntry
 from node.views.messages.discussion.attachments import attachment_text
 from node.views.messages.people import PeopleNames
-from protocol.council.accounting.accounts import (
-    COMMON_ACCOUNT,
-    MEMBER_ACCOUNT,
-    PLACE_ACCOUNT,
-    Account,
-    is_between_members,
-)
+from protocol.council.accounting.accounts import MEMBER_ACCOUNT, is_between_members, is_supported_entry
 from protocol.council.accounting.book import Book
-from protocol.council.accounting.signed_entry import SignedEntry, get_log_position
+from protocol.council.accounting.repeated_entries import is_at_bank, map_parties, sum_moved
+from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
-from protocol.council.units import MINUTES, is_money
+from protocol.council.operations.annotations import is_valid_date
+from protocol.council.units import MINUTES
 from protocol.ids import Membership, format_operation_id
 from protocol.time_units import DAY_MS
 
-MAX_DAYS_APART: Final = 3
-"""The most days between two typed entries that may be about the same payment or help."""
-_MAX_DAYS_FROM_TRANSFER: Final = 35
-"""The most days between an invoice and the transfer that pays it."""
-_AT_BANK: Final = "bank"
 _RECENT_MS: Final = 3 * DAY_MS
 _MAX_RECENT: Final = 20
 """How many of a member's latest entries and bills a page checks, since anyone can record any number."""
-
-
-class _Key(NamedTuple):
-    """What equal entries have in common. `day` is an ordinal, and `amount` is negative if the fund received it."""
-
-    unit: str
-    amount: int
-    day: int
-
-
-class _Index(NamedTuple):
-    """The entries that stand. `by_key` is divided into groups, since a bill can have a thousand equal shares."""
-
-    ids: set[bytes]
-    by_key: dict[tuple[_Key, Hashable], list[SignedEntry[Entry]]]
-    by_author: dict[Membership, list[SignedEntry[Entry]]]
-
-
-def _sum_spent(body: Entry) -> int:
-    return sum(amount for kind, _, amount in body.lines if kind == PLACE_ACCOUNT)
-
-
-def _make_key(body: Entry) -> _Key:
-    moved = _sum_spent(body) or sum(amount for _, _, amount in body.lines if amount > 0)
-    return _Key(body.unit, moved, date.fromisoformat(body.day).toordinal())
+_MAX_NAMED: Final = 3
+"""The most earlier entries that one question names."""
 
 
 @cached_by_standing_entry
-def _select_entry(entry: SignedEntry[Entry]) -> tuple[_Key, list[Hashable], SignedEntry[Entry]] | None:
-    body = entry.body
-    is_request = body.heading == CONTRIBUTIONS_HEADING and not _sum_spent(body)
-    if find_movement(body) and (is_request or body.heading == COUNT_HEADING):
-        return None
-    groups: list[Hashable] = [frozenset(_map_parties(body))]
-    if _is_at_bank(body):
-        groups.append(_AT_BANK)
-    elif body.heading == CONTRIBUTIONS_HEADING:
-        groups.append(CONTRIBUTIONS_HEADING)
-    return (_make_key(body), groups, entry) if body.unit == MINUTES or is_money(body.unit) else None
+def _select_typed_entry(entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
+    return entry if entry.body.mark is None else None
 
 
-@cached_sum(_select_entry)
-def _index_entries(entries: list[tuple[_Key, list[Hashable], SignedEntry[Entry]]]) -> _Index:
-    index = _Index(set(), defaultdict(list), defaultdict(list))
-    for key, groups, entry in entries:
-        index.ids.add(entry.id)
-        for group in groups:
-            index.by_key[key, group].append(entry)
-        index.by_author[entry.author].append(entry)
-    return index
+@cached_sum(_select_typed_entry)
+def _group_by_author(entries: list[SignedEntry[Entry]]) -> dict[Membership, list[SignedEntry[Entry]]]:
+    by_author = defaultdict[Membership, list[SignedEntry[Entry]]](list)
+    for entry in entries:
+        by_author[entry.author].append(entry)
+    return by_author
 
 
 def has_equal_entry(council: Council, entry: SignedEntry[Entry]) -> bool:
     """Return whether an earlier or later entry may record the same. Whoever has to confirm `entry` is told so.
 
-    They are advised to reject it, so a transfer that has only the amount in common is not enough.
+    They are advised to reject it, so a transfer that has only the amount in common is not enough. Of two reversals,
+    one has to stay.
     """
-    parties = _map_parties(entry.body)
-    return any(
-        not _is_at_bank(other.body) or _map_parties(other.body) == parties
-        for other in _list_equal_entries(council, entry)
-    )
-
-
-def _list_equal_entries(council: Council, entry: SignedEntry[Entry]) -> Iterator[SignedEntry[Entry]]:
-    """Yield the entries that may record the same, the nearest day first. Undone and rejected entries equal none."""
-    book = council.book
-    index = _index_entries(council)
-    key = _make_key(entry.body)
-    if _is_rejected(book, entry) or entry.id not in index.ids:
-        return
-    is_cash_expense = _sum_spent(entry.body) > 0 and not _is_at_bank(entry.body)
-    reach = _MAX_DAYS_FROM_TRANSFER if is_cash_expense else MAX_DAYS_APART
-    parties = frozenset(_map_parties(entry.body))
-    groups: list[Hashable] = [parties]
-    if is_cash_expense:
-        groups.append(_AT_BANK)
-    if all(account.sort == COMMON_ACCOUNT for account in parties):
-        groups.append(CONTRIBUTIONS_HEADING)
-    for gap in sorted(range(-reach, reach + 1), key=abs):
-        nearby = key._replace(day=key.day + gap)
-        for other in chain.from_iterable(index.by_key.get((nearby, group), ()) for group in groups):
-            is_transfer = is_cash_expense and _is_at_bank(other.body) and _sum_spent(other.body) > 0
-            is_equal = is_transfer or (abs(gap) <= MAX_DAYS_APART and _are_equal(book, entry, other))
-            if is_equal and not _is_rejected(book, other):
-                yield other
-
-
-def _is_rejected(book: Book, entry: SignedEntry[Entry]) -> bool:
-    return not book.counts(entry.id) and bool(book.said(entry.id, no=True))
-
-
-def _is_at_bank(body: Entry) -> bool:
-    return any(kind == PLACE_ACCOUNT and name != TILL for kind, name, _ in body.lines)
-
-
-def _map_parties(body: Entry) -> dict[Account, int]:
-    return {Account.of(kind, name): amount for kind, name, amount in body.lines if kind != PLACE_ACCOUNT}
-
-
-def _are_equal(book: Book, entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:
-    """Return whether two entries of one amount, and of about the same day, may record the same."""
-    parties = _map_parties(entry.body)
-    names_no_one = all(account.sort == COMMON_ACCOUNT for account in parties)
-    if entry.id == other.id or (names_no_one and _is_at_bank(other.body)):
-        return False
-    if parties != _map_parties(other.body):
-        # A contribution that is typed again is no longer due, so it is recorded as general income.
-        return names_no_one and entry.author == other.author and other.body.heading == CONTRIBUTIONS_HEADING
-    if _have_separate_causes(book, entry, other):
-        return False
-    # Two members can give the same amount, but a treasurer may have recorded what the other one gave.
-    authors = {entry.author, other.author}
-    return not names_no_one or len(authors) == 1 or bool(authors & book.keepers())
-
-
-def _have_separate_causes(book: Book, entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:
-    """Return whether equal entries are shares of one bill, pay different claims, or are a gift and help."""
-    if book.bill_of(entry) is not None:
-        return entry.body.on == other.body.on
-    movement = find_movement(entry.body)
-    if movement and movement.sort in ("back", "earned") and entry.body.on and other.body.on:
-        return entry.body.on != other.body.on
-    return book.is_gift(entry) != book.is_gift(other)
-
-
-def _find_earlier_entry(council: Council, entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
-    """Return the entry that a typed one may repeat. Only the later author is warned, or both might undo theirs."""
-    if entry.body.mark is not None:
-        return None
-    for other in _list_equal_entries(council, entry):
-        is_daily = other.author == entry.author and other.body.day != entry.body.day and not _is_at_bank(other.body)
-        if not is_daily and get_log_position(other) < get_log_position(entry):
-            return other
-    return None
+    repeats = council.book.repeats
+    if repeats.find_undone(entry):
+        return repeats.find_prevailing(entry) is not None
+    parties = map_parties(entry.body)
+    return any(not is_at_bank(other.body) or map_parties(other.body) == parties for other in repeats.list_equal(entry))
 
 
 def list_repeats(service: CouncilSource, council: Council, names: PeopleNames, id: bytes) -> list[RepeatAnswer]:
@@ -187,33 +70,60 @@ def list_repeats(service: CouncilSource, council: Council, names: PeopleNames, i
     if bill is not None:
         entries = [share for share in book.parts(bill) if share.author == bill.author]
 
-    def read_text(entry: SignedEntry[Entry]) -> str | None:
-        source = book.bill_of(entry) or entry
-        return attachment_text(service, council, source.id, source.body.text)
-
     def build(id: bytes, amount: int, parts: Sequence[SignedEntry[Entry]], other: SignedEntry[Entry]) -> RepeatAnswer:
         return RepeatAnswer(
             entry=format_operation_id(id),
-            book=_get_book_name(parts[0].body),
+            book=get_book_name(parts[0].body),
             day=parts[0].body.day,
             unit=parts[0].body.unit,
             amount=amount,
-            text=read_text(parts[0]),
-            earlier=EarlierEntryAnswer(
-                entry=format_operation_id(other.id),
-                author=names.person(other.author),
-                day=other.body.day,
-                text=read_text(other),
-                bank=_is_at_bank(other.body),
-            ),
+            text=read_entry_text(service, council, parts[0]),
+            earlier=_build_earlier_entry(service, council, names, other),
             withdraw=[format_operation_id(part.id) for part in parts if not book.counts(part.id)],
             reverse=[format_operation_id(part.id) for part in parts if _can_author_reverse(book, part)],
         )
 
-    pairs = [(entry, other) for entry in entries if (other := _find_earlier_entry(council, entry))]
+    typed = [entry for entry in entries if not book.repeats.find_undone(entry)]
+    pairs = [(entry, other) for entry in typed if (other := book.repeats.find_earlier(entry))]
     if bill is not None and pairs and len(pairs) == len(entries):
         return [build(bill.id, bill.body.paid, entries, pairs[0][1])]
-    return [build(entry.id, abs(_make_key(entry.body).amount), [entry], other) for entry, other in pairs]
+    return [build(entry.id, abs(sum_moved(entry.body)), [entry], other) for entry, other in pairs]
+
+
+def list_recorded(
+    service: CouncilSource, council: Council, names: PeopleNames, me: Membership, typed: Sequence[TypedEntry]
+) -> list[EarlierEntryAnswer]:
+    """Return the entries that may already record what `me` is about to sign. Reversals are not compared."""
+    found = dict[bytes, SignedEntry[Entry]]()
+    for one in typed:
+        lines = sorted((kind, bytes.fromhex(name), amount) for kind, name, amount in one.lines)
+        body = Entry(one.day, one.unit, lines, heading=one.heading, on=bytes.fromhex(one.on or "") or None)
+        draft = SignedEntry(id=b"", depth=maxsize, time=0, author=me, body=body)
+        if not (is_valid_date(body.day) and is_supported_entry(body)) or find_reversed_entry(council.book, draft):
+            continue
+        if other := council.book.repeats.find_earlier(draft, is_gift=one.gift):
+            found.setdefault((council.book.bill_of(other) or other).id, other)
+    return [_build_earlier_entry(service, council, names, other) for other in islice(found.values(), _MAX_NAMED)]
+
+
+def read_entry_text(service: CouncilSource, council: Council, entry: SignedEntry[Entry]) -> str | None:
+    """Return the text of an entry, or that of its bill."""
+    source = council.book.bill_of(entry) or entry
+    return attachment_text(service, council, source.id, source.body.text)
+
+
+def _build_earlier_entry(
+    service: CouncilSource, council: Council, names: PeopleNames, entry: SignedEntry[Entry]
+) -> EarlierEntryAnswer:
+    return EarlierEntryAnswer(
+        entry=format_operation_id(entry.id),
+        author=names.person(entry.author),
+        day=entry.body.day,
+        unit=entry.body.unit,
+        amount=abs(sum_moved(entry.body)),
+        text=read_entry_text(service, council, entry),
+        bank=is_at_bank(entry.body),
+    )
 
 
 def list_recent_repeats(
@@ -225,15 +135,16 @@ def list_recent_repeats(
     """
     ids = dict[bytes, None]()
     doubled = map_doubled_entries(council)
-    for entry in reversed(_index_entries(council).by_author.get(me, [])):
+    for entry in reversed(_group_by_author(council).get(me, [])):
         is_due = now - entry.time <= _RECENT_MS or entry.id in doubled
-        if is_due and entry.body.mark is None and _get_book_name(entry.body) == book_name:
+        if is_due and get_book_name(entry.body) == book_name:
             bill = council.book.bill_of(entry)
             ids.setdefault(bill.id if bill is not None and bill.author == me else entry.id)
     return [repeat for id in islice(ids, _MAX_RECENT) for repeat in list_repeats(service, council, names, id)]
 
 
-def _get_book_name(body: Entry) -> BookName:
+def get_book_name(body: Entry) -> BookName:
+    """Return which of the three pages lists an entry."""
     if body.unit == MINUTES:
         return "hours"
     return "money" if is_between_members(body) else "till"
@@ -243,7 +154,7 @@ def _can_author_reverse(book: Book, entry: SignedEntry[Entry]) -> bool:
     body = entry.body
     if not (book.counts(entry.id) or is_in_transit(book, entry)):
         return False
-    if _get_book_name(body) == "till":
+    if get_book_name(body) == "till":
         return entry.author in book.keepers()
     members = [name for kind, name, _ in body.lines if kind == MEMBER_ACCOUNT]
     return len(members) == 2 and entry.author in members and (body.unit != MINUTES or body.on is None)

@@ -1,11 +1,26 @@
-"""The API's response type for a typed entry that may repeat an earlier one."""
+"""The API's types for a typed entry that may repeat an earlier one."""
 
-from typing import Literal
+from typing import Annotated, Literal
+
+import msgspec
 
 from node.views.schemas.base import Answer
 from node.views.schemas.people import PersonAnswer
 
 BookName = Literal["hours", "money", "till"]
+_Hex = Annotated[str, msgspec.Meta(pattern=r"^(?:[0-9a-f]{2})*$")]
+
+
+class TypedEntry(Answer, frozen=True):
+    """An entry that is not signed yet, with the fields of `book.entry`. Names and ids are in hex."""
+
+    day: str
+    unit: str
+    lines: list[tuple[str, _Hex, int]]
+    heading: str | None = None
+    on: _Hex | None = None
+    gift: bool = False
+    """True if it gives hours away."""
 
 
 class EarlierEntryAnswer(Answer, frozen=True):
@@ -14,6 +29,9 @@ class EarlierEntryAnswer(Answer, frozen=True):
     entry: str
     author: PersonAnswer
     day: str
+    unit: str
+    amount: int
+    """In minutes, or in the currency's smallest coin."""
     text: str | None
     bank: bool
     """True if it is a payment into or out of a bank account."""

@@ -1,18 +1,18 @@
 """What all accounts share: exports, the hashes of imported lines, and warnings about repeated entries."""
 
-from litestar import Response, get
-from litestar.params import FromPath, FromQuery
+from litestar import Response, get, post
+from litestar.params import FromPath, FromQuery, JSONBody
 
 from node.api.routes import hooks
 from node.api.routes.dependencies import NodeDependency
 from node.features.accounts.account_exports_queries import export_accounts
 from node.features.accounts.imported_lines_queries import build_imported_marks
-from node.features.accounts.repeats_queries import list_repeats
-from node.features.accounts.repeats_schemas import RepeatAnswer
+from node.features.accounts.repeats_queries import list_recorded, list_repeats
+from node.features.accounts.repeats_schemas import EarlierEntryAnswer, RepeatAnswer, TypedEntry
 from node.features.accounts.schemas import MarksAnswer
 from node.formats.i18n.languages import load_language, parse_accept_language
 from node.views.messages.people import PeopleNames
-from protocol.ids import parse_operation_id
+from protocol.ids import Membership, parse_operation_id
 
 
 @get("/v1/councils/{council:str}/book/{file:str}", media_type="*/*")
@@ -47,4 +47,14 @@ def get_repeats(local: NodeDependency, council: FromPath[str], entry: FromPath[s
     return list_repeats(local.service, target, PeopleNames(local.service, target), parse_operation_id(entry))
 
 
-ROUTES = hooks.api_routes.provide([marked, saved, get_repeats])
+@post("/v1/councils/{council:str}/recorded/{membership:str}", status_code=200, sync_to_thread=False)
+def find_recorded(
+    local: NodeDependency, council: FromPath[str], membership: FromPath[str], data: JSONBody[list[TypedEntry]]
+) -> list[EarlierEntryAnswer]:
+    """Return up to three entries that may already record what a member is about to sign. Nothing is recorded."""
+    target = local.get_council(council)
+    me = Membership(parse_operation_id(membership))
+    return list_recorded(local.service, target, PeopleNames(local.service, target), me, data)
+
+
+ROUTES = hooks.api_routes.provide([marked, saved, get_repeats, find_recorded])

@@ -12,10 +12,9 @@ from typing import Final, NamedTuple
 
 from node.features.accounts.amounts import MAX_AMOUNT, format_amount
 from node.support.white_space import collapse_spaces
+from protocol.council.accounting.accounts import PAY_HEADING as PAY_HEADING
 from protocol.council.units import get_decimal_places, is_money
 
-PAY_HEADING: Final = "pay"
-"""The heading of entries about what someone earned for their work."""
 _AMOUNT_PATTERN: Final = r"([0-9]{1,15}(?:\.[0-9]{1,4})?) ([A-Z]{3})"
 _SHARE_LINE: Final = re.compile(rf"- (.{{1,200}}): {_AMOUNT_PATTERN}(?: \(.{{0,400}}\))?")
 _TOTAL_LINE: Final = re.compile(rf"= {_AMOUNT_PATTERN}")

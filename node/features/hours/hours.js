@@ -1,15 +1,18 @@
 // Hours among neighbours: record them and confirm them. form_actions.js passes these functions on to the pages.
 import { hourLines as lines, signed } from "./hour_entries.js";
 import { parseOperation } from "./ids.js";
+import { confirmRepeats } from "./repeats.js";
 
 // Other people who took part get an entry of their own, since each only confirms their own part.
-export async function hours({ say }, { me }, formData) {
+export async function hours(context, { me }, formData, form) {
   const [did, minutes, text] = [formData.get("did"), Number(formData.get("long")), formData.get("what").trim()];
   const people = new Set([did === "ours" ? me : formData.get("who"), ...formData.getAll("too")]);
-  for (const who of people) {
+  const bodies = [...people].map((who) => {
     const [giver, receiver] = did === "gave" ? [me, who] : [who, did === "ours" ? undefined : me];
-    await say("book.entry", { day: formData.get("day"), unit: "min", lines: lines(giver, receiver, minutes), ...(text && { text: 0 }) }, { texts: text ? [text] : [] });
-  }
+    return { day: formData.get("day"), unit: "min", lines: lines(giver, receiver, minutes), ...(text && { text: 0 }) };
+  });
+  await confirmRepeats(context, form, bodies);
+  for (const body of bodies) await context.say("book.entry", body, { texts: text ? [text] : [] });
 }
 
 // Confirm entries.
@@ -27,10 +30,12 @@ export const undo = ({ say }, { entry, gave, had, minutes, day }) =>
   say("book.entry", { day, unit: "min", lines: lines(had, gave, Number(minutes)), on: parseOperation(entry) }, { needs: [entry] });
 
 // Give hours away: those who received them need not give any back.
-export async function gift({ say }, { me, day }, formData) {
-  const [on, text] = [await say("book.gift", {}), formData.get("what").trim()];
-  const body = { day, unit: "min", lines: lines(formData.get("who"), me, Number(formData.get("long"))), on: parseOperation(on), ...(text && { text: 0 }) };
-  return say("book.entry", body, { needs: [on], texts: text ? [text] : [] });
+export async function gift(context, { me, day }, formData, form) {
+  const text = formData.get("what").trim();
+  const body = { day, unit: "min", lines: lines(formData.get("who"), me, Number(formData.get("long"))), ...(text && { text: 0 }) };
+  await confirmRepeats(context, form, [{ ...body, gift: true }]);
+  const on = await context.say("book.gift", {});
+  return context.say("book.entry", { ...body, on: parseOperation(on) }, { needs: [on], texts: text ? [text] : [] });
 }
 
 export const given = (_, __, formData) => {

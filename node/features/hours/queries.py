@@ -8,7 +8,6 @@ from typing import Final, NamedTuple
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.corrected_entries_queries import is_first_reversal, list_corrected_entries
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
-from node.features.accounts.repeats_queries import MAX_DAYS_APART
 from node.features.accounts.silent_entries_queries import find_silence, select_most_urgent
 from node.features.hours.schemas import AlikeAnswer, EntryAnswer, HoursAnswer, SeveralAnswer
 from node.views.messages.discussion.attachments import attachment_text
@@ -16,6 +15,7 @@ from node.views.messages.people import PeopleNames
 from node.views.queries.members.returning_members import list_returned_members
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT
 from protocol.council.accounting.book import Book
+from protocol.council.accounting.repeated_entries import MAX_DAYS_APART
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
@@ -254,8 +254,7 @@ def _find_possible_duplicates(
 ) -> dict[bytes, AlikeAnswer]:
     """Map the id of each entry that `me` has to confirm to another entry that may record the same help, if any.
 
-    People remember durations and days differently, so only those involved can tell. Both entries count until someone
-    denies one.
+    People remember durations and days differently, so only those involved can tell.
 
     unconfirmed: the entries that `me` has to confirm.
     own_entries: all entries about help given or received by `me`.
@@ -268,16 +267,17 @@ def _find_possible_duplicates(
         by_pair[_split_entry(entry)[:2]].append(entry)
     duplicates = {}
     for entry in unconfirmed:
+        alike = council.book.repeats.find_prevailing(entry)
         for other in by_pair[_split_entry(entry)[:2]]:
             if _is_possible_duplicate(entry, other, me) and not council.book.said(other.id, no=True) & {
                 me,
                 other.author,
             }:
-                minutes = _split_entry(other)[2]
-                day = other.body.day
-                duplicates[entry.id] = AlikeAnswer(
-                    format_operation_id(other.id), names.person(other.author), day, minutes
-                )
+                alike = other
+        if alike is not None:
+            author = names.person(alike.author)
+            minutes = _split_entry(alike)[2]
+            duplicates[entry.id] = AlikeAnswer(format_operation_id(alike.id), author, alike.body.day, minutes)
     return duplicates
 
 

@@ -2,6 +2,7 @@
 // these functions on to the pages.
 import { compare } from "./codec.js";
 import { operationText, parseOperation } from "./ids.js";
+import { confirmRepeats } from "./repeats.js";
 import { call, handInAll, isUnanswered, place, prepared } from "./submit_operation.js";
 
 // One line goes up because the member gave something, and the other goes down because the member received it.
@@ -24,9 +25,10 @@ const readAmount = (formData) => ({ amount: formData.get("amount"), unit: formDa
 const readText = (formData) => (formData.get("what") ?? "").trim();
 
 // The hall parses and divides the amount, so that the shares match those in the terminal to the cent.
-async function signSharedBill({ path, council, device }, me, formData) {
+async function signSharedBill({ path, council, device }, me, formData, form) {
   const { unit, paid: total, parts } = await call(`${path}/money/shared`, { ...readAmount(formData), people: formData.getAll("people") });
   const [day, text] = [formData.get("day"), readText(formData)];
+  await confirmRepeats({ path }, form, parts.map((part) => entry(day, part)));
   const body = { day, unit, paid: total, by: parseOperation(me), ...(text && { text: 0 }) };
   const at = await place(council);
   const bill = await prepared(device, council, "book.bill", body, at, { texts: text ? [text] : [] });
@@ -39,24 +41,29 @@ async function signSharedBill({ path, council, device }, me, formData) {
 }
 
 // The bill and its shares are sent in one request, since the page may be closed between two.
-export async function paid(context, { me }, formData) {
-  await submitBatch(context, JSON.stringify([...formData]), () => signSharedBill(context, me, formData));
+export async function paid(context, { me }, formData, form) {
+  await submitBatch(context, JSON.stringify([...formData]), () => signSharedBill(context, me, formData, form));
 }
 
 // Record money that one member gave another, as a loan or a repayment.
-export async function handed(context, { me }, formData) {
+export async function handed(context, { me }, formData, form) {
   const other = formData.get("who"), [who, whom] = formData.get("did") === "gave" ? [me, other] : [other, me];
   const { unit, paid: amount } = await call(`${context.path}/money/shared`, { ...readAmount(formData), people: [other] });
   const text = readText(formData);
-  return context.say("book.entry", entry(formData.get("day"), { who, whom, unit, amount }, text && { text: 0 }), { texts: text ? [text] : [] });
+  const body = entry(formData.get("day"), { who, whom, unit, amount }, text && { text: 0 });
+  await confirmRepeats(context, form, [body]);
+  return context.say("book.entry", body, { texts: text ? [text] : [] });
 }
 
 // Record that a debt was paid back in full.
 // even: the id of the settlement plan, if this payment is part of one.
-export const evened = (context, { day, who, whom, unit, amount, even }) =>
-  context.say("book.entry", entry(day, { who, whom, unit, amount: Number(amount) }, even && { on: parseOperation(even) }), { needs: even ? [even] : [] });
+export async function evened(context, { day, who, whom, unit, amount, even }, _formData, form) {
+  const body = entry(day, { who, whom, unit, amount: Number(amount) }, even && { on: parseOperation(even) });
+  await confirmRepeats(context, form, [body]);
+  return context.say("book.entry", body, { needs: even ? [even] : [] });
+}
 
-export const payBack = (context, debt) => evened(context, debt).then(() => ({ go: `${context.path}/money` }));
+export const payBack = (context, debt, formData, form) => evened(context, debt, formData, form).then(() => ({ go: `${context.path}/money` }));
 
 // Save the settlement plan, the few payments that settle all balances, unless it has changed since the page was loaded.
 export async function even(context, { day, unit, gives }) {

@@ -12,10 +12,14 @@ from ..units import MINUTES, is_money
 
 __all__ = [
     "COMMON_ACCOUNT",
+    "CONTRIBUTIONS_HEADING",
     "COUNCIL_ACCOUNT",
+    "COUNT_HEADING",
     "HOUSEHOLD_ACCOUNT",
     "MEMBER_ACCOUNT",
+    "PAY_HEADING",
     "PLACE_ACCOUNT",
+    "TILL",
     "TRANSIT_ACCOUNT",
     "Account",
     "is_between_members",
@@ -45,6 +49,15 @@ TRANSIT_ACCOUNT: Final = "way"
 """The type of an account for money in transit, which programs compute. The account has the money that one entry moved
 to or from a place, until everyone has confirmed that entry. It is named by the entry's id.
 """
+
+TILL: Final = b"till"
+"""The name of the account for the cash box of the common fund, whose money can be counted."""
+COUNT_HEADING: Final = "count"
+"""The heading of an accounting entry that corrects the balance of the cash box after its money was counted."""
+CONTRIBUTIONS_HEADING: Final = "contributions"
+"""The heading of what households contribute each month."""
+PAY_HEADING: Final = "pay"
+"""The heading of entries about what someone earned for their work."""
 
 _LINES_OF_PAIR: Final = 2
 _MEMBERSHIP_SIZE: Final = 32

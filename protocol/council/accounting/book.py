@@ -12,7 +12,7 @@ Arguments of type `bytes` are the ids of operations, such as entries.
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any, Final, TypeGuard, TypeVar
 
 from msgspec.structs import replace
@@ -24,10 +24,18 @@ from ..units import MINUTES, is_money
 from .accounts import MEMBER_ACCOUNT, Account, is_supported_entry
 from .changed_entries import ChangedEntries
 from .closed_periods import BookContents, ClosedPeriod, ClosedPeriods
-from .entry_status import Confirmation, can_confirm, can_treasurer_confirm, is_household_credited, is_recipient
+from .entry_status import (
+    Confirmation,
+    can_confirm,
+    can_treasurer_confirm,
+    is_household_credited,
+    is_recipient,
+    is_reversal,
+)
 from .ledger import Ledger
 from .objection_period import EntryResponses, SilentTime, list_debtors, measure_silence
 from .permissions import AccountingRights
+from .repeated_entries import RepeatedEntries
 from .signed_entry import SignedEntry, get_log_position, list_attachment_keys
 from .twin_entries import TwinEntries
 
@@ -59,6 +67,8 @@ class Book:
         self._entry_list: list[SignedEntry[Entry]] = []
         self._is_sorted = True
         self._twins = TwinEntries(dag, rights, self._operations)
+        self.repeats = RepeatedEntries(self)
+        """Finds the entries that may record the same."""
         self._shown: tuple[tuple[int, int], list[SignedEntry[Entry]]] = ((0, 0), [])
         self._settled: tuple[tuple[int, int], dict[bytes, SignedEntry[Any]]] = ((0, 0), {})
         self._contents = BookContents(
@@ -89,6 +99,7 @@ class Book:
             if is_supported_entry(written.body):
                 self._entries[written.id] = written
                 self._twins.add(written)
+                self.repeats.add(written)
                 if self._entry_list and get_log_position(written) < get_log_position(self._entry_list[-1]):
                     self._is_sorted = False  # This is rare, unless the author was offline.
                 self._entry_list.append(written)
@@ -260,6 +271,11 @@ class Book:
         target = self._operations.get(entry.body.on or b"")
         return target is not None and isinstance(target.body, Gift)
 
+    def list_reversals(self, entry: SignedEntry[Entry]) -> Iterator[SignedEntry[Entry]]:
+        """Yield the entries that name `entry` in `on` and move the same amounts back, whether or not they count."""
+        others = filter(None, map(self.entry, self._list_references_to(entry.id)))
+        return (other for other in others if is_reversal(other.body, entry.body))
+
     def unread(self) -> int:
         """Return how many records of hours or money (entries) are left out of the balances as unreadable.
 
@@ -391,6 +407,10 @@ class Book:
         ]
         return min(times, default=entry.time)
 
+    def answered_at(self, id: bytes) -> int:
+        """Return when an entry was last confirmed or disputed, or else when it was written, in ms."""
+        return max(one.time for no in (False, True) for one in self._list_responses(id, no))
+
     def may_say(self, who: Membership, id: bytes) -> frozenset[Account]:
         """Return the accounts on whose behalf the member `who` could now confirm a record of hours or money (an entry).
 
@@ -432,7 +452,7 @@ class Book:
 
         The debtors are the members whose balances it lowers. Under the rules `folkmoot/5` they are taken to agree after
         three days, unless someone objects by then. This does not replace the confirmations of others, such as a
-        treasurer.
+        treasurer. Honest tellers do not time an entry that may repeat another, so that one needs an answer.
         """
         entry = self._entries[id]
         debtors = list_debtors(entry.body)
@@ -441,6 +461,7 @@ class Book:
             and self._rights.can_time_silence(entry.id)
             and all(self._rights.is_member(name) for name in debtors)
             and not self._list_objections(id)
+            and self.repeats.find_prevailing(self.entry(id) or entry) is None
         )
 
     def silent_times(self, id: bytes) -> dict[bytes, SilentTime] | None:

@@ -1,4 +1,4 @@
-"""Whoever types what is already recorded gets a warning, and a command that undoes the new entry."""
+"""Whoever types what is already recorded is asked first. A script gets a warning, and a command that undoes it."""
 
 from collections.abc import Iterator
 from typing import Any
@@ -6,13 +6,14 @@ from unittest.mock import patch
 
 import pytest
 
-from node.features.accounts import repeats_queries
 from node.features.accounts.repeats_queries import has_equal_entry, list_repeats
 from node.views.messages.people import PeopleNames
+from protocol.council.accounting.repeated_entries import RepeatedEntries
 from protocol.ids import parse_operation_id
 from tests.support.accounts.bank_files import Line
 from tests.support.accounts.desks import Desk, new_desk, type_cash
 from tests.support.accounts.treasury import Treasury
+from tests.support.harness.typist import type_line
 from tests.support.nodes.homes import CommandResult
 from tests.support.nodes.shared_computer import found_mill
 
@@ -149,6 +150,42 @@ def test_refunds_of_two_equal_purchases_get_no_warning(mill: Treasury) -> None:
         assert run(mill, f"ana till back {purchase}").err == ""
 
 
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("first", "second", "change"),
+    [
+        ("ben money gave 41EUR cleo", "cleo money got 41EUR ben", 4100),
+        ("ben hours got 4h cleo", "ben hours got 4h cleo", -240),
+        ("ana till put 43EUR", "ana till put 43EUR", 4300),
+    ],
+)
+def test_a_person_is_asked_before_a_repeat_is_signed(mill: Treasury, first: str, second: str, change: int) -> None:
+    who, book, rest = second.split(maxsplit=2)
+    line = f"moot {book} {rest}"
+    run(mill, first)
+    before = confirm_all_and_read_balance(mill, book)
+    declined = type_line(mill.home, who, line, sign=True, agree=lambda _: False)
+    assert (declined.end, declined.questions) == ("refused", ["Did it happen a second time?"])
+    assert "already recorded the same" in declined.screen
+    assert confirm_all_and_read_balance(mill, book) == before
+    assert WARNING not in type_line(mill.home, who, line, sign=True).screen
+    assert confirm_all_and_read_balance(mill, book) == before + change
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("book", "words"), [("money", "gave 51EUR cleo"), ("hours", "gave 5h cleo")])
+def test_the_advised_command_undoes_a_withdrawn_entry_that_counts(mill: Treasury, book: str, words: str) -> None:
+    before = confirm_all_and_read_balance(mill, book)
+    signed = run(mill, f"ben {book} {words} --json").json
+    entry = signed.get("entry") or signed["entries"][0]
+    run(mill, f"ben {book} no {entry}")
+    run(mill, f"cleo {book} yes {entry}")
+    status = mill.home.moot("--as", "ben", "status").out
+    run(mill, f"ben {status.partition('you withdrew counts anyway')[2].partition('moot ')[2].splitlines()[0]}")
+    assert confirm_all_and_read_balance(mill, book) == before
+    assert "withdrew" not in mill.home.moot("--as", "ben", "status").out
+
+
 def is_warned(desk: Desk, entry: str) -> bool:
     council = desk.world.council
     return bool(list_repeats(desk.service, council, PeopleNames(desk.service, council), parse_operation_id(entry)))
@@ -201,6 +238,6 @@ def test_an_unrelated_transfer_is_no_reason_to_reject_a_refund(account: tuple[st
 def test_equal_amounts_of_different_people_are_not_all_compared() -> None:
     desk = new_desk()
     entries = [type_cash(desk, "2025-05-01", -300, ("home", b"flat %d" % number)) for number in range(20)]
-    with patch.object(repeats_queries, "_are_equal", wraps=repeats_queries._are_equal) as compare:
+    with patch.object(RepeatedEntries, "_are_equal", autospec=True, side_effect=RepeatedEntries._are_equal) as compare:
         assert not any(is_warned(desk, entry) for entry in entries)
     assert compare.call_count <= len(entries)

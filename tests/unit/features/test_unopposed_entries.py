@@ -22,6 +22,8 @@ from protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.pages.halls import admit_member
 from tests.support.councils.account_entries import confirm_entries, record_bill, write_entry
+from tests.support.councils.former_tellers import copy_world
+from tests.support.councils.restored_accounts import bring_back, record
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.pages.page_client import PageClient, open_pages
 
@@ -180,3 +182,41 @@ async def test_new_entries_hide_none_that_is_about_to_count(house: PageClient) -
         answer = build(service, council, PeopleNames(service, council), membership(house.world, BEN))
         assert (answer.waiting, len(answer.asked)) == (21, 20)
         assert answer.asked[-1].entry == format_operation_id(urgent[page])
+
+
+async def test_a_repeat_is_asked_about_and_does_not_promise_to_count(house: PageClient) -> None:
+    world = house.world
+    record(world, BEN, (ADA, 2000), (BEN, -2000), text="Lent")
+    await house.hears()
+    lines = [["member", membership(world, who).hex(), amount] for who, amount in ((ADA, 2000), (BEN, -2000))]
+    typed = {"day": "2027-03-02", "unit": "EUR", "lines": lines}
+    _, question = await house.press(ADA, "/recorded", [typed])
+    assert question["words"].startswith("Ben already recorded the same")
+    assert question["words"].endswith("(Lent) Did it happen a second time?")
+    for change in ({"day": "2027-03-05"}, {"day": "2027-02-30"}, {"lines": [["ours", "ff", 1]]}):
+        assert await house.press(ADA, "/recorded", [typed | change]) == (200, {})
+    record(world, ADA, (ADA, 2000), (BEN, -2000))
+    await house.hears()
+    assert "you were given money. Is this correct?" in await house.page(BEN, "")
+    assert "This is here twice." in await house.page(BEN, "/money")
+    for who in (ADA, BEN):
+        page = await house.page(who, "/money")
+        assert not any(words in page for words in ("in three days", "can object", "no one objects"))
+
+
+async def test_an_author_is_asked_to_undo_a_withdrawn_entry_that_was_confirmed_while_apart(house: PageClient) -> None:
+    world = house.world
+    entries = [record(world, ADA, (ADA, amount), (BEN, -amount)) for amount in (700, 800)]
+    apart = copy_world(world)
+    confirm_entries(world, ADA, *entries, no=True)
+    confirm_entries(apart, BEN, *entries)
+    bring_back(world, apart)
+    await house.hears()
+    assert "you withdrew counts anyway" in await house.page(ADA, "")
+    assert "withdrew" not in await house.page(BEN, "")
+    assert (await house.page(ADA, "/money")).count("You withdrew this, but it counts") == 2
+    record(world, ADA, (ADA, -700), (BEN, 700), on=entries[0])
+    await house.hears()
+    assert (await house.page(ADA, "/money")).count("You withdrew this, but it counts") == 1
+    world.clock += 31 * DAY
+    assert "withdrew" not in await house.page(ADA, "") + await house.page(ADA, "/money")

@@ -13,6 +13,8 @@ from tests.attacks.councils import membership
 from tests.life.commune import MemoryService
 from tests.pages.halls import admit_member
 from tests.support.councils.account_entries import write_entry
+from tests.support.councils.former_tellers import copy_world
+from tests.support.councils.restored_accounts import bring_back, record
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import PageClient, open_pages
 
@@ -106,3 +108,19 @@ async def test_duplicates_of_two_treasurers_are_named_and_undone_with_one_press(
             15900,
             False,
         )
+
+
+def test_a_surplus_reversal_and_its_undoing_are_neither_income_nor_spending() -> None:
+    world = seat_two_treasurers()
+    record(world, ADA, (OURS, 900_00), (BANK, -900_00), heading="gifts")
+    mistake = record(world, ADA, (OURS, -500_00), (BANK, 500_00), heading="roof")
+    apart = copy_world(world)
+    reverse_entry(world, ADA, mistake)
+    reverse_entry(apart, BEN, mistake)
+    bring_back(world, apart)
+    (surplus,) = list_duplicates(world.council)
+    reverse_entry(world, ADA, surplus.id)
+    service = MemoryService(world)
+    sums = get_period_sums(service, world.council, PeopleNames(service, world.council), "EUR", None)
+    assert [(one.name, one.amount) for one in sums.came] == [("gifts", 900_00)]
+    assert (sums.start, sums.went, sums.end, sums.twice) == (0, [], 900_00, 0)

@@ -26,7 +26,8 @@ def start_network(rules: str = NEWEST_RULES, tellers: int = 1) -> Computers:
 
 
 def write_entry(net: Computers, who: Person = ADA, had: Person = BEN) -> bytes:
-    lines = sorted([["member", membership(net.world, who), 60], ["member", membership(net.world, had), -60]])
+    minutes = 60 + len(get_book(net).entries())  # Equal entries would need an answer.
+    lines = sorted([["member", membership(net.world, who), minutes], ["member", membership(net.world, had), -minutes]])
     return net.say("t0", who, "book.entry", {"day": "2027-03-01", "unit": "min", "lines": lines})
 
 

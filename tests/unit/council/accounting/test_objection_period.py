@@ -183,7 +183,7 @@ def test_entries_under_older_rules_still_need_confirmation() -> None:
     pass_days(world, old)
     decide(world, PEOPLE, charter_change(world, rules=["folkmoot/5"]))
     world.epoch()
-    new = write_debt(world)
+    new = write_entry(world, ADA, (ADA, 45), (BEN, -45))
     pass_days(world, old, new, days=2, since=20)
     assert [book.needs_no_answer(entry) for entry in (old, new)] == [False, True]
     decide(world, PEOPLE, charter_change(world, rules=["folkmoot/4"]))
