@@ -69,7 +69,7 @@ def test_bank_file_is_recorded_once(phones: Phones, hall: RunningHall) -> None:
     expect(ada.get_by_text("4 lines are already in the accounts.")).to_be_visible()
     ada.goto(f"{hall.path}/year")
     expect(ada.get_by_text("bank: SEK 67.00", exact=True)).to_be_visible()
-    expect(ada.get_by_text("We owe SEK 70.00 to 1 person")).to_be_visible()
+    expect(ada.get_by_text("We owe SEK 70.00 to 1 person or household.", exact=True)).to_be_visible()
 
 
 def test_long_name_is_refused_and_not_cut(phones: Phones, hall: RunningHall) -> None:
