@@ -67,8 +67,21 @@ def test_bank_file_is_recorded_once(phones: Phones, hall: RunningHall) -> None:
     assert find_barriers(ada) == []
     ada.get_by_role("button", name="Record it").click()
     expect(ada.get_by_text("4 lines are already in the accounts.")).to_be_visible()
+
+    # A file whose balance does not fit is recorded only once its account is confirmed.
+    preview_file(ada, HEAD + "14.06.2026;Elverket;power;-7,00;SEK\n")
+    ada.get_by_label("What was the bank’s balance after the last payment").fill("25000")
+    ada.get_by_role("button", name="See what is in it").click()
+    expect(ada.get_by_text("The balance in this file does not fit.")).to_be_visible()
+    answer = ada.get_by_label("This file is from the account: bank")
+    ada.get_by_role("button", name="Record it").click()
+    expect(answer).to_be_focused()
+    assert find_barriers(ada) == []
+    answer.check()
+    ada.get_by_role("button", name="Record it").click()
+    expect(ada.get_by_text("1 line is already in the accounts.")).to_be_visible()
     ada.goto(f"{hall.path}/year")
-    expect(ada.get_by_text("bank: SEK 67.00", exact=True)).to_be_visible()
+    expect(ada.get_by_text("bank: SEK 60.00", exact=True)).to_be_visible()
     expect(ada.get_by_text("We owe SEK 70.00 to 1 person or household.", exact=True)).to_be_visible()
 
 

@@ -82,7 +82,7 @@ def test_a_refund_by_transfer_counts_once(tmp_path: Path, browser: Browser, warm
         page.get_by_label("What do we call this account?").fill("bnak")
         preview(page, lines[:1], -1250)
         expect(page.get_by_text("This file starts a further bank account")).to_be_visible()
-        expect(page.get_by_label("I have checked the name of the account")).to_have_attribute("required", "")
+        expect(page.get_by_label("This file is from the account")).to_have_attribute("required", "")
 
         page.goto(f"{path}/year")
         expect(page.get_by_text("bank: €37.40", exact=True)).to_be_visible()
@@ -155,7 +155,7 @@ def test_the_accounts_of_one_file_are_imported_apart(
             ada.get_by_role("button", name="See what is in it").click()
             ada.get_by_label(payer).select_option("General")
             if name == "savings":
-                ada.get_by_label("I have checked the name of the account").check()
+                ada.get_by_label("This file is from the account").check()
             ada.get_by_role("button", name="Record it").click()
             expect(ada.get_by_text("1 line is already in the accounts.")).to_be_visible()
         place.fill("current")

@@ -188,12 +188,15 @@ function show(form, isRecorded) {
     showCashQuestions();
     disableUnusedFields();
     document.getElementById("warnings").textContent = warnings.join(" ");
+    document.getElementById("right-place").textContent = previewedPlace;
+    if (warnings.length) document.getElementById("place").closest("details").open = true;
+    if (preview.unchecked) document.getElementById("closing").parentElement.hidden = false;
     form.elements.rightPlace.checked = false;
     form.elements.rightPlace.required = warnings.length > 0;
     document.getElementById("anew").hidden = !preview.said;
     for (const [id, items] of Object.entries({ whose: asked, known: shown, twice, unfinished, doubtful: doubts, "check-place": warnings, first })) document.getElementById(id).hidden = !items.length;
     // After recording, the button stays only for what is left open.
-    if (isRecorded && !hasLines) document.getElementById("first").hidden = true;
+    if (isRecorded && !hasLines) for (const id of ["first", "check-place"]) document.getElementById(id).hidden = true;
     document.getElementById("press").hidden = !hasLines && document.getElementById("first").hidden;
     form.hidden = false;
   });
@@ -222,6 +225,13 @@ function offerAccounts(fileForm, accounts) {
   document.getElementById("several").hidden = select.disabled;
 }
 
+// A typed balance belongs to one file, and is asked for again if the next one needs it.
+function forgetClosing() {
+  const field = document.getElementById("closing");
+  field.value = "";
+  field.parentElement.hidden = true;
+}
+
 // Each account of a file needs a name of its own, so the previous one's name must not stay.
 function askForName(fileForm) {
   const { place } = fileForm.elements;
@@ -230,6 +240,7 @@ function askForName(fileForm) {
 }
 
 document.addEventListener("change", ({ target }) => {
+  if (target.matches("#file :is(#from, #account)")) forgetClosing();
   if (target.matches("#file #from")) offerAccounts(target.form, []);
   if (target.matches("#file #account") && target.form.elements.place.value.trim() === previewedPlace) askForName(target.form);
 });
@@ -239,7 +250,9 @@ async function loadPreview({ path }, fileForm, { isRecorded = false, asksAgain =
   const name = place.value.trim();
   const hasChanged = watchFileForm();
   const data = await bytesOf(fileForm);
-  const upload = (encodings) => callPatiently(`${path}/year/bank`, encode([data, unit.value, name, columnChoice, asksAgain ? "" : (encodings[0] ?? null), true, chosen.value || null]), "application/cbor");
+  const typed = fileForm.elements.closing.value.trim();
+  const closing = typed ? (await call(`${path}/year/bank/balance`, { amount: typed, unit: preview.unit || unit.value })).amount : null;
+  const upload = (encodings) => callPatiently(`${path}/year/bank`, encode([data, unit.value, name, columnChoice, asksAgain ? "" : (encodings[0] ?? null), true, chosen.value || null, closing]), "application/cbor");
   const reply = await uploadWithEncodings(fileForm, upload).catch((error) => {
     if (error.rule === "file.encoding") document.getElementById("lines").hidden = true;  // its letters are in doubt
     if (error.rule === "bank.accounts") {

@@ -72,10 +72,13 @@ def learn_file(
         return known
     number = statement.account[:_MAX_LENGTH]
     own = [one for one in known if _is_for(one, place)]
-    if (number, statement.balance) in [("", None), *((one.number, one.balance) for one in own)]:
+    balance = None
+    if answer.day and answer.unit and answer.balance is not None:
+        balance = Balance(answer.day, answer.unit, answer.balance)
+    if (number, balance) in [("", None), *((one.number, one.balance) for one in own)]:
         return known
     if entry := next(_list_entries(council, statement, _to_account(place)), None):
-        own.append(KnownNumber(place, number, entry, statement.balance))
+        own.append(KnownNumber(place, number, entry, balance))
     return [*(one for one in known if not _is_for(one, place)), *own[-_MAX_FILES:]]
 
 

@@ -112,6 +112,8 @@ class StatementPreview(msgspec.Struct, frozen=True):
     """The second entries that recorded lines still need."""
     warnings: list[str]
     """Reasons to check the name of the bank account before recording."""
+    unchecked: bool
+    """True if the treasurer is asked for the balance that the file lacks."""
     opening: BankOpeningAnswer | None
     told: list[str]
     day: str
@@ -249,9 +251,11 @@ def _describe_statement(
         },
         unfinished=comparison.unfinished,
         warnings=words.describe_place(comparison, language),
+        unchecked=comparison.unchecked,
         opening=comparison.opening,
         told=[
             *words.describe_notices(comparison, language),
+            *words.describe_unchecked(comparison, language),
             *words.describe_statement(comparison, language, format_day),
             *words.describe_missing_opening(comparison, language),
         ],

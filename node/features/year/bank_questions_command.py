@@ -11,6 +11,9 @@ from node.cli.terminal.formatting import clean_text, print_notes
 from node.cli.terminal.prompts import ask
 from node.cli.terminal.reader_language import terminal_language
 from node.errors import Refused
+from node.features.accounts.amounts import UnclearAmount
+from node.features.accounts.amounts_messages import describe_amount_error
+from node.features.accounts.opening_balances import parse_balance
 from node.features.accounts.schemas import BankAnswer, BankLineAnswer
 from node.features.year import bank_messages as words
 from node.features.year.payer_command import LATER, PayerAccounts, find_dated_choice
@@ -41,6 +44,23 @@ def check_place(statement: BankAnswer, place: str, *, is_named: bool, write: boo
         advice = "Name the file's account with --place. If it really is a new account, add --new-place."
         raise Refused("bank-place", " ".join([*warnings, advice]))
     confirm(warnings, "Is this the right account?" if write and not is_script else None)
+
+
+def ask_closing_balance(statement: BankAnswer) -> int | None:
+    """Ask for the balance that a file lacks, so that its account can be checked. Return None if it is skipped."""
+
+    def parse(typed: str) -> int | None:
+        if not typed.strip():
+            return None
+        parsed = parse_balance(typed, statement.unit or "")
+        if isinstance(parsed, UnclearAmount):
+            raise click.UsageError(clean_text(describe_amount_error(parsed, terminal_language())))
+        return parsed
+
+    print_notes("This file has no balance, so it is not known whether it is from this account.")
+    question = "What was the bank's balance after the last payment in this file? Press Enter to skip"
+    amount: int | None = ask(question, "", show_default=False, value_proc=parse)
+    return amount
 
 
 def check_default_place(statement: BankAnswer, place: str, *, can_ask: bool, is_unattended: bool) -> None:

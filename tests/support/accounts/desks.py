@@ -47,7 +47,7 @@ class Desk:
         self._statements: dict[tuple[bytes, str | None], Any] = {}
         self._numbers: list[Any] = []
 
-    def compare(self, data: bytes, place: str, account: str | None = None) -> BankAnswer:
+    def compare(self, data: bytes, place: str, account: str | None = None, closing: int | None = None) -> BankAnswer:
         if (data, account) not in self._statements:
             options = {} if account is None else {"account": account}
             statement = read_bank_file(data, "EUR", **options)
@@ -59,7 +59,7 @@ class Desk:
         names = PeopleNames(self.service, council)
         if _NUMBERS is None:
             return compare_statement(self.service, council, names, statement, place)
-        answer = compare_statement(self.service, council, names, statement, place, self._numbers)
+        answer = compare_statement(self.service, council, names, statement, place, self._numbers, closing)
         self._numbers = _NUMBERS.learn_file(council, statement, place, answer, self._numbers)
         return answer
 

@@ -1,5 +1,7 @@
 """Tests: a file's balance keeps it out of another bank account, and shows the payments of a divided day."""
 
+import io
+
 import pytest
 
 from node.errors import Refused
@@ -147,3 +149,24 @@ def test_the_balances_in_a_zip_show_a_second_account() -> None:
     assert len(read_bank_file(pack(march, march, write_statement("csv", APRIL, 1469_00)), "EUR").payments) == 4
     with pytest.raises(Malformed, match="one by one"):
         read_bank_file(pack(march, write_statement("csv", APRIL, 25_000_00)), "EUR")
+
+
+@pytest.mark.parametrize(
+    ("typed", "balance"), [("", 1470_00), ("1470", 1470_00), ("what?\n25001", 1469_00)], ids=["none", "ours", "another"]
+)
+def test_a_person_is_asked_for_the_balance_that_a_file_lacks(
+    typed: str, balance: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    desk = new_desk()
+    bring(desk, "csv-plain", MARCH, 0, "--before", "1000")
+    monkeypatch.setattr("node.features.year.bank_command.is_at_terminal", lambda *_, **__: True)
+    monkeypatch.setattr("sys.stdin", io.StringIO(f"{typed}\n"))
+    bring(desk, "csv-plain", APRIL)
+    assert places(desk) == {"bank": balance}
+
+
+def test_a_script_needs_no_balance() -> None:
+    desk = new_desk()
+    bring(desk, "csv-plain", MARCH, 0, "--before", "1000")
+    bring(desk, "csv-plain", APRIL)
+    assert places(desk) == {"bank": 1470_00}
