@@ -50,9 +50,11 @@ async def test_a_similar_payment_is_new_if_the_balance_lacks_it(
         answer = await compare(hall, place, payer, balance)
         assert ([line.entry for line in answer.lines], answer.known, answer.book) == ([None], 0, balance)
         record(world, place, answer)
-        for file in (("bank", "Novak", 1500), (place, payer, balance), (place, payer, balance + 500)):
+        for file in (("bank", "Novak", 1500), (place, payer, balance)):
             again = await compare(hall, *file)
             assert (again.lines, again.twice) == ([], [])
+        further = await compare(hall, place, payer, balance + 500)
+        assert all(line.like for line in further.lines), "a second equal payment is at most a question"
 
 
 async def test_the_import_and_the_report_undo_the_same_duplicates(tmp_path: Path) -> None:
