@@ -4,7 +4,6 @@ Only the people involved can tell. So they are warned, and honest tellers let no
 that nodes have to agree on follows from this comparison.
 """
 
-from collections import defaultdict
 from collections.abc import Hashable, Iterator
 from functools import lru_cache
 from itertools import islice
@@ -57,13 +56,13 @@ class RepeatedEntries:
 
     def __init__(self, book: _Book) -> None:
         self._book = book
-        self._unindexed = defaultdict[int, list[SignedEntry[Entry]]](list)
+        self._unindexed: dict[int, list[SignedEntry[Entry]]] = {}
         # A day, a unit, an amount and a group -> ids. There are groups, since a bill can have a thousand equal shares.
-        self._index = defaultdict[Hashable, dict[bytes, None]](dict)
+        self._index: dict[Hashable, dict[bytes, None]] = {}
 
     def add(self, entry: SignedEntry[Entry]) -> None:
         """Note a new entry of the book. One that the book drops later is skipped."""
-        self._unindexed[_number_day(entry.body.day)].append(entry)
+        self._unindexed.setdefault(_number_day(entry.body.day), []).append(entry)
 
     def find_earlier(self, entry: SignedEntry[Entry], *, is_gift: bool = False) -> SignedEntry[Entry] | None:
         """Return the entry that a typed one may repeat. Only the later author is warned, or both might undo theirs.
@@ -166,7 +165,8 @@ class RepeatedEntries:
     def _index_day(self, day: int) -> None:
         for entry in self._unindexed.pop(day, ()):
             for group in _list_groups(entry.body):
-                self._index[day, entry.body.unit, sum_moved(entry.body), group][entry.id] = None
+                key = (day, entry.body.unit, sum_moved(entry.body), group)
+                self._index.setdefault(key, {})[entry.id] = None
 
     def _are_equal(self, entry: SignedEntry[Entry], other: SignedEntry[Entry], is_gift: bool) -> bool:
         """Return whether two entries of one amount, and of about the same day, may record the same."""

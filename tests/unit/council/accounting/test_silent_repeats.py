@@ -4,6 +4,7 @@ from typing import Any
 
 import pytest
 
+from node.engine.councils.state_cache import pack_state, unpack_state
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.operations.accounts import Entry
 from protocol.council.rules import NEWEST_RULES
@@ -80,6 +81,13 @@ def test_an_entry_is_no_longer_timed_once_its_equal_arrives(world: World) -> Non
     run_tellers(world, [TellerTasks(world.council, world.teller.seed, EarlyWitness())], 2 * 86_400)
     bring_back(world, apart)
     assert wait_five_days(world)["Ada"] == 40
+
+
+def test_a_saved_state_goes_on_comparing(world: World) -> None:
+    record(world, ADA, *DEBT)
+    assert wait_five_days(world)["Ada"] == 40
+    world.council, _ = unpack_state(pack_state(world.council, []))
+    assert not world.council.book.needs_no_answer(record(world, ADA, *DEBT))
 
 
 def test_silence_does_not_confirm_a_second_reversal(world: World) -> None:
