@@ -5,7 +5,7 @@ UTF-8, and UTF-16 with its byte order mark, are always read as such. For any oth
 
 import codecs
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from hashlib import sha256
 from itertools import islice
@@ -103,7 +103,16 @@ def is_damaged_utf8(data: bytes) -> bool:
     return 0 < 2 * text.count("\ufffd") <= not_ascii
 
 
-def list_encoded_forms(text: str) -> set[bytes]:
+def find_other_reading(names: Iterable[str], known: Collection[str]) -> tuple[str, str] | None:
+    """Return the first unknown name that is a `known` one in another encoding, and that one. None if there is none."""
+    earlier = {form: name for name in known if not name.isascii() for form in _list_encoded_forms(name)}
+    for name in names:
+        if name not in known and (shared := _list_encoded_forms(name) & earlier.keys()):
+            return name, earlier[min(shared)]
+    return None
+
+
+def _list_encoded_forms(text: str) -> set[bytes]:
     """Return a text in each offered encoding that can hold it. Two readings of the same bytes share one of these."""
     forms = set[bytes]()
     for name in _OFFERED:

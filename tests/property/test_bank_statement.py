@@ -86,6 +86,8 @@ def test_a_table_is_read_correctly_or_its_meaning_is_asked_for(seed: int) -> Non
     except Malformed:
         return
     assert statement.choices or [(one.day, one.amount) for one in statement.payments] == expected, text
+    if not statement.choices:
+        assert not any((statement.notices.gaps, statement.notices.rows_without_amount, statement.missing)), text
 
 
 PAYMENTS = st.lists(

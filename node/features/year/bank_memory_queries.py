@@ -11,11 +11,15 @@ from typing import Final
 
 import msgspec
 
+from node.engine.councils.visitor_view import CouncilSource
 from node.engine.home.config import Config
 from node.engine.home.import_answers import BANKS_FILE, MAX_ANSWERS, PAYERS_FILE
+from node.features.accounts.corrected_entries_queries import list_corrected_entries
+from node.features.accounts.schemas import BankLineAnswer
 from node.features.year.bank_numbers_queries import KnownNumber
 from node.support import private_files
-from node.support.text_decoding import split_encodings
+from node.support.text_decoding import find_other_reading, split_encodings
+from node.views.messages.discussion.attachments import attachment_text
 from protocol.council.accounting.accounts import PLACE_ACCOUNT, Account
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
@@ -60,6 +64,20 @@ def forget_encoding(config: Config, council: Council, place: str) -> None:
     """Forget the text encoding of a bank account's files, so that the next one asks again."""
     if load_encoding(config, council, place) is not None:
         _save_answers(config, BANKS_FILE, {_build_encoding_key(council, place): ""})
+
+
+def has_misread_letters(service: CouncilSource, council: Council, lines: Iterable[BankLineAnswer]) -> bool:
+    """Return whether a new line has the payer or the purpose of a recorded one, but read in another encoding."""
+    new = {text for line in lines if line.entry is None for text in (line.who, line.text) if not text.isascii()}
+    if not new:
+        return False
+    corrected = list_corrected_entries(council)
+    recorded = set[str]()
+    for entry in council.book.entries():
+        if entry.body.mark is not None and entry.id not in corrected and council.book.counts(entry.id):
+            text = attachment_text(service, council, entry.id, entry.body.text) or ""
+            recorded.update(text.splitlines())
+    return find_other_reading(new, recorded) is not None
 
 
 def _build_encoding_key(council: Council, place: str) -> str:

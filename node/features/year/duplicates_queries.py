@@ -1,9 +1,11 @@
 """Find payments or contributions that two treasurers both recorded while apart, or that a phone signed again."""
 
+from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial
 from itertools import combinations
-from typing import Final, NamedTuple
+from typing import Final, NamedTuple, TypeAlias
 from weakref import WeakKeyDictionary
 
 from node.engine.councils.visitor_view import CouncilSource
@@ -17,7 +19,13 @@ from node.features.accounts.payment_matching import split_words
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING, reverse_lines
 from node.features.accounts.queries import cached_by_book
 from node.views.messages.discussion.attachments import attachment_text
-from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT, Account
+from protocol.council.accounting.accounts import (
+    COMMON_ACCOUNT,
+    HOUSEHOLD_ACCOUNT,
+    MEMBER_ACCOUNT,
+    PLACE_ACCOUNT,
+    Account,
+)
 from protocol.council.accounting.book import Book
 from protocol.council.accounting.signed_entry import SignedEntry, get_log_position
 from protocol.council.cached_value import CachedValue
@@ -26,16 +34,19 @@ from protocol.council.operations.accounts import Entry
 
 _MONTH: Final = slice(7)
 """Selects the month, such as `2027-03`, from a date such as `2027-03-14`."""
+_Likeness: TypeAlias = Callable[[SignedEntry[Entry], SignedEntry[Entry]], bool]
 
 
 class _Findings(NamedTuple):
     """What the entries show without their texts.
 
     similar: groups of entries with the same day and amount, by several authors, which may repeat each other.
+    statements: an author and a bank account -> the lines that she imported there, by day.
     """
 
     duplicates: dict[bytes, SignedEntry[Entry]]
     similar: list[list[SignedEntry[Entry]]]
+    statements: dict[tuple[bytes, Account | None], list[SignedEntry[Entry]]]
 
 
 _DUPLICATE_CACHE: Final = WeakKeyDictionary[object, dict[bytes, CachedValue[list[SignedEntry[Entry]]]]]()
@@ -49,27 +60,38 @@ def list_duplicates(council: Council, service: CouncilSource | None = None) -> l
     households for the same month's contribution, reverse the same entry, or were signed again under older rules. Only
     entries that are included in the balances and were not undone are considered.
 
-    service: has the entries' texts. Bank payments from different files are duplicates only if they name one payer.
+    service: has the entries' texts. Equal bank payments from different files are no duplicates if they name different
+        payers, since each treasurer may have left the other's line for later.
     """
     findings = _find_duplicates(council)
     if service is None:
-        return _select_duplicates(council, findings, lambda _: "")
+        return _select_duplicates(council, findings, lambda _: None)
 
-    def read_text(entry: SignedEntry[Entry]) -> str:
-        return attachment_text(service, council, entry.id, entry.body.text) or ""
+    def read_text(entry: SignedEntry[Entry]) -> str | None:
+        return attachment_text(service, council, entry.id, entry.body.text)
 
     cached = _DUPLICATE_CACHE.setdefault(service.changed, {}).setdefault(council.id, CachedValue())
     return cached.of((findings,), lambda: _select_duplicates(council, findings, read_text))
 
 
 def _select_duplicates(
-    council: Council, findings: _Findings, read_text: Callable[[SignedEntry[Entry]], str]
+    council: Council, findings: _Findings, read_text: Callable[[SignedEntry[Entry]], str | None]
 ) -> list[SignedEntry[Entry]]:
     def is_alike(entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:
-        return not _is_bank_payment(entry) or _has_same_payer(texts[entry.id], texts[other.id])
+        return not _is_bank_payment(entry) or _has_same_payer(texts[entry.id] or "", texts[other.id] or "")
+
+    def lacks_payer(entry: SignedEntry[Entry]) -> bool:
+        text = texts[entry.id]
+        return entry.body.text is None if text is None else not split_words(text)
+
+    def is_alike_without_payer(entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:
+        if not (lacks_payer(entry) or lacks_payer(other)) or _list_people(entry) != _list_people(other):
+            return False
+        return not _may_divide_day(council, findings, entry, other)
 
     texts = {entry.id: read_text(entry) for group in findings.similar for entry in group}
-    repeated = {one.id: one for group in findings.similar for one in _list_repeated_imports(council, group, is_alike)}
+    tests = (is_alike, is_alike_without_payer)
+    repeated = {one.id: one for group in findings.similar for one in _list_repeated_imports(council, group, tests)}
     return sorted((findings.duplicates | repeated).values(), key=get_log_position)
 
 
@@ -81,6 +103,36 @@ def _has_same_payer(text: str, other: str) -> bool:
     """Return whether one text has the other's whole first line. Some formats put the name among the details."""
     pairs = ((split_words(one.partition("\n")[0]), split_words(two)) for one, two in ((text, other), (other, text)))
     return any(payer and payer <= words for payer, words in pairs)
+
+
+def _list_people(entry: SignedEntry[Entry]) -> set[Account]:
+    return {Account.of(kind, name) for kind, name, _ in entry.body.lines if kind in (HOUSEHOLD_ACCOUNT, MEMBER_ACCOUNT)}
+
+
+def _may_divide_day(
+    council: Council, findings: _Findings, entry: SignedEntry[Entry], other: SignedEntry[Entry]
+) -> bool:
+    """Return whether the files of two lines of one day may each have another part of that day.
+
+    They do not if one of them has the whole day, or if both begin or end with it.
+    """
+
+    def find_further_days(own: SignedEntry[Entry], rival: SignedEntry[Entry]) -> tuple[bool, bool]:
+        """Return whether the author of `own` imported an earlier day while the two were apart, and a later one."""
+        lines = findings.statements.get((own.author, find_bank_account(own.body)), [])
+        start = bisect_left(lines, own.body.day, key=_get_day)
+        end = bisect_right(lines, own.body.day, key=_get_day)
+        has_earlier = start > 0 and _are_concurrent(council, lines[start - 1], rival)
+        has_later = end < len(lines) and _are_concurrent(council, lines[end], rival)
+        return has_earlier, has_later
+
+    ours = find_further_days(entry, other)
+    theirs = find_further_days(other, entry)
+    return ours != theirs and not all(ours) and not all(theirs)
+
+
+def _get_day(entry: SignedEntry[Entry]) -> str:
+    return entry.body.day
 
 
 def _get_similarity_key(entry: SignedEntry[Entry]) -> tuple[object, ...]:
@@ -142,17 +194,20 @@ def _find_duplicates(council: Council) -> _Findings:
     similar = [group for group in imports.values() if len({entry.author for entry in group}) > 1]
     standing = [entry for entry in repeatable if _is_import_or_count(entry) and is_in_force(entry)]
     duplicates |= {entry.id: entry for entry in _list_later_openings(council, standing, aliases)}
-    return _Findings(duplicates, similar)
+    statements = defaultdict[tuple[bytes, Account | None], list[SignedEntry[Entry]]](list)
+    for entry in sorted(filter(_is_bank_payment, repeatable), key=_get_day):
+        statements[entry.author, find_bank_account(entry.body)].append(entry)
+    return _Findings(duplicates, similar, statements)
 
 
 def _list_repeated_imports(
-    council: Council,
-    group: Sequence[SignedEntry[Entry]],
-    is_alike: Callable[[SignedEntry[Entry], SignedEntry[Entry]], bool],
+    council: Council, group: Sequence[SignedEntry[Entry]], tests: Sequence[_Likeness]
 ) -> Iterator[SignedEntry[Entry]]:
     """Yield those of several similar entries that repeat another treasurer's under another mark, as in another format.
 
     Duplicates that were undone keep their partners, which would otherwise claim the next equal payment.
+
+    tests: each says whether two entries are alike. The strongest evidence comes first.
     """
     corrected = list_corrected_entries(council)
     payments = dict[bytes, SignedEntry[Entry]]()
@@ -166,7 +221,7 @@ def _list_repeated_imports(
     def was_standing(entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:
         return entry.id not in corrected or council.dag.builds_on(corrected[entry.id], [other.id])
 
-    def can_repeat(mark: bytes, original: bytes) -> bool:
+    def can_repeat(is_alike: _Likeness, mark: bytes, original: bytes) -> bool:
         entry = payments[mark]
         other = payments[original]
         is_independent = authors[mark].isdisjoint(authors[original]) and _are_concurrent(council, entry, other)
@@ -180,13 +235,15 @@ def _list_repeated_imports(
         undone = [mark for mark in kept if payments[mark].id in corrected]
         standing = [mark for mark in kept if payments[mark].id not in corrected]
         pairs = dict[bytes, bytes]()
-        pair_off(
-            pairs,
-            ((mark, None) for mark in own if payments[mark].id not in corrected),
-            ((mark, None) for mark in undone),
-            can_repeat,
-        )
-        pair_off(pairs, ((mark, None) for mark in own), ((mark, None) for mark in standing), can_repeat)
+        for is_alike in tests:
+            accepts = partial(can_repeat, is_alike)
+            pair_off(
+                pairs,
+                ((mark, None) for mark in own if payments[mark].id not in corrected),
+                ((mark, None) for mark in undone),
+                accepts,
+            )
+            pair_off(pairs, ((mark, None) for mark in own), ((mark, None) for mark in standing), accepts)
         kept += [mark for mark in own if mark not in pairs]
         for mark, original in pairs.items():
             authors[original] |= authors[mark]

@@ -62,6 +62,26 @@ async def test_the_choice_is_remembered_for_one_account_as_far_as_it_settles_the
         assert isinstance(await upload(save_statement("Doğan")), dict)
 
 
+@pytest.mark.slow
+@pytest.mark.trio
+async def test_the_choice_is_asked_for_again_if_it_garbles_a_recorded_payer(tmp_path: Path) -> None:
+    desk = new_desk()
+    bring(desk, "csv", [Line("2025-04-15", 5000, "Jörg Roth", "fee")])
+    async with open_pages(tmp_path / "hall", desk.world) as hall:
+
+        async def is_asked(payer: str, written: str, chosen: str | None = None) -> bool:
+            body = encode([save_statement(payer, written), "EUR", "bank", None, chosen])
+            _, reply = await hall.press(ADA, "/year/bank", body)
+            return "questions" in reply
+
+        assert not await is_asked("Jörg Roth", "windows-1252", "windows-1252")
+        assert not await is_asked("René Roux", "windows-1252")
+        assert await is_asked("Jörg Roth", "cp850")
+        assert not await is_asked("Jörg Roth", "cp850", "windows-1252"), "a person's answer stands"
+        assert not await is_asked("Jörg Roth", "cp850", "cp850")
+        assert not await is_asked("Jörg Roth", "cp850")
+
+
 @pytest.mark.long
 def test_a_script_names_the_encoding_and_a_person_picks_it(tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     file = tmp_path / "may.csv"
@@ -87,6 +107,10 @@ def test_a_script_names_the_encoding_and_a_person_picks_it(tmp_path: Path, warm_
 
         assert converse(warm_moot, ana, "year bank may.csv --ask", pick).code == 0
         assert "Ayşe Yılmaz" in ana.moot(*bank).out
+        ana.sign(*bank, "--is", "Ayşe Yılmaz=ours:", "--write")
+        later = tmp_path / "june.csv"
+        later.write_bytes(save_statement("Ayşe Yılmaz", "cp857").replace(b"05-15", b"06-15"))
+        assert "--encoding cp857: 2025-06-15,Ayşe Yılmaz" in ana.moot("year", "bank", str(later)).err
         assert converse(warm_moot, ana, "propose Fees --file may.csv", "0").code == 1
         assert ana.sign("propose", "Fees", "--file", str(file), "--encoding", TURKISH).code == 0
         assert "Ayşe Yılmaz" in ana.moot("show", "Fees").out

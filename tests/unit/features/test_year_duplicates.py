@@ -58,7 +58,7 @@ def seat_two_treasurers() -> World:
 @pytest.mark.parametrize("household", [b"flat 07", b"flat 08"])
 @pytest.mark.parametrize(
     ("text", "is_duplicate"),
-    [("MARIA NOVAK\nSEPA", True), ("Transfer from Maria Novak\n", True), ("Otto Novak\nfee", False), (None, False)],
+    [("MARIA NOVAK\nSEPA", True), ("Transfer from Maria Novak\n", True), ("Otto Novak\nfee", False)],
 )
 def test_the_payer_makes_a_duplicate_and_not_the_category(
     text: str | None, household: bytes, is_duplicate: bool

@@ -19,6 +19,7 @@ from node.formats.file_formats.accounts.bank_statement import (
 )
 from node.formats.file_formats.spreadsheets.amounts import AmountReader
 from node.formats.file_formats.spreadsheets.dates import DateReader
+from node.support.text_files import raise_file_error
 from node.support.white_space import collapse_spaces
 from protocol.council.units import is_money
 from protocol.errors import Malformed
@@ -92,8 +93,12 @@ def _list_payments(entry: Element) -> Iterator[Payment]:
     date_text = _read_text(entry, "BookgDt/Dt") or _read_text(entry, "BookgDt/DtTm") or _read_text(entry, "ValDt/Dt")
     day = DateReader([]).read(date_text[:10], 0)  # Some banks add a time zone.
     total_element = entry.find("Amt")
-    if day is None or total_element is None:
+    if day is None:
         _raise_damaged()
+    if total_element is None or not _read_text(entry, "Amt"):
+        raise_file_error(
+            0, "bank.no-amount", f"a payment of {day} has no amount. Download the file from your bank again.", str(day)
+        )
     is_incoming = _read_text(entry, "CdtDbtInd") == "CRDT"
     details = entry.findall("NtryDtls/TxDtls")
     amounts = [

@@ -22,6 +22,8 @@ from node.formats.file_formats.spreadsheets.word_matching import normalize_words
 _MIN_DIGITS: Final = 4
 """The number of matching digits that cannot be a coincidence. A column with the heading of a balance counts as two."""
 _MIN_BALANCE_FIT: Final = 0.7
+_MIN_HEADED_FIT: Final = 0.5
+"""The share of balances that have to follow from another one, if their heading says what they are."""
 _ACCOUNT_OR_CURRENCY: Final = re.compile(r"[A-Z]{3}|[A-Z]{2}\d\d[\dA-Z ]{9,}|[\dX*-]{6,}")
 """A currency, or an account number."""
 _MAX_EDGE_ROWS: Final = 4
@@ -237,7 +239,8 @@ def find_closing_balance(grid: PaymentGrid, layout: AmountLayout, rows: Sequence
     for balance, fit in sorted(_measure_columns(grid, layout, values).items(), key=lambda column: -column[1]):
         balances = grid.figures[balance]
         stated = [row for row in _list_balance_rows(grid, balance) if row in payments]
-        if len(stated) < 4 or fit < _MIN_BALANCE_FIT:
+        is_fitting = len(stated) >= 4 and fit >= _MIN_BALANCE_FIT
+        if not is_fitting and not _is_headed_balance(grid, balance, rows, values):
             continue
         if any(_group_by_account(grid, stated)):
             return None  # The last balance would cover only one of the accounts.
@@ -250,6 +253,67 @@ def find_closing_balance(grid: PaymentGrid, layout: AmountLayout, rows: Sequence
         change = sum(values[row] for row in rows if stated[0] <= row <= stated[-1])
         return balances[last], balances[last] - balances[first] + values[first] - change
     return None
+
+
+def _is_headed_balance(grid: PaymentGrid, column: int, rows: Sequence[int], values: Sequence[int]) -> bool:
+    """Return whether a column is called the balance, and behaves like the one after each of the payments in `rows`.
+
+    In a short table, one missing row spoils too many of the balances for them to show that alone.
+    """
+    if grid.is_card or not grid.has_heading(column, "after") or grid.days[rows[0]] == grid.days[rows[-1]]:
+        return False
+    balances = grid.figures[column]
+    after = {balances[row] for row in rows}
+    if len(after) < len(rows) or not set(rows) <= set(_list_balance_rows(grid, column)):
+        return False
+    links = sum(balances[row] - values[row] in after for row in rows)
+    return links >= _MIN_HEADED_FIT * (len(rows) - 1)
+
+
+def list_gaps(grid: PaymentGrid, layout: AmountLayout, rows: Sequence[int]) -> list[int]:
+    """Return the indexes of the rows whose running balance does not follow from the one before it in time.
+
+    Of all ways to read the balances, the one with the fewest gaps counts. Empty if the table has none.
+
+    rows: the indexes of the payments.
+    """
+    amounts = compute_amounts(grid, layout)
+    payments = set(rows)
+    values = [amount if row in payments else 0 for row, amount in enumerate(amounts)]
+    fits = _measure_columns(grid, layout, amounts)
+    readings = []
+    for column, figures in grid.figures.items():
+        stated = [row for row in _list_balance_rows(grid, column) if row in payments or not amounts[row]]
+        is_fitting = len(stated) >= 4 and fits.get(column, 0) >= _MIN_BALANCE_FIT
+        # Some banks repeat today's balance in every row.
+        if not (is_fitting or grid.has_heading(column, "after")) or len({figures[row] for row in stated}) < 2:
+            continue
+        if _find_last_balance(grid, stated, values, figures) is not None:
+            return []
+        orders = [order for order in (stated, stated[::-1]) if grid.days[order[0]] <= grid.days[order[-1]]]
+        debts = [-figure for figure in figures]
+        for balances in (figures, _list_closing_balances(figures, values, before=True), debts):
+            readings += [_find_gaps(grid, order, values, balances) for order in orders]
+    return min(readings, key=len, default=[])
+
+
+def _find_gaps(grid: PaymentGrid, rows: Sequence[int], values: Sequence[int], balances: Sequence[int]) -> list[int]:
+    """Return those of `rows` whose balance is not the previous one plus the payments since.
+
+    rows: the indexes of the rows that state a balance, the oldest first.
+    """
+    # Some banks repeat a day's last balance in each of its rows.
+    ends = [
+        row
+        for row, following in pairwise(rows)
+        if (grid.days[row], balances[row]) != (grid.days[following], balances[following])
+    ]
+    gaps = []
+    for previous, row in pairwise([*ends, rows[-1]]):
+        since = values[previous + 1 : row + 1] if previous < row else values[row:previous]
+        if balances[previous] + sum(since) != balances[row]:
+            gaps.append(row)
+    return gaps
 
 
 def _list_balance_rows(grid: PaymentGrid, column: int) -> list[int]:

@@ -1,14 +1,18 @@
 """Tests with generated files: each is read as it was written, or refused with the cause."""
 
+import re
 from datetime import date, timedelta
 from random import Random
 
 import pytest
 
 from node.formats.file_formats.accounts.bank_file import read_bank_file
+from node.formats.file_formats.accounts.bank_statement import Statement
 from node.formats.file_formats.accounts.expense_app_file import read_expense_file
+from node.support.text_files import LineError
 from protocol.errors import Malformed
 from tests.support.accounts.bank_files import Line, format_cents, write_statement
+from tests.support.files.workbooks import build_ods, build_xlsx, ods_sheet, xlsx_sheet
 from tests.support.harness.repetitions import repetitions
 
 SEEDS = repetitions(range(20), quick=1, long=0)
@@ -55,6 +59,88 @@ def test_a_cut_file_gives_no_wrong_amount(kind: str, seed: int) -> None:
         if kind in ("mt940", "ofx", "camt"):  # These formats mark their end.
             assert statement == whole, data[:-lost]
     assert ("bank.camt" if kind == "camt" else "bank.cut") in rules
+
+
+def save_table(kind: str, rows: list[str]) -> bytes:
+    cells: list[list[str | float]] = [[*row.split(",")] for row in rows]
+    if kind == "xlsx":
+        return build_xlsx(xlsx_sheet(cells))
+    if kind == "ods":
+        return build_ods(ods_sheet(cells))
+    return "\n".join([*rows, ""]).encode()
+
+
+def read_likeliest(data: bytes) -> Statement:
+    statement = read_bank_file(data, "EUR")
+    return read_bank_file(data, "EUR", statement.choices[0].layout_text) if statement.choices else statement
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("kind", ["csv", "csv-plain", "xlsx", "ods", "qif", "ofx", "mt940", "camt"])
+def test_a_row_without_an_amount_is_named(kind: str, seed: int) -> None:
+    random = Random(seed)
+    lines = draw_lines(random, random.randint(3, 8))
+    is_sheet = kind in ("xlsx", "ods")
+    text = write_file("csv" if is_sheet else kind, lines).decode()
+    for lost in lines:
+        amount = re.search(f"-?{format_cents(abs(lost.amount), '[.,]')}", text)
+        before = text[: amount.start()]
+        data = save_table(kind, (before + text[amount.end() :]).splitlines())
+        number = before.count("\n") + 1
+        if kind == "camt":
+            with pytest.raises(Malformed, match=f"{lost.day} has no amount"):
+                read_likeliest(data)
+        elif kind in ("ofx", "mt940"):
+            with pytest.raises(LineError, match=f"Line {number}:"):
+                read_likeliest(data)
+        else:
+            statement = read_likeliest(data)
+            ((line, row),) = statement.notices.rows_without_amount
+            assert line == number - (kind == "qif")
+            assert lost.day in row
+            assert [one.amount for one in statement.payments] == [one.amount for one in lines if one != lost]
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("kind", ["csv", "xlsx", "ods", "mt940", "camt"])
+def test_a_row_that_is_missing_between_balances_is_noticed(kind: str, seed: int) -> None:
+    random = Random(seed)
+    is_table = kind not in ("mt940", "camt")
+    for count in (3, 4, 5, 9):
+        lines = draw_lines(random, count)
+        lost = random.randrange(1, count - 1)
+        head, *rows = write_file("csv" if is_table else kind, lines).decode().splitlines()
+        if is_table:
+            del rows[lost]
+            rows = rows[:: random.choice([1, -1])]
+        elif kind == "camt":
+            del rows[2 + lost]
+        else:
+            del rows[2 + 2 * lost : 4 + 2 * lost]
+        statement = read_likeliest(save_table(kind, [head, *rows]))
+        if is_table:
+            assert [row[:10] for _, row in statement.notices.gaps] == [lines[lost + 1].day]
+        if count > 3 or not is_table:
+            assert statement.balance.amount == 100_000 + sum(line.amount for line in lines)
+            assert statement.missing == lines[lost].amount
+
+
+@pytest.mark.parametrize(
+    "rows",
+    [
+        "13,Otto,12.50,;13,Maria,-3.10,109.40;14,Li,7.25,;14,Ida,1.15,117.80",
+        "13,Otto,12.50,109.40;13,Maria,-3.10,109.40;14,Li,7.25,116.65",
+        "13,Otto,12.50,116.65;14,Maria,-3.10,116.65;15,Li,7.25,116.65",
+        "13,Otto,12.50,112.50;14,New rates,0.00,112.50;14,Li,-7.25,105.25",
+        "13,Opening balance,,100.00;13,Otto,12.50,112.50;14,Li,-7.25,105.25;14,Closing balance,,105.25",
+    ],
+    ids=["once a day", "the day's in each row", "today's in each row", "a message", "rows for balances"],
+)
+def test_a_whole_table_has_no_gap_however_it_states_balances(rows: str) -> None:
+    dated = [f"2026-05-{row}" for row in rows.split(";")]
+    for order in (dated, dated[::-1]):
+        statement = read_likeliest(save_table("csv", ["Date,Name,Amount,Balance", *order]))
+        assert not any((statement.notices.gaps, statement.notices.rows_without_amount, statement.missing))
 
 
 @pytest.mark.parametrize("start", [b":60F:C270501EUR1,\n", b":20:1\n:34F:EUR0,\n"])
