@@ -247,8 +247,11 @@ def find_closing_balance(grid: PaymentGrid, layout: AmountLayout, rows: Sequence
         distinct = set(balances)
         matches = [sum(balances[row] + sign * values[row] in distinct for row in stated) for sign in (-1, 1)]
         balances = _list_closing_balances(balances, values, matches[1] > matches[0])
-        is_newest_first = grid.days[stated[0]] > grid.days[stated[-1]]
-        last, first = (stated[0], stated[-1]) if is_newest_first else (stated[-1], stated[0])
+        orders = _list_orders(grid, stated)
+        gaps = [len(_find_gaps(grid, order, values, balances)) for order in orders]
+        order = orders[gaps.index(min(gaps))]
+        first = order[0]
+        last = order[-1]
         # Include the rows without a balance, because some banks state it only once a day.
         change = sum(values[row] for row in rows if stated[0] <= row <= stated[-1])
         return balances[last], balances[last] - balances[first] + values[first] - change
@@ -290,11 +293,15 @@ def list_gaps(grid: PaymentGrid, layout: AmountLayout, rows: Sequence[int]) -> l
             continue
         if _find_last_balance(grid, stated, values, figures) is not None:
             return []
-        orders = [order for order in (stated, stated[::-1]) if grid.days[order[0]] <= grid.days[order[-1]]]
         debts = [-figure for figure in figures]
         for balances in (figures, _list_closing_balances(figures, values, before=True), debts):
-            readings += [_find_gaps(grid, order, values, balances) for order in orders]
+            readings += [_find_gaps(grid, order, values, balances) for order in _list_orders(grid, stated)]
     return min(readings, key=len, default=[])
+
+
+def _list_orders(grid: PaymentGrid, rows: list[int]) -> list[list[int]]:
+    """Return `rows` with the oldest first. If they begin and end on one day, both directions are possible."""
+    return [order for order in (rows, rows[::-1]) if grid.days[order[0]] <= grid.days[order[-1]]]
 
 
 def _find_gaps(grid: PaymentGrid, rows: Sequence[int], values: Sequence[int], balances: Sequence[int]) -> list[int]:

@@ -133,8 +133,9 @@ def test_a_row_that_is_missing_between_balances_is_noticed(kind: str, seed: int)
         "13,Otto,12.50,116.65;14,Maria,-3.10,116.65;15,Li,7.25,116.65",
         "13,Otto,12.50,112.50;14,New rates,0.00,112.50;14,Li,-7.25,105.25",
         "13,Opening balance,,100.00;13,Otto,12.50,112.50;14,Li,-7.25,105.25;14,Closing balance,,105.25",
+        "13,Otto,12.50,100.00;13,Maria,-3.10,112.50;13,Li,7.25,109.40;13,Ida,1.15,116.65",
     ],
-    ids=["once a day", "the day's in each row", "today's in each row", "a message", "rows for balances"],
+    ids=["once a day", "the day's in each row", "today's in each row", "a message", "rows for balances", "before each"],
 )
 def test_a_whole_table_has_no_gap_however_it_states_balances(rows: str) -> None:
     dated = [f"2026-05-{row}" for row in rows.split(";")]
