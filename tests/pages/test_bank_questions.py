@@ -78,7 +78,6 @@ def test_a_refund_by_transfer_counts_once(tmp_path: Path, browser: Browser, warm
         for notice in ("Line 3 is left out", "USD was taken from another column"):
             expect(page.get_by_text(notice)).to_be_visible()
 
-        page.get_by_text("Several accounts, or another currency?").click()
         page.get_by_label("What do we call this account?").fill("bnak")
         preview(page, lines[:1], -1250)
         expect(page.get_by_text("This file starts a further bank account")).to_be_visible()
