@@ -180,3 +180,11 @@ def test_a_gift_of_hours_repeats_no_help(world: World) -> None:
     later = get_entry(world, write_entry(world, CYD, (BEN, 60), (CYD, -60)))
     assert world.council.book.repeats.find_earlier(later)
     assert not world.council.book.repeats.find_earlier(later, is_gift=True)
+
+
+def test_a_withdrawn_entry_is_answered_when_it_is_confirmed(world: World) -> None:
+    entry = record(world, ADA, *DEBT)
+    confirm_entries(world, ADA, entry, no=True)
+    world.clock += 86_400_000
+    confirmation = confirm_entries(world, BEN, entry)
+    assert world.council.book.answered_at(entry) == world.council.book.word(confirmation).time
