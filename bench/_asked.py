@@ -30,7 +30,7 @@ _STREAMING_ROUTES: Final = re.compile("/events$|^/v1/hall/gate$|/contents/|/(bun
 """Routes that are left out because they stream events, ask other computers, or send data piece by piece."""
 _UNUSED_ROUTES: Final = re.compile(
     r"\{parent\}|\{child\}|\{subject\}|/asked/|/foreign/|/traces/|/committee$|^/public/"  # councils above or below, committees, outside readers
-    r"|/receipts/|/letters/mine$|/agreeing/|/effort/\{ballot\}|/year/(ask|assign|undo)/|^/along$|^/hello$|^/keeper"  # need an action that no member took
+    r"|/receipts/|/letters/mine$|/agreeing/|/effort/\{ballot\}|/year/(ask|assign|undo|offsets)/|/year/(counted|opening)$|/cash$|^/along$|^/hello$|^/keeper"  # need an action that no member took
     r"|/a/\{proposal\}/page$"  # the file itself, which a frame requests
     r"|\{(archive|assembly|offer|plan|survey)\}|/ideas/\{ask\}|/services/\{proposal\}"  # features that the commune does not use
     r"|^/(bring|host)$|/(choose|guests|move|restored)$"  # only in groups, and in public, hosted or restored councils

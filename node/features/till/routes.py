@@ -1,5 +1,7 @@
 """API routes for the common fund, and for copies of its receipts on this computer."""
 
+from datetime import date
+
 from litestar import Response, get, post
 from litestar.params import FromPath, FromQuery
 
@@ -9,7 +11,7 @@ from node.features.accounts.receipt_observers import copy_receipts, pack_yearly_
 from node.features.till import queries as ours
 from node.features.till.contributions_queries import list_open_contributions
 from node.features.till.decision_queries import build_decision_money, build_spending
-from node.features.till.schemas import ContributionAnswer, DecisionMoney, SpendingAnswer, TillAnswer
+from node.features.till.schemas import CashAnswer, ContributionAnswer, DecisionMoney, SpendingAnswer, TillAnswer
 from node.features.till.spending_queries import get_decision
 from node.views.messages.people import PeopleNames
 from node.views.schemas import Accepted
@@ -31,6 +33,12 @@ def till(
     return ours.build_common_fund(
         local.service, loaded, PeopleNames(local.service, loaded), me, None if most is None else max(0, most)
     )
+
+
+@get("/v1/councils/{council:str}/cash", sync_to_thread=False)
+def show_cash(local: NodeDependency, council: FromPath[str], unit: FromQuery[str], day: FromQuery[date]) -> CashAnswer:
+    """Return what has to be in the cash box at the end of a day, in the currency `unit`."""
+    return ours.sum_cash_box(local.get_council(council), unit, day.isoformat())
 
 
 @post("/v1/councils/{council:str}/receipts/{entry:str}", status_code=200, sync_to_thread=False)
@@ -76,4 +84,6 @@ def list_contributions(
     return list_open_contributions(local.service, loaded, PeopleNames(local.service, loaded), me)
 
 
-ROUTES = hooks.api_routes.provide([keep, list_contributions, receipts, show_decision_money, show_spending, till])
+ROUTES = hooks.api_routes.provide(
+    [keep, list_contributions, receipts, show_cash, show_decision_money, show_spending, till]
+)

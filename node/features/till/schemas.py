@@ -141,6 +141,15 @@ class PurseAnswer(Answer, frozen=True, omit_defaults=True):
     """The part of `on_way` that was disputed or withdrawn, and has not been undone. Left out if there is none."""
 
 
+class CashAnswer(Answer, frozen=True):
+    """What a count of the cash box on a certain day is compared with."""
+
+    amount: int
+    """The amount that has to be in the cash box after the entries of that day."""
+    is_first: bool
+    """True if no cash is recorded up to that day, so that the count is the opening balance."""
+
+
 class TillAnswer(Answer, frozen=True):
     """The common fund (the council's shared money) as one member sees it: its treasurers, balances and payments.
 

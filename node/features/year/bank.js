@@ -2,6 +2,7 @@
 // records them with one press. form_actions.js passes these functions on to the pages.
 import { compare, encode } from "./codec.js";
 import { SHARES_HEADING, account, lines, unpackDraft } from "./entries.js";
+import { askAboutCash } from "./count_question.js";
 import { forgetEncodings, uploadWithEncodings } from "./file_encodings.js";
 import { watchFileForm } from "./file_previews.js";
 import { bytesOf } from "./files.js";
@@ -310,10 +311,12 @@ function buildOperations(payment, place, shares) {
 const buildTransfer = (payment, place, side) => buildOperations(payment, place, [[...account("place", side), payment.amount]]);
 
 // Link a line to the entry that records it. If that is a cash entry, move its money to the bank account.
-function buildSamePayment(payment, place) {
+async function buildSamePayment(payment, place) {
   const { like, doubt } = payment;
-  const heading = doubt.counted ? "count" : null;
-  const item = doubt.reason === "cash" ? buildTransfer({ ...payment, on: like, heading }, place, doubt.place) : buildOperations({ ...payment, entry: like }, place, []);
+  const question = doubt.question && { ...doubt.question, words: `${preview.cash[payment.mark].words} ${doubt.question.words}` };
+  const isMissed = question ? await askAboutCash(question) : doubt.counted;
+  const heading = isMissed ? "count" : null;
+  const item = doubt.reason === "cash" ? buildTransfer({ ...payment, on: like, heading }, place, isMissed ? doubt.place : "till") : buildOperations({ ...payment, entry: like }, place, []);
   if (doubt.waits) item.push(["book.sign", { entries: [parseOperation(like)] }, { needs: [like] }]);
   return item;
 }

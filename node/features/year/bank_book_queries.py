@@ -20,11 +20,13 @@ from node.features.accounts.schemas import (
     BankDoubtAnswer,
     BankLineAnswer,
     BankSideAnswer,
+    CountQuestion,
     LoneAnswer,
 )
 from node.features.till.contributions_queries import list_open_contributions
 from node.features.year.bank_messages import format_account
 from node.features.year.cash_links_queries import CASH_BOX, CashLinks, choose_cash_place, sum_cash, sum_moved
+from node.features.year.cash_messages import CountSubject, build_count_question
 from node.features.year.pledges_queries import list_anonymous_accounts
 from node.features.year.queries import get_last_contributions
 from node.formats.file_formats.accounts.bank_statement import Balance, Payment
@@ -337,9 +339,13 @@ class BankBook:
     def _undone_cash(self) -> dict[object, list[tuple[SignedEntry[Entry], bytes]]]:
         """A mark, or a currency and an amount -> the undone entries that moved that cash, each with its reversal."""
         undone = defaultdict[object, list[tuple[SignedEntry[Entry], bytes]]](list)
-        for id, reversal in list_corrected_entries(self._council).items():
+        corrected = list_corrected_entries(self._council)
+        for id, reversal in corrected.items():
             entry = self._council.book.entry(id)
-            if entry is not None and (amount := sum_cash(entry.body)):
+            # With an offset for its reversal, or for that of its count, it is as if no count had seen the entry.
+            if entry is None or any(map(self.links.has_offset, (reversal, corrected.get(entry.body.on or b"")))):
+                continue
+            if amount := sum_cash(entry.body):
                 undone[entry.body.mark].append((entry, reversal))
                 undone[entry.body.unit, amount].append((entry, reversal))
         return undone
@@ -397,7 +403,22 @@ class BankBook:
             usual=usual,
             counted=count is not None,
             place=(TILL if count is None else choose_cash_place(count.body, day)).decode(),
+            question=None if count is None else self._build_count_question(entry, count, day),
         )
+
+    def _build_count_question(
+        self, entry: SignedEntry[Entry], count: SignedEntry[Entry], day: str
+    ) -> CountQuestion | None:
+        """Ask whether a count found the box without a cash entry's money, unless the bank's day or the amount shows it.
+
+        It did not if the entry is right, and its cash was only taken to the bank later.
+        """
+        amount = sum_moved(entry.body, CASH_BOX)
+        difference = self.links.sum_difference(count)
+        if count.body.day > day or difference == -amount:
+            return None
+        subject: CountSubject = "received" if amount > 0 else "paid"
+        return build_count_question(count, difference, subject, self._names.language, is_likely=False)
 
     def list_uncorrected_entries(self, entries: Collection[bytes]) -> list[str]:
         """Return those of these accounting entries that no one has corrected, as the text forms of their ids."""

@@ -12,7 +12,14 @@ from node.features.year.bank_questions_command import (
     drop_cash_doubt,
     parse_answers,
 )
-from node.features.year.cash_day_command import choose_cash_side, describe_cash_question, parse_cash_days
+from node.features.year.cash_day_command import (
+    ask_whether_missed,
+    choose_cash_side,
+    describe_cash_question,
+    describe_same_question,
+    find_same_question,
+    parse_cash_days,
+)
 from node.features.year.cash_messages import CashSide
 from node.features.year.payer_command import CASH_BOX, LATER, LineShare, PayerAccounts, has_cash, split_bank_line
 
@@ -22,12 +29,14 @@ class LinesPlan(NamedTuple):
 
     shares: the accounts of each line. Empty if none is known.
     same: the lines that are the same payment as the entry shown with them.
+    uncounted: those of them whose cash entry was right when the box was counted.
     cash: how to book the lines that are cash taken to or from the bank.
     questions: the lines with an open question, each with the sentences that ask it.
     """
 
     shares: dict[str, list[LineShare]]
     same: set[str]
+    uncounted: set[str]
     cash: dict[str, CashSide]
     questions: dict[str, list[str]]
 
@@ -49,16 +58,23 @@ def plan_lines(
     shares = {line.mark: split_bank_line(line, accounts, by_name=by_name) for line in lines}
     cash = {line.mark: line for line in lines if line.entry is None and has_cash(shares[line.mark])}
     given = parse_answers([line for line in lines if line.like or (line.mark in cash and line.typed)], typed)
-    days = parse_cash_days(cash_days, cash.values())
+    counted = {line.mark: line for line in lines if given.get(line.mark) == SAME and find_same_question(line)}
+    days = parse_cash_days(cash_days, (counted | cash).values())
     lines = [drop_cash_doubt(line, given.get(line.mark)) if line.mark in cash else line for line in lines]
     answers = collect_answers(lines, given, accounts, can_ask=can_ask)
-    plan = LinesPlan(shares, set(), {}, {})
+    plan = LinesPlan(shares, set(), set(), {}, {})
     for line in lines:
         answer = answers.get(line.mark)
         if answer == CASH:
             shares[line.mark] = [CASH_BOX._replace(amount=line.amount)]
-        if answer == SAME:
+        question = find_same_question(line)
+        if answer == SAME and question is not None and not (can_ask or line.mark in days):
+            plan.questions[line.mark] = describe_same_question(line, question)
+            shares[line.mark] = [CASH_BOX._replace(amount=line.amount)]
+        elif answer == SAME:
             plan.same.add(line.mark)
+            if question is not None and not ask_whether_missed(line, question, days):
+                plan.uncounted.add(line.mark)
         elif answer == LATER:
             plan.questions[line.mark] = describe_question(line)
         elif answer == CASH or line.mark in cash:

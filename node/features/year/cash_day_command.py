@@ -5,10 +5,10 @@ from datetime import date
 from typing import Final
 
 from node.cli.terminal.formatting import clean_text, print_notes
-from node.cli.terminal.prompts import ask_number
+from node.cli.terminal.prompts import ask, ask_number
 from node.cli.terminal.reader_language import terminal_language
 from node.errors import Refused
-from node.features.accounts.schemas import MAX_DAYS_TO_BOOK, BankLineAnswer
+from node.features.accounts.schemas import MAX_DAYS_TO_BOOK, BankLineAnswer, CountQuestion
 from node.features.year.bank_questions_command import ANOTHER, SAME, format_code, format_line
 from node.features.year.cash_messages import CashSide, describe_typed_entry, find_cash_side, list_cash_choices
 from protocol.council.operations.annotations import is_valid_date
@@ -19,7 +19,7 @@ _FORMAT: Final = "Write a line's code and a day, such as --cash-day 1a2b3c4d=202
 def parse_cash_days(values: Sequence[str], lines: Collection[BankLineAnswer]) -> dict[str, str]:
     """Map the marks of lines to their days in the values of `--cash-day`. Raise `Refused` for an impossible one.
 
-    lines: the new lines that go to the cash box.
+    lines: the new lines that go to the cash box, or are the same payment as cash that was counted.
     """
     days = dict[str, str]()
     for value in values:
@@ -38,6 +38,8 @@ def parse_cash_days(values: Sequence[str], lines: Collection[BankLineAnswer]) ->
 
 
 def _check_day(line: BankLineAnswer, day: str) -> None:
+    if find_same_question(line) is not None and line.amount < 0:
+        return  # A bill can be paid weeks after it was typed.
     delay = (date.fromisoformat(day) - date.fromisoformat(line.day)).days
     if abs(delay) > MAX_DAYS_TO_BOOK:
         raise Refused(
@@ -65,6 +67,25 @@ def choose_cash_side(
     if has_day and (line.typed is None or answer == ANOTHER):
         return find_cash_side(line, days.get(line.mark, line.day))
     return _ask_cash_side(line) if can_ask else None
+
+
+def find_same_question(line: BankLineAnswer) -> CountQuestion | None:
+    """Return what to ask about a count if a line is the same payment as a cash entry."""
+    return None if line.doubt is None else line.doubt.question
+
+
+def ask_whether_missed(line: BankLineAnswer, question: CountQuestion, days: Mapping[str, str]) -> bool:
+    """Return whether the count found the cash box without the payment that a line repeats. Ask unless `days` says."""
+    if line.mark in days:
+        return days[line.mark] <= question.day
+    print_notes(format_line(line))
+    return bool(ask(f"{clean_text(question.words)} (y/n)", type=bool))
+
+
+def describe_same_question(line: BankLineAnswer, question: CountQuestion) -> list[str]:
+    """Ask a script the same, and name the option that answers it."""
+    option = f"--cash-day {format_code(line)}="
+    return [f"  {clean_text(question.words)}", f"  If so, add {option}{question.day}. If not, give the next day."]
 
 
 def _ask_cash_side(line: BankLineAnswer) -> CashSide | None:

@@ -1,6 +1,6 @@
-"""Find the entries that belong to a bank line for which the cash box was already changed.
+"""Find the entries that belong to cash for which the cash box was already changed, as by a count.
 
-Such a line names an entry of the cash box in `on`, and may need a second entry:
+Such a bank line names an entry of the cash box in `on`, and may need a second entry:
 
 | the line names | because | its second entry |
 |---|---|---|
@@ -12,10 +12,15 @@ An offset names its count in `on`, and its line in `mark`. The line is signed fi
 So any later import can finish one that was interrupted.
 
 If a transfer's cash entry is undone, an offset in the cash box stays: the count has already taken that money out.
+
+Any other entry or reversal gets the same offset if a treasurer says so (`cash_counts_queries`). That offset's `mark` is
+the entry's id with all bits inverted, since an entry with the id itself would be taken for its copy.
 """
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from functools import cached_property
+from itertools import chain
 from typing import Final
 
 from node.features.accounts.common_fund import COUNT_HEADING, MOVING, TILL
@@ -23,8 +28,10 @@ from node.features.accounts.corrected_entries_queries import cached_by_standing_
 from node.features.accounts.opening_balances import find_bank_account
 from node.features.accounts.period_totals import reverse_lines
 from node.features.accounts.schemas import EntryDraft
+from node.features.year.last_days_queries import list_adopted_reports
 from node.formats.i18n.languages import Language
 from protocol.council.accounting.accounts import COMMON_ACCOUNT, PLACE_ACCOUNT, Account
+from protocol.council.accounting.book import Book
 from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry, EntryLine
@@ -54,7 +61,19 @@ def choose_cash_place(count: Entry, day: str) -> bytes:
     return MOVING if count.day < day else TILL
 
 
-def _is_count(body: Entry) -> bool:
+def _invert(mark: bytes) -> bytes:
+    return bytes(byte ^ 0xFF for byte in mark)
+
+
+def find_offset_entry(book: Book, offset: Entry) -> SignedEntry[Entry] | None:
+    """Return the bank line or other entry whose cash `offset` takes back from a count. None if it is no offset."""
+    if offset.heading != COUNT_HEADING or offset.mark is None or offset.on is None:
+        return None
+    return book.entry(offset.mark) or book.entry(_invert(offset.mark))
+
+
+def is_count(body: Entry) -> bool:
+    """Return whether an entry is the difference that a count of the cash box found."""
     is_plain = body.heading == COUNT_HEADING and body.mark is None and body.on is None
     return is_plain and bool(sum_moved(body, CASH_BOX))
 
@@ -70,12 +89,14 @@ class CashLinks:
     def __init__(self, council: Council) -> None:
         self._council = council
         book = council.book
-        self._standing = {entry.id: entry for entry in _list_cash_entries(council)}
-        accepted = [
-            one for one in self._standing.values() if book.counts(one.id) or book.is_signed_by_treasurer(one.id)
-        ]
-        self.counts = [entry for entry in accepted if _is_count(entry.body)]
+        self.standing = {entry.id: entry for entry in _list_cash_entries(council)}
+        """The entries that move cash, by id."""
+        accepted = [one for one in self.standing.values() if book.counts(one.id) or book.is_signed_by_treasurer(one.id)]
+        self.counts = [entry for entry in accepted if is_count(entry.body)]
         """In the order of the log."""
+        by_day = sorted(self.counts, key=lambda count: count.body.day)
+        self.first_counts = {count.body.unit: count for count in reversed(by_day)}
+        """The earliest count in each currency."""
         self._lines = dict[bytes, SignedEntry[Entry]]()
         self._offsets = defaultdict[bytes, list[SignedEntry[Entry]]](list)
         for entry in accepted:
@@ -85,10 +106,90 @@ class CashLinks:
             if find_bank_account(body) is not None:
                 self._lines[entry.id] = entry
             elif body.heading == COUNT_HEADING:
-                self._offsets[body.mark].append(entry)
+                source = find_offset_entry(book, body)
+                self._offsets[body.mark if source is None else source.id].append(entry)
+
+    @cached_property
+    def _undone(self) -> list[SignedEntry[Entry]]:
+        undone = filter(None, map(self._council.book.entry, list_corrected_entries(self._council)))
+        return [entry for entry in undone if entry.body.on and entry.body.mark and sum_cash(entry.body)]
+
+    def has_offset(self, id: bytes | None) -> bool:
+        """Return whether the entry or reversal with this id has an offset that stands."""
+        return id in self._offsets
+
+    def had_offset(self, id: bytes) -> bool:
+        """Return whether an entry has an offset, or had one that was undone with it."""
+        book = self._council.book
+        sources = filter(None, (find_offset_entry(book, entry.body) for entry in self._undone))
+        is_undone = id in list_corrected_entries(self._council)
+        return self.has_offset(id) or (is_undone and any(source.id == id for source in sources))
+
+    def is_tied(self, entry: SignedEntry[Entry]) -> bool:
+        """Return whether an import has tied an entry to another that makes up for its cash, also if they are undone."""
+        named = self._council.book.entry(entry.body.on or b"")
+        if find_bank_account(entry.body) is not None:
+            return named is not None
+        lines = [one.body for one in (*self._lines.values(), *self._undone) if find_bank_account(one.body)]
+        names = (entry.id, entry.body.mark)
+        return not is_count(entry.body) and any(line.on in names and sum_moved(line, CASH_BOX) for line in lines)
+
+    def is_replaced(self, entry: SignedEntry[Entry]) -> bool:
+        """Return whether a cash payment and the copy that assigns it are both recorded, and the other one stands."""
+        original = self._council.book.entry(entry.body.mark or b"") or entry
+        return bool(self._list_records(original.id) - {entry.id})
+
+    def is_opening(self, count: SignedEntry[Entry]) -> bool:
+        """Return whether a count is the opening balance: it saw no other cash, or was dated back to the beginning."""
+        if self.first_counts.get(count.body.unit) is not count:
+            return False
+        days = self._list_days_seen(count, self.standing.values())
+        return not days or self.is_dated_back(count)
+
+    def is_dated_back(self, count: SignedEntry[Entry]) -> bool:
+        """Return whether a count saw cash that is dated after it, and none that stands and is dated before it."""
+        undone = filter(None, map(self._council.book.entry, list_corrected_entries(self._council)))
+        days = self._list_days_seen(count, self.standing.values())
+        day = count.body.day
+        return min(days, default=day) >= day and max([day, *days, *self._list_days_seen(count, undone)]) > day
+
+    def _list_days_seen(self, count: SignedEntry[Entry], entries: Iterable[SignedEntry[Entry]]) -> list[str]:
+        """Return the days of those entries in a count's past that changed its cash box."""
+        dag = self._council.dag
+        book = self._council.book
+        days = {
+            dag.rows[entry.id]: entry.body.day
+            for entry in entries
+            if entry.id != count.id
+            and entry.body.unit == count.body.unit
+            and sum_moved(entry.body, CASH_BOX)
+            and book.is_signed_by_treasurer(entry.id)
+        }
+        return [days[row] for row in dag.past_among([dag.rows[count.id]], days)]
+
+    def sum_difference(self, count: SignedEntry[Entry]) -> int:
+        """Return the part of a count's difference that no offset has taken back."""
+        offsets = [one for group in self._offsets.values() for one in group if one.body.on == count.id]
+        return sum(sum_cash(entry.body) for entry in (count, *offsets))
+
+    def sum_count_undone(self, count: SignedEntry[Entry]) -> int:
+        """Return by how much the cash box changes if a count is undone with its offsets and their bank lines.
+
+        The result is the same before and after the undo.
+        """
+        book = self._council.book
+        corrected = list_corrected_entries(self._council)
+        amounts = dict[bytes, int]()
+        for offset in chain(self._undone, *self._offsets.values()):
+            source = find_offset_entry(book, offset.body)
+            if source and offset.body.on == count.id and source.id not in corrected and source.id not in self._lines:
+                amounts[source.id] = sum_cash(offset.body)
+        return -sum_cash(count.body) - sum(amounts.values())
 
     def find_count_since(self, entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
         """Return the first count that corrected the cash box after an accepted entry had changed it."""
+        if offsets := self._offsets.get(entry.id):
+            return self.standing.get(offsets[0].body.on or b"")
         confirmed = self._council.book.confirmed_at(entry.id)
         later = (count for count in self.counts if count.body.unit == entry.body.unit and count.time >= confirmed)
         return next((count for count in later if self._council.dag.builds_on(count.id, [entry.id])), None)
@@ -108,14 +209,33 @@ class CashLinks:
             if named is None or named.body.unit != line.body.unit or line.id in self._offsets:
                 continue
             if count := self._find_count(line, named):
-                yield _draft_offset(line, count, language)
-            elif _is_mistyped(line.body, named.body) and named.id in self._standing and named.id not in reversed_ids:
+                yield self.draft_offset(line, count, sum_cash(line.body), language)
+            elif _is_mistyped(line.body, named.body) and named.id in self.standing and named.id not in reversed_ids:
                 reversed_ids.add(named.id)
                 yield _draft_reversal(named)
 
+    def draft_offset(
+        self, entry: SignedEntry[Entry], count: SignedEntry[Entry], amount: int, language: Language
+    ) -> EntryDraft:
+        """Draft the entry that takes `amount` back from a count, since `entry` has changed the cash by as much.
+
+        It has the count's day, or the first day of the open period if a report has the count.
+        """
+        place = MOVING if sum_moved(entry.body, _ON_ITS_WAY) else TILL
+        reports = list_adopted_reports(self._council)
+        day = max(count.body.day, reports.first_days[-1]) if count.id in reports.numbers else count.body.day
+        if entry.id in self._lines:
+            text = language.gettext("A payment at the bank explains this much of the count’s difference.")
+            mark = entry.id
+        else:
+            text = language.gettext("Another entry explains this much of the count’s difference.")
+            mark = _invert(entry.id)
+        lines = _format_lines([(COMMON_ACCOUNT, b"", -amount), (PLACE_ACCOUNT, place, amount)])
+        return EntryDraft(day, count.body.unit, lines, format_operation_id(count.id), COUNT_HEADING, text, mark.hex())
+
     def _find_count(self, line: SignedEntry[Entry], named: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
-        if _is_count(named.body):
-            return self._standing.get(named.id)
+        if is_count(named.body):
+            return self.standing.get(named.id)
         return self.find_count_since(named) if line.body.heading == COUNT_HEADING else None
 
     def list_linked(self, entry: SignedEntry[Entry]) -> list[SignedEntry[Entry]]:
@@ -134,9 +254,11 @@ class CashLinks:
                 linked.append(line)
             elif line.id == entry.id or is_named or is_counted or is_only_offset:
                 linked += [*offsets, line]
+        # A transfer's offset stays in the cash box, and so does the one that it makes up for.
+        own = set[bytes]() if any(_was_missed(one.body) and one.id in self._lines for one in linked) else names
         for id, offsets in self._offsets.items():
             if id not in self._lines:
-                linked += [offset for offset in offsets if offset.body.on == entry.id]
+                linked += [offset for offset in offsets if offset.body.on == entry.id or id in own]
         return [other for other in linked if other.id != entry.id]
 
     def _list_names(self, entry: SignedEntry[Entry]) -> set[bytes]:
@@ -146,7 +268,7 @@ class CashLinks:
 
     def _list_records(self, original: bytes | None) -> set[bytes]:
         """Return the ids of a cash payment's standing entries. The copy that assigns it has its id as a mark."""
-        return {one.id for one in self._standing.values() if original in (one.id, one.body.mark)}
+        return {one.id for one in self.standing.values() if original in (one.id, one.body.mark)}
 
 
 def _was_missed(line: Entry) -> bool:
@@ -156,21 +278,7 @@ def _was_missed(line: Entry) -> bool:
 
 def _is_mistyped(line: Entry, named: Entry) -> bool:
     """Return whether a typed entry took the same cash out of the box as a line does, or put it in."""
-    return not _is_count(named) and sum_moved(named, CASH_BOX) * sum_cash(line) > 0
-
-
-def _draft_offset(line: SignedEntry[Entry], count: SignedEntry[Entry], language: Language) -> EntryDraft:
-    place = MOVING if sum_moved(line.body, _ON_ITS_WAY) else TILL
-    amount = sum_cash(line.body)
-    return EntryDraft(
-        count.body.day,
-        count.body.unit,
-        _format_lines([(COMMON_ACCOUNT, b"", -amount), (PLACE_ACCOUNT, place, amount)]),
-        format_operation_id(count.id),
-        COUNT_HEADING,
-        language.gettext("A payment at the bank explains this much of the count’s difference."),
-        line.id.hex(),
-    )
+    return not is_count(named) and sum_moved(named, CASH_BOX) * sum_cash(line) > 0
 
 
 def _draft_reversal(entry: SignedEntry[Entry]) -> EntryDraft:

@@ -1,13 +1,20 @@
-"""The ways to book cash that was taken to or from the bank, for a treasurer at a page or a terminal."""
+"""The questions when cash moved, and their answers, for a treasurer at a page or a terminal."""
 
 from collections.abc import Callable
+from typing import Literal
 
 import msgspec
 
 from node.features.accounts.common_fund import TILL
-from node.features.accounts.schemas import BankCashAnswer, BankLineAnswer
+from node.features.accounts.schemas import BankCashAnswer, BankLineAnswer, CountQuestion
 from node.formats.i18n.languages import Language
 from node.support.white_space import collapse_spaces
+from protocol.council.accounting.signed_entry import SignedEntry
+from protocol.council.operations.accounts import Entry
+from protocol.ids import format_operation_id
+
+CountSubject = Literal["cash", "undo", "received", "paid"]
+"""New cash, an entry that is undone, or money that was typed as cash and is in a bank statement."""
 
 
 class CashSide(msgspec.Struct, frozen=True):
@@ -22,6 +29,46 @@ class CashChoice(msgspec.Struct, frozen=True):
 
     words: str
     side: CashSide
+
+
+def build_count_question(
+    count: SignedEntry[Entry], difference: int | None, subject: CountSubject, language: Language, *, is_likely: bool
+) -> CountQuestion:
+    """Ask whether a count has already made up for a change to the cash box.
+
+    difference: how much of the count's difference is unexplained. None for an opening balance.
+    """
+    day = language.format_calendar_day(count.body.day, 0)
+    if difference:
+        amount = language.money(difference, count.body.unit)
+        counted = language.gettext("The cash was counted on %(day)s (difference: %(amount)s).", day=day, amount=amount)
+    else:
+        counted = language.gettext("The cash was counted on %(day)s.", day=day)
+    questions = {
+        "cash": language.gettext("Did this money leave or enter the cash box before that count?"),
+        "undo": language.gettext("Was the entry that is undone already wrong at that count?"),
+        "received": language.gettext("Was this money missing from the cash box at that count?"),
+        "paid": language.gettext("Was this money still in the cash box at that count?"),
+    }
+    return _build_question(count, f"{counted} {questions[subject]}", language, is_likely=is_likely)
+
+
+def build_opening_question(
+    count: SignedEntry[Entry], amount: int, day: str, language: Language, *, is_likely: bool
+) -> CountQuestion:
+    """Ask whether the `amount` that a first count found was in the cash box on `day`, when the accounts begin."""
+    words = language.gettext(
+        "The cash was first counted on %(counted)s. By that count and our entries, the cash box held %(amount)s when our accounts begin, on %(day)s. Is that right?",
+        counted=language.format_calendar_day(count.body.day, 0),
+        amount=language.money(amount, count.body.unit),
+        day=language.format_calendar_day(day, 0),
+    )
+    return _build_question(count, words, language, is_likely=is_likely)
+
+
+def _build_question(count: SignedEntry[Entry], words: str, language: Language, *, is_likely: bool) -> CountQuestion:
+    labels = [language.gettext("Yes"), language.gettext("No"), language.gettext("Cancel")]
+    return CountQuestion(format_operation_id(count.id), count.body.day, words, labels, is_likely)
 
 
 def find_cash_side(line: BankLineAnswer, day: str) -> CashSide:

@@ -15,7 +15,7 @@ from node.features.year.last_days_queries import (
     map_report_days,
 )
 from node.features.year.messages import format_full_day
-from node.features.year.queries import sum_closing
+from node.features.year.queries import is_cash_negative, sum_closing
 from node.formats.i18n.languages import Language
 from node.views.messages.people import PeopleNames
 from node.views.queries import hooks
@@ -77,6 +77,10 @@ def _describe_totals(service: CouncilSource, council: Council, names: PeopleName
         )
         for sums in totals
     ]
+    if any(map(is_cash_negative, totals)):
+        lines.append(
+            language.gettext("It ends with less than nothing in the cash box, so it cannot be right. Do not agree.")
+        )
     if missed:
         lines.append(
             language.ngettext(

@@ -12,6 +12,7 @@ from node.cli.terminal.selection import pick_operation
 from node.errors import Refused
 from node.features.accounts.entries_command import sign_entries
 from node.features.accounts.schemas import ClosingAnswer
+from node.features.till.count_question_command import ask_about_count, count_option, sign_offsets
 from node.features.year.schemas import UndoAnswer
 from node.formats.parsing.dates import today
 
@@ -19,13 +20,19 @@ _WAITS: Final = "The correction is recorded, but someone else still has to confi
 _LINKED: Final = "What a bank import had tied to this entry is undone too. Import that statement again."
 
 
-def sign_reversal(signer: Signer, entry: str) -> str:
-    """Undo an accounting entry, with those that a bank import has tied to it, and return the id of its reversal."""
+def sign_reversal(signer: Signer, entry: str, is_before: bool | None = None) -> str:
+    """Undo an accounting entry, with those that a bank import has tied to it, and return the id of its reversal.
+
+    is_before: whether the entry was already wrong when the cash was counted, or None to ask if that matters.
+    """
     original = _fetch_reversal(signer, entry)
+    if original.undoes is None and (original.undone is None or original.waits_for is not None):
+        is_before = ask_about_count(signer, is_before, entry=entry, undo=True)
     for other in original.linked:
         _sign_one_reversal(signer, _fetch_reversal(signer, other))
     reversal = _sign_one_reversal(signer, original)
-    print_notes([_LINKED] if original.linked else [])
+    sign_offsets(signer, reversal, is_before)
+    print_notes([_LINKED] if original.reimport else [])
     return reversal
 
 
@@ -72,8 +79,9 @@ def _is_undone(signer: Signer, entry: str) -> bool:
     is_flag=True,
     help="If two people have recorded the same payments, use this option instead of ENTRY to undo the extra copies.",
 )
+@count_option
 @signs_in_council
-def undo(caller: CommandContext, entry: str | None, twice: bool) -> None:
+def undo(caller: CommandContext, entry: str | None, twice: bool, is_before: bool | None) -> None:
     """Undo an incorrect entry in the accounts.
 
     Folkmoot adds a second entry, dated today, that reverses the incorrect one. Neither entry appears in the report.
@@ -94,7 +102,7 @@ def undo(caller: CommandContext, entry: str | None, twice: bool) -> None:
         signer = unlock_signer(caller, members_only=True)
         duplicates = signer.client.get(f"{signer.path}/year/closing", ClosingAnswer).twice
         # Undoing one duplicate can undo another that is tied to it.
-        reversals = [sign_reversal(signer, one) for one in duplicates if not _is_undone(signer, one)]
+        reversals = [sign_reversal(signer, one, is_before) for one in duplicates if not _is_undone(signer, one)]
         if caller.as_json:
             return print_json({"entries": reversals})
         if not all(_is_undone(signer, duplicate) for duplicate in duplicates):
@@ -104,7 +112,7 @@ def undo(caller: CommandContext, entry: str | None, twice: bool) -> None:
         )
     signer = unlock_signer(caller, members_only=True, about=entry)
     picked = pick_operation(signer.client, entry, signer.council.council, ("book.entry",))
-    reversal = sign_reversal(signer, picked.id)
+    reversal = sign_reversal(signer, picked.id, is_before)
     if not _is_undone(signer, picked.id):
         return caller.print_answer({"entry": reversal}, _WAITS)
     return caller.print_answer({"entry": reversal}, "Undone. Now record the right details.")

@@ -1,7 +1,6 @@
 """`moot year ask` and `moot year settle`: request what was pledged, and say what a payment was for."""
 
 import click
-from msgspec.structs import asdict
 
 from node.cli.actions.signing import Signer, unlock_signer
 from node.cli.terminal.common_options import signs_in_council
@@ -9,31 +8,21 @@ from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, one_line, print_json, print_lines, short_id
 from node.cli.terminal.reader_language import terminal_language
 from node.cli.terminal.selection import pick_operation
-from node.errors import Refused
+from node.features.accounts.entries_command import sign_entry
 from node.features.accounts.schemas import EntryDraft
+from node.features.till.count_question_command import check_treasurer
 from node.features.till.decision_command import DECISION_KINDS, household_option, list_contributions, round_option
 from node.features.till.decision_messages import describe_contribution
-from node.features.till.schemas import ContributionAnswer, TillAnswer
+from node.features.till.schemas import ContributionAnswer
 from node.features.year.schemas import LoosePayment, NewEntriesAnswer, UnsettledAnswer
-from protocol.ids import parse_operation_id
 
 
 def _sign_drafts(signer: Signer, path: str, **query: str | int | None) -> list[str]:
-    me = signer.me.membership
+    check_treasurer(signer)
     ids = []
-    if all(one.membership != me for one in signer.client.get(f"{signer.path}/till/{me}", TillAnswer, most=0).keepers):
-        raise Refused("year-treasurer", "Only a treasurer can do this. To see who that is: moot till list")
     for draft in signer.client.get(f"{signer.path}/year/{path}", list[EntryDraft], **query):
         ids.append(sign_entry(signer, draft))
     return ids
-
-
-def sign_entry(signer: Signer, draft: EntryDraft) -> str:
-    """Sign an entry that the node has drafted, and return its id."""
-    lines = [(kind, bytes.fromhex(name), amount) for kind, name, amount in draft.lines]
-    mark = draft.mark and bytes.fromhex(draft.mark)
-    fields = asdict(draft) | {"lines": lines, "mark": mark, "on": parse_operation_id(draft.on)}
-    return signer.sign("book.entry", needs=[draft.on], **fields)
 
 
 @click.command("ask", short_help="Ask members for what they promised in a pledge round.")

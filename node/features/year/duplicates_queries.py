@@ -18,6 +18,7 @@ from node.features.accounts.pairing import pair_off
 from node.features.accounts.payment_matching import split_words
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING, reverse_lines
 from node.features.accounts.queries import cached_by_book
+from node.features.year.cash_links_queries import find_offset_entry
 from node.views.messages.discussion.attachments import attachment_text
 from protocol.council.accounting.accounts import (
     COMMON_ACCOUNT,
@@ -174,6 +175,7 @@ def _find_duplicates(council: Council) -> _Findings:
             if (
                 book.counts(entry.id)
                 and book.entry(entry.body.mark or b"") is None
+                and find_offset_entry(book, entry.body) is None
                 and not is_opening_balance(entry.body)
             ):
                 imports[_get_similarity_key(entry)].append(entry)

@@ -1,7 +1,8 @@
 """The items on the treasurers' to-do list.
 
 They are asked to request the households' contributions when these are due, and to undo duplicates: accounting entries
-that two treasurers both recorded while their computers were not connected.
+that two treasurers both recorded while their computers were not connected. They are also asked whether cash that one
+of them recorded then had moved before the other one counted it.
 """
 
 from collections.abc import Iterator
@@ -9,6 +10,7 @@ from datetime import timedelta
 from typing import Final
 
 from node.features.accounts.currency_queries import find_usual_currency
+from node.features.year.cash_counts_queries import describe_open_entry, list_open_questions
 from node.features.year.duplicates_queries import list_duplicates
 from node.features.year.messages import DUPLICATES_WARNING
 from node.features.year.pledges_queries import list_contributors, list_pledges, list_waiting_households
@@ -43,6 +45,10 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     for entry in list_duplicates(snapshot.council, snapshot.service):
         request = ActionRequest("twice", treasurers, entry.time, entry.author, together=True)
         yield PendingItem(format_operation_id(entry.id), (request,), can={"book.entry": treasurers})
+    for entry in list_open_questions(snapshot.council):
+        words = describe_open_entry(snapshot.service, snapshot.council, entry, snapshot.names.language)
+        request = ActionRequest("counted", treasurers, entry.time, words=words)
+        yield PendingItem(format_operation_id(entry.id), (request,), can={"book.sign": treasurers})
     yield from _list_contribution_items(snapshot, treasurers)
 
 
@@ -89,6 +95,13 @@ FEATURE: Final = hooks.pending_items.provide(
         list_responsibilities=_list_responsibilities,
         item_kinds={
             "twice": ItemKind(6, DUPLICATES_WARNING, ("look",), "year", "moot year undo --twice"),
+            "counted": ItemKind(
+                6,
+                gettext_noop("A count of the cash did not have this entry: %(words)s. Say which came first."),
+                ("look",),
+                "year#counted",
+                "moot till yes {id}",
+            ),
             "promised": ItemKind(
                 6,
                 gettext_noop("We know what each of us will give. Ask for it once or every month."),

@@ -26,9 +26,11 @@ class UndoAnswer(Answer, frozen=True, omit_defaults=True):
     them when you undo the entry, or it may be undone twice. Left out if there are none.
     """
     linked: list[str] = msgspec.field(default_factory=list)
-    """The ids of the entries that a bank import has tied to this one. Undo them first, in this order, and ignore their
-    own `linked`. Left out if there are none.
+    """The ids of the entries that a bank import or the correction of a count has tied to this one. Undo them first, in
+    this order, and ignore their own `linked`. Left out if there are none.
     """
+    reimport: bool = False
+    """True if a bank statement has to be imported again after those are undone. Left out if false."""
 
 
 class LoosePayment(Answer, frozen=True):

@@ -1,6 +1,7 @@
 // The treasurer's tasks each month and once a year. form_actions.js passes these functions on to the pages.
 import { agree } from "./agreement.js";
 import { compare } from "./codec.js";
+import { askAboutCash, askAboutCount, signCount, signOffsets } from "./count_question.js";
 import { unpackDraft } from "./entries.js";
 import { parseOperation, unhex } from "./ids.js";
 import { call } from "./submit_operation.js";
@@ -68,6 +69,11 @@ export async function putRight({ path, say }, { entries, mine, day, waits, linke
   const waiting = replies.filter((reply) => reply.waits_for);
   const asked = waiting.filter((reply) => reply.waits_for.length).map(({ undone }) => undone);
   if (!left.length && !asked.length) throw new Error(waiting.length ? "waits" : "already");
+  const isBefore = new Map();
+  for (const entry of entries.split(" ")) {
+    const { undone, undoes } = byId.get(entry) ?? {};
+    if (undone ? asked.includes(undone) : !undoes) isBefore.set(entry, await askAboutCount({ path }, { entry, undo: true }));
+  }
   for (const reply of replies) {
     const surplus = Object.keys(reply.surplus ?? {});
     if (surplus.length) await say("book.sign", { entries: surplus.map(parseOperation), no: true }, { needs: surplus });
@@ -78,11 +84,31 @@ export async function putRight({ path, say }, { entries, mine, day, waits, linke
     const reversed = lines.map(([kind, name, amount]) => [kind, unhex(name), amount]);
     await say("book.entry", { day, unit, lines: reversed, on: parseOperation(entry) }, { needs: [entry] });
   }
+  let isWaiting = false;
   for (const { entry } of [...left, ...waiting]) {
     const after = await call(`${path}/year/undo/${entry}`, {});
-    if (!after.undone || after.waits_for) return { told: waits };
+    if (!after.undone || after.waits_for) isWaiting = true;
+    if (after.undone) await signOffsets({ path, say }, after.undone, isBefore.get(entry));
   }
-  return linked && replies.some((reply) => reply.linked) ? { told: linked } : {};
+  if (isWaiting) return { told: waits };
+  return linked && replies.some((reply) => reply.reimport) ? { told: linked } : {};
+}
+
+// Say whether an entry came before a count that did not have it. Confirming it again shows that this is answered.
+export async function answerCount(context, { entry }, _formData, _form, button) {
+  await signOffsets(context, entry, button.value === "yes");
+  await context.say("book.sign", { entries: [parseOperation(entry)] }, { needs: [entry] });
+}
+
+// Ask about the opening balances that the cash box may lack, and record them on a yes. Return whether there was one.
+async function recordOpeningCash(context, until) {
+  let isRecorded = false;
+  for (const { day, unit, amount, question } of await call(`${context.path}/year/opening?until=${until}`, {})) {
+    if (!(await askAboutCash(question))) continue;
+    await signCount(context, day, unit, amount);
+    isRecorded = true;
+  }
+  return isRecorded;
 }
 
 // The report is a text like any other. `book.until` has its last day, and `book.close` its balances.
@@ -91,7 +117,9 @@ export async function closeYear(context, { suggested }, formData, form, button) 
   const title = formData.get("title").trim();
   const shown = form.querySelector("#report-text")?.dataset;
   // The text is for one day. For any other, show its totals and sign nothing. A suggested title follows the day.
-  if (until !== shown?.until || button.value === "show") {
+  const isShown = until === shown?.until && button.value !== "show";
+  const hasChanged = (isShown || button.value === "opening") && (await recordOpeningCash(context, until));
+  if (!isShown || hasChanged) {
     const typed = title && title !== suggested && { title };
     return { go: `${context.path}/year?${new URLSearchParams({ until, ...typed })}` };
   }

@@ -399,13 +399,16 @@ class Book:
 
     def confirmed_at(self, id: bytes) -> int:
         """Return when a treasurer whom an entry does not pay first signed it, or else when it was written, in ms."""
-        entry = self._entries[id]
-        times = [
-            one.time
+        return min((one.time for one in self.list_treasurer_signatures(id)), default=self._entries[id].time)
+
+    def list_treasurer_signatures(self, id: bytes) -> list[SignedEntry[AccountingBody]]:
+        """Return the operations with which treasurers whom an entry does not pay wrote or confirmed it."""
+        body = self._entries[id].body
+        return [
+            one
             for one in self._list_responses(id)
-            if self._rights.holds(one.id, keeper=True) and not is_recipient(one.author, entry.body)
+            if self._rights.holds(one.id, keeper=True) and not is_recipient(one.author, body)
         ]
-        return min(times, default=entry.time)
 
     def answered_at(self, id: bytes) -> int:
         """Return when an entry was last confirmed or disputed, or else when it was written, in ms."""

@@ -74,12 +74,13 @@ class Desk:
         needed = tuple(map(parse_operation_id, needs))
         return format_operation_id(self.world.say(self.who, kind, body, needed, texts=(text,) if text else ()))
 
-    def undo(self, entry: str) -> None:
+    def undo(self, entry: str) -> str:
         linked = build_reversal(self.world.council, parse_operation_id(entry)).linked
         for id in (*linked, entry):
             reversal = build_reversal(self.world.council, parse_operation_id(id))
             lines = [(kind, bytes.fromhex(name), amount) for kind, name, amount in reversal.lines]
-            self.sign("book.entry", [id], day="2025-12-31", unit="EUR", lines=lines, on=parse_operation_id(id))
+            signed = self.sign("book.entry", [id], day="2025-12-31", unit="EUR", lines=lines, on=parse_operation_id(id))
+        return signed
 
     def write(self, data: bytes, *options: str) -> None:
         with (
