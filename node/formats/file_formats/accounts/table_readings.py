@@ -266,9 +266,10 @@ def _is_headed_balance(grid: PaymentGrid, column: int, rows: Sequence[int], valu
     if grid.is_card or not grid.has_heading(column, "after") or grid.days[rows[0]] == grid.days[rows[-1]]:
         return False
     balances = grid.figures[column]
-    after = {balances[row] for row in rows}
-    if len(after) < len(rows) or not set(rows) <= set(_list_balance_rows(grid, column)):
+    is_repeated = any(balances[row] == balances[following] for row, following in pairwise(rows))
+    if is_repeated or not set(rows) <= set(_list_balance_rows(grid, column)):
         return False
+    after = {balances[row] for row in rows}
     links = sum(balances[row] - values[row] in after for row in rows)
     return links >= _MIN_HEADED_FIT * (len(rows) - 1)
 
