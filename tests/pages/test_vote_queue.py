@@ -5,7 +5,7 @@ from playwright.sync_api import Page, expect
 
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.log.operation import decode_envelope
-from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
+from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, unfold
 from tests.pages.shortcuts import open_phone, sign_in_phone
 from tests.pages.test_interrupted_requests import break_updates
 from tests.pages.waiting import wait_until
@@ -30,6 +30,19 @@ def no_vote_waits(phone: Page) -> None:
 
 def id_of(address: str) -> str:
     return address.rpartition("/")[2]
+
+
+def test_a_stored_page_that_reaches_the_hall_no_longer_says_that_it_is_off(phones: Phones, hall: RunningHall) -> None:
+    hall.asks("Do we keep ducks?")
+    ben = sign_in_phone(phones, BEN)
+    ben.add_init_script(DEAD_STREAM)
+    ben.goto(hall.path)
+    ben.evaluate("document.body.dataset.off = ''")  # as worker.js marks it
+    expect(ben.locator("#off")).to_be_visible()
+    card = ben.locator("#turns .turn", has_text="Do we keep ducks?")
+    unfold(card)
+    card.get_by_role("button", name="No", exact=True).click()
+    expect(ben.locator("#off")).to_be_hidden()
 
 
 def test_vote_follows_another_device_and_outlasts_dead_requests(phones: Phones, hall: RunningHall) -> None:

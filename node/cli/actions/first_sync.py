@@ -19,7 +19,9 @@ def wait_for_first_sync(client: Client, council: str | None, seconds: float = 10
     """
     deadline = time.monotonic() + seconds
     if names := _list_unsynced(client, council):
-        print_notes([f"Waiting up to {seconds:g} seconds for news from other computers."])
+        print_notes(
+            [f"Waiting up to {seconds:g} {'second' if seconds == 1 else 'seconds'} for news from other computers."]
+        )
     while names and time.monotonic() < deadline:
         time.sleep(_POLL_SECONDS)
         names = _list_unsynced(client, council)

@@ -67,7 +67,14 @@ def describe_next_round(progress: ItemProgress | None, names: PeopleNames, langu
     sentences = [needed]
     if progress.needed_shares:
         shares = language.number(progress.needed_shares)
-        sentences.append(language.gettext("Together they need %(number)s shares.", number=shares))
+        sentences.append(
+            language.ngettext(
+                "Together they need %(number)s share.",
+                "Together they need %(number)s shares.",
+                progress.needed_shares,
+                number=shares,
+            )
+        )
     if free := progress.free_seats:
         seats = language.ngettext(
             "One seat is still free.", "%(number)s seats are still free.", free, number=language.number(free)

@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.meeting.current_pending import build_closed_point
-from node.features.meeting.numbering_pending import MeetingStart
+from node.features.meeting.numbering_pending import INACTIVE_AFTER, MeetingStart
 from node.features.meeting.queries import find_running_hold, find_topic_title
 from node.features.meeting.schemas import PointAnswer, Sort
 from node.support.white_space import collapse_spaces
@@ -24,10 +24,7 @@ from node.views.queries.motions.decisions import list_decisions
 from protocol.council.council import Council
 from protocol.council.operations.meetings import Call, Note, Point
 from protocol.ids import format_operation_id, parse_operation_id
-from protocol.time_units import DAY_MS
 
-_INACTIVE_AFTER: Final = 90 * DAY_MS
-"""The time in ms after which a text that no one has agreed with is left out of the agenda."""
 _MAX_PROPOSALS: Final = 40
 """The maximum number of proposals on an agenda."""
 
@@ -72,7 +69,7 @@ def build_agenda(
         if (
             kind is not None
             and (item.until is None or item.until > earliest)
-            and not (kind == "text" and (item.needed is None or _is_inactive(item, at)))
+            and not (kind == "text" and (item.needed is None or _is_inactive(item, at, start)))
         ):
             point = _build_point(service, council, names, item, kind, reader)
             if kind == "vote" and item.until is not None and item.until <= at:
@@ -86,8 +83,16 @@ def build_agenda(
     texts = [point for point in points if point.sort == "text" and _find_late_cause(start, point) is None]
     # Those closest to adoption are kept. A closed one makes no room, since another would take its number.
     texts.sort(key=lambda point: (not point.closed, (point.needed or 0) - (point.agree or 0)))
-    surplus = {point.id for point in texts[_MAX_PROPOSALS:]}
-    return [point for point in points if point.sort != "text" or point.id not in surplus]
+    surplus = {_get_key(point) for point in texts[_MAX_PROPOSALS:]}
+    shown = {} if start is None else start.shown
+    for key in map(_get_key, points):
+        if key not in surplus:
+            shown.setdefault(key, len(shown))
+    return sorted((point for point in points if _get_key(point) in shown), key=lambda point: shown[_get_key(point)])
+
+
+def _get_key(point: PointAnswer) -> tuple[bytes, Sort]:
+    return parse_operation_id(point.id), point.sort
 
 
 def _list_planned_times(council: Council, meeting_id: bytes) -> list[int]:
@@ -102,7 +107,7 @@ def _list_planned_times(council: Council, meeting_id: bytes) -> list[int]:
 
 
 def _find_late_cause(start: MeetingStart | None, point: PointAnswer) -> bytes | None:
-    return None if start is None else start.find_late_cause(parse_operation_id(point.id), point.sort)
+    return None if start is None else start.find_late_cause(*_get_key(point))
 
 
 def _get_position(council: Council, start: MeetingStart | None, point: PointAnswer) -> tuple[int, int, bytes]:
@@ -112,8 +117,9 @@ def _get_position(council: Council, start: MeetingStart | None, point: PointAnsw
     row = council.dag.rows.get(id)
     if row is None:  # A council's application is not in the log, and comes and goes without a trace.
         return len(_POINT_ORDER) + 1, 0, id
-    group = _POINT_ORDER.index(point.sort) if cause is None else len(_POINT_ORDER)
-    return group, council.dag.depth[row], id
+    if cause is not None:  # In the order of arrival, since what was written offline can be early in the log.
+        return len(_POINT_ORDER), row, id
+    return _POINT_ORDER.index(point.sort), council.dag.depth[row], id
 
 
 def _list_closed_points(
@@ -127,9 +133,9 @@ def _list_closed_points(
 ) -> list[PointAnswer]:
     """List the items that have left the agenda since the meeting began."""
     decisions = list_decisions(service, council, start.time)
-    still_open = {(parse_operation_id(point.id), point.sort) for point in open_points}
+    still_open = set(map(_get_key, open_points))
     points = list[PointAnswer]()
-    for key, sort in set(start.list_closable(pending, decisions)) - still_open:
+    for key, sort in {*start.list_closable(pending, decisions), *start.shown} - still_open:
         id = format_operation_id(key)
         decision = next((one for one in decisions if one.id == id), None)
         item = build_closed_point(service, council, names, id, decision, reader)
@@ -140,8 +146,10 @@ def _list_closed_points(
     return points
 
 
-def _is_inactive(item: PendingItem, now: int) -> bool:
-    return not item.agree and max(request.time for request in item.requests) < now - _INACTIVE_AFTER
+def _is_inactive(item: PendingItem, now: int, start: MeetingStart | None) -> bool:
+    if item.agree or max(request.time for request in item.requests) >= now - INACTIVE_AFTER:
+        return False
+    return start is None or not start.has_lost_support(parse_operation_id(item.id))
 
 
 def _build_point(

@@ -1,27 +1,33 @@
 """Keep the numbers of an agenda's items while their meeting is in progress.
 
-An item that closes keeps its place, and a new one goes to the end. Both follow from the log, so the numbers are the
-same on all computers, and after a restart.
+An item that closes keeps its place, and one that is new or returns goes to the end. Both follow from the log, so that
+computers agree, also after a restart. If they learn of items in different orders, each keeps its own numbers.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from datetime import date, tzinfo
-from typing import cast
+from functools import cached_property
+from typing import Final, cast
+from weakref import WeakKeyDictionary
 
 from node.engine.councils.history_index import get_version, list_entries
 from node.engine.councils.visitor_view import CouncilSource
 from node.features.meeting.schemas import Sort
 from node.formats.parsing.dates import today
+from node.views.messages.discussion.comment_texts import comment_text
+from node.views.messages.motions.objections import parse_objection
 from node.views.pending.assignments import REVIEW_PERIOD
 from node.views.pending.feature import PendingItem
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.ballots.text_votes import MAX_VOTE_WAIT_MS
 from node.views.queries.ballots.withdrawn_subjects import list_invitation_withdrawals
 from node.views.queries.discussion.drafts import is_draft
+from node.views.queries.discussion.proposal_status import get_adoption, group_adoption_motions
 from node.views.queries.federation.answer_ballots import is_part_of_question
 from node.views.queries.federation.tier_ballots import is_step_of_question
 from node.views.schemas.news import DecidedAnswer
 from protocol.council.council import Council
+from protocol.council.discussion.proposals import Proposal
 from protocol.council.household.meetings import MeetingOperation
 from protocol.council.operations.annotations import MarkDraft, Undertake
 from protocol.council.operations.kinds import Admit, Adopt
@@ -29,6 +35,13 @@ from protocol.council.operations.meetings import Hold
 from protocol.council.operations.seats import Instruct
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import parse_operation_id
+from protocol.time_units import DAY_MS
+
+INACTIVE_AFTER: Final = 90 * DAY_MS
+"""The time in ms after which a text that no one has agreed with is left out of the agenda."""
+
+_SHOWN: "WeakKeyDictionary[Council, dict[bytes, dict[tuple[bytes, Sort], int]]]" = WeakKeyDictionary()
+"""The position of each item that this computer has shown, by council and by the operation that began the meeting."""
 
 
 class MeetingStart:
@@ -43,6 +56,7 @@ class MeetingStart:
         self._service = service
         self._council = council
         self.time = cast("Hold", hold.body).begun
+        self.shown = _SHOWN.setdefault(council, {}).setdefault(hold.id, {})
         dag = council.dag
         start = dag.rows[hold.id]
         self._epoch = council.branch.links[dag.epoch[start]]
@@ -60,9 +74,58 @@ class MeetingStart:
             for ballot in self._council.box.adopting.get(version, ()):
                 if (end := self._find_late_end(self._council.box.ballots[ballot])) is not None:
                     return end
+        if returns := self.late.intersection(self._list_returns(proposal)):
+            return min(returns, key=self._council.dag.rows.__getitem__)
         depth = max((one.depth for one in proposal.versions.values() if one.id in self._adopted), default=-1)
         cause = next((version.id for version in proposal.ordered() if version.depth > depth), id)
         return cause if cause in self.late else None
+
+    @cached_property
+    def _assents(self) -> dict[bytes, list[bytes]]:
+        """Version -> all assents that it ever got."""
+        assents = dict[bytes, list[bytes]]()
+        for motions in group_adoption_motions(self._council).values():
+            for motion in motions:
+                assents.setdefault(get_adoption(motion).version, []).extend(self._council.fold.list_assents(motion.id))
+        return assents
+
+    def _list_assents(self, versions: Iterable[bytes]) -> list[bytes]:
+        return [assent for version in versions for assent in self._assents.get(version, ())]
+
+    def has_lost_support(self, proposal: bytes) -> bool:
+        """Return whether someone has withdrawn their agreement to a proposal during the meeting."""
+        found = self._council.talk.proposals.get(proposal)
+        assents = self._list_assents(found.versions if found else ())
+        return any(not self.late.isdisjoint(self._council.fold.withdrawals.get(id, ())) for id in assents)
+
+    def _list_returns(self, proposal: Proposal) -> list[bytes]:
+        """List the operations that can bring up a proposal that was a draft, inactive or refused at the start."""
+        council = self._council
+        assents = self._list_assents(proposal.versions)
+        marks = {one.id: one.body.draft for one in council.beside.about(proposal.id) if isinstance(one.body, MarkDraft)}
+        drafts = [draft for id, draft in marks.items() if id not in self.late] or [any(marks.values())]
+        if drafts[-1] and self.late.issuperset(assents):
+            return [*assents, *(id for id, draft in marks.items() if not draft)]
+        changes = [*assents, *proposal.versions, *proposal.withdrawn]
+        comments = [id for version in proposal.versions for id in council.talk.thread.get(version, ())]
+        early = [one for one in proposal.ordered() if one.id not in self.late and one.id not in self._adopted]
+        if not early or self.late.isdisjoint((*changes, *comments)):
+            return []
+        latest = {one.author: one.id for one in early}.values()
+        answered = {
+            council.membership_of(id)
+            for id in self._list_assents(latest)
+            if id not in self.late and self.late.issuperset(council.fold.withdrawals.get(id, ()))
+        }
+        if not answered and max(one.time for one in early) < self.time - INACTIVE_AFTER:
+            return changes
+        objectors = {
+            council.membership_of(id)
+            for id in council.talk.thread.get(early[-1].id, ())
+            if id not in self.late and parse_objection(comment_text(self._service, council, id)) is not None
+        }
+        voters = {id for id, member in self._epoch.members.items() if not member.absent}
+        return [*changes, *comments] if objectors and voters <= answered | objectors else []
 
     def _find_late_end(self, ballot: Ballot) -> bytes | None:
         """Return the operation that ended a ballot which stood in for its proposal when the meeting began."""

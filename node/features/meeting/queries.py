@@ -103,13 +103,14 @@ def get_stage(meeting: Meeting, now: int) -> Literal["called", "on", "held", "of
 
 
 def find_running_hold(council: Council, id: bytes, now: int) -> MeetingOperation | None:
-    """Return the operation that began the meeting `id`. None if there is no such meeting in progress."""
+    """Return the first operation to arrive that began the meeting `id`. None if no such meeting is in progress."""
     if id not in council.meetings.said:
         return None
     meeting = ignore_mistaken_start(council.meetings.meeting(id), now)
     if get_stage(meeting, now) != "on":
         return None
-    return next(one for one in meeting.begun if abs(cast("Hold", one.body).begun - now) < MAX_DURATION)
+    holds = (one for one in meeting.begun if abs(cast("Hold", one.body).begun - now) < MAX_DURATION)
+    return min(holds, key=lambda one: council.dag.rows[one.id])
 
 
 def _find_hold(meeting: Meeting) -> Hold | None:

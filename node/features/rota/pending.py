@@ -17,7 +17,6 @@ from node.formats.parsing.dates import day_start
 from node.views.messages.discussion.attachments import proposal_title
 from node.views.pending import hooks
 from node.views.pending.feature import (
-    NO_MEMBERS,
     ActionRequest,
     CouncilSnapshot,
     Feature,
@@ -75,15 +74,12 @@ def _build_list_item(snapshot: CouncilSnapshot, list_id: bytes, upcoming: list[S
         frozenset(shift.who for shift in upcoming if shift.who is not None and shift.offer is None) & snapshot.members
     )
     offered = [shift for shift in upcoming if shift.offer is not None]
-    takers = (
-        snapshot.members
-        if any(shift.offer is None and shift.who not in snapshot.members for shift in upcoming)
-        else NO_MEMBERS
-    )
-    if offered and not takers:
+    free = [shift for shift in upcoming if shift.offer is None and shift.who not in snapshot.members]
+    takers = frozenset(who for who in snapshot.members if any(who not in shift.team for shift in free))
+    if offered:
         # Members who offered a shift can still do it themselves.
         offerers = frozenset(shift.who for shift in offered if shift.who is not None)
-        takers = snapshot.members & (
+        takers |= snapshot.members & (
             offerers
             | {who for who in snapshot.members if list_possible_shifts(snapshot.council, Membership(who), offered)}
         )

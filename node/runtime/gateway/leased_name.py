@@ -187,9 +187,10 @@ class LeasedName:
         if (seconds := get_wait_seconds(self.folder, name, by_hand=by_hand)) > 0:
             if find_renewal_time(self.folder, name):
                 return False
+            minutes = max(1, round(seconds / 60))
             raise Refused(
                 "certificate",
-                f"There is no certificate for {name} yet, because the authority was asked too often. This computer asks again automatically in {max(1, round(seconds / 60))} minutes. {self.certificate_error}".rstrip(),
+                f"There is no certificate for {name} yet, because the authority was asked too often. This computer asks again automatically in {minutes} {'minute' if minutes == 1 else 'minutes'}. {self.certificate_error}".rstrip(),
             )
         try:
             obtain_certificate(name, self.folder, self._account, self._set_challenge_context)

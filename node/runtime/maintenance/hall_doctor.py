@@ -73,7 +73,9 @@ def _examine_certificate(config: Config, name: str, now: datetime) -> Finding:
         )
     days = (expiry - now).days
     return build_problem_finding(
-        "hall", f"The certificate of {name} expires in {days} days. After that, phones cannot open the pages.", advice
+        "hall",
+        f"The certificate of {name} expires in {days} {'day' if days == 1 else 'days'}. After that, phones cannot open the pages.",
+        advice,
     )
 
 

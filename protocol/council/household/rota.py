@@ -57,6 +57,15 @@ class Shift:
     late: list[RotaOperation] = field(default_factory=list)
     """Operations of members who wanted to take the shift after someone else had taken it. These members are informed.
     """
+    team: set[Membership] = field(default_factory=set)
+    """The members who do this task on this day. All its shifts share the set."""
+
+    def assign(self, member: Membership) -> None:
+        """Give the shift to a member. If she has another shift of this task on this day, this one becomes free."""
+        if self.who is not None:
+            self.team.remove(self.who)
+        self.who = None if member in self.team else member
+        self.team.add(member)
 
 
 @dataclass(slots=True)
@@ -224,16 +233,14 @@ class Rota(Subject[RotaBody]):
         plan = self.said[list_].body
         assert isinstance(plan, ShiftList)
         first = parse_day(plan.day).toordinal()
-        shifts = [
-            Shift(
-                list_,
-                number,
-                date.fromordinal(first + day),
-                *plan.tasks[task],
-                Membership(plan.people[assignee[0]][0]) if assignee else None,
-            )
-            for number, (day, task, *assignee) in enumerate(plan.shifts)
-        ]
+        teams: dict[tuple[int, int], set[Membership]] = {}
+        shifts: list[Shift] = []
+        for number, (day, task, *assignee) in enumerate(plan.shifts):
+            team = teams.setdefault((day, task), set())
+            shift = Shift(list_, number, date.fromordinal(first + day), *plan.tasks[task], who=None, team=team)
+            if assignee:
+                shift.assign(Membership(plan.people[assignee[0]][0]))
+            shifts.append(shift)
         offered_shifts: dict[bytes, Shift] = {}
         self._list_operations()
         for operation in self._swaps.get(list_, ()):
@@ -245,9 +252,9 @@ class Rota(Subject[RotaBody]):
                         shift.offer = shift.offer or operation
                 case Take(swap=swap) if swap in offered_shifts:
                     shift = offered_shifts[swap]
-                    if shift.offer is not None:
-                        shift.taken = shift.offer, operation
-                        shift.who = operation.author
+                    if shift.offer is not None or shift.who is None:
+                        shift.taken = shift.offer or self.said[swap], operation
+                        shift.assign(operation.author)
                         shift.offer = None
                     elif shift.who != operation.author:
                         shift.late.append(operation)

@@ -19,8 +19,10 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.council.voting.seal import compute_seal
 from protocol.ids import format_operation_id
 from tests.attacks.councils import leave, revoke
+from tests.pages.halls import request_to_join
 from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
+from tests.support.councils.small_councils import Person
 from tests.support.federations.federations import decide
 from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.vectors.council_histories import cast_in_ballot
@@ -45,6 +47,22 @@ async def test_the_chair_is_told_by_when_to_open_the_first_vote(tmp_path: Path) 
         late = us.open(call, 0)
         await hall.hears()
         assert "no vote in its first three hours" in await hall.page(ADA, f"/b/{format_operation_id(late)}")
+
+
+async def test_a_member_who_joins_after_the_call_hears_of_it_on_her_first_visit(tmp_path: Path) -> None:
+    us = AssemblyCouncil()
+    us.call(ROOF)
+    us.wait(MINUTE)
+    zoe = Person("Zoe")
+    request = request_to_join(us.world, zoe)
+    motion = us.world.move(ADA, {"kind": "admit", "request": request}, (request,))
+    for who in (BEN, CYD):
+        us.world.assent(who, motion)
+    us.world.epoch(us.world.clock)
+    async with open_pages(tmp_path, us.world) as hall:
+        page = await hall.page(zoe)
+        assert "Welcome, Zoe." in page
+        assert "Ada has called an assembly" in page.partition('id="news" data-live>')[2]
 
 
 async def test_an_assembly_goes_from_the_invitation_to_the_minutes(tmp_path: Path) -> None:

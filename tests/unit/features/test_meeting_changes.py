@@ -253,3 +253,71 @@ async def test_the_form_keeps_a_time_that_was_chosen_before(tmp_path: Path, star
         assert read_start(await hall.page(ADA, f"/meet?move={format_operation_id(meeting)}")) == at
         world.clock = at + 2 * DAY_MS
         assert 'required><option value="">Choose a day<' in await hall.page(ADA, found)
+
+
+async def test_texts_that_return_come_last_on_every_computer(tmp_path: Path) -> None:
+    world, _ = make_council()
+    dormant, amended, abandoned = (world.proposal(BEN, title) for title in ("Bees", "Boat", "Shed"))
+    yes = world.move(CYD, {"kind": "adopt", "proposal": abandoned, "version": abandoned}, (abandoned,))
+    world.clock += 100 * DAY_MS
+    draft, refused, roof = (world.proposal(BEN, title) for title in ("Pond", "Sauna", "Roof"))
+    world.say(BEN, "talk.draft", {"on": draft, "draft": True}, (draft,))
+    for who in (ADA, BEN, CYD):
+        world.say(who, "comment.write", {"on": refused, "text": 0}, (refused,), texts=("✗ No.",))
+    party = world.say(CYD, "meet.point", {"title": 0}, texts=("Party",))
+    meeting = call(world, 0)
+    world.say(ADA, "meet.hold", {"on": meeting, "begun": world.clock}, (meeting,))
+    order = [abandoned, roof, party]
+
+    async def check(hall: PageClient) -> None:
+        assert [id for id, _ in await list_agenda(hall, meeting)] == list(map(format_operation_id, order))
+
+    async with open_pages(tmp_path / "first", world) as hall:
+        await check(hall)
+        motion = world.move(CYD, {"kind": "adopt", "proposal": dormant, "version": dormant}, (dormant,))
+        order.append(dormant)
+        await check(hall)
+        body = {"proposal": amended, "replaces": amended, "text": 0}
+        world.say(BEN, "proposal.amend", body, (amended,), texts=("A canoe.",))
+        world.say(BEN, "talk.draft", {"on": draft, "draft": False}, (draft,))
+        world.say(ADA, "comment.write", {"on": refused, "text": 0}, (refused,), texts=("A pity.",))
+        order += [amended, draft, refused]
+        await check(hall)
+        for assent in (motion, yes):
+            world.say(CYD, "motion.withdraw", {"assent": assent}, (assent,))
+        await check(hall)
+        adopt(world, dormant)
+        await check(hall)
+    async with open_pages(tmp_path / "second", world) as hall:
+        await check(hall)
+
+
+async def test_what_was_written_offline_takes_no_number_that_is_in_use(tmp_path: Path) -> None:
+    world, _ = make_council()
+    meeting = call(world, 0)
+    party = world.say(CYD, "meet.point", {"title": 0}, texts=("Party",))
+    world.say(ADA, "meet.hold", {"on": meeting, "begun": world.clock}, (meeting,))
+    order = [party, world.proposal(CYD, "A pond")]
+
+    async def check(hall: PageClient) -> None:
+        assert await list_agenda(hall, meeting) == [(format_operation_id(id), False) for id in order]
+
+    async with open_pages(tmp_path / "first", world) as hall:
+        await check(hall)
+        order.append(world.say(BEN, "meet.point", {"title": 0}, texts=("Noise",), deps=(meeting,)))
+        await check(hall)
+        world.say(BEN, "meet.hold", {"on": meeting, "begun": world.clock}, deps=(meeting,))  # in a second room
+        await check(hall)
+    async with open_pages(tmp_path / "second", world) as hall:
+        await check(hall)
+
+
+async def test_a_full_agenda_keeps_its_texts_when_another_gains_support(tmp_path: Path) -> None:
+    world, _ = make_council()
+    texts = [world.proposal(BEN, f"Text {number}") for number in range(41)]
+    meeting = call(world, 0)
+    world.say(ADA, "meet.hold", {"on": meeting, "begun": world.clock}, (meeting,))
+    async with open_pages(tmp_path, world) as hall:
+        before = await list_agenda(hall, meeting)
+        world.move(CYD, {"kind": "adopt", "proposal": texts[-1], "version": texts[-1]}, (texts[-1],))
+        assert await list_agenda(hall, meeting) == [*before, (format_operation_id(texts[-1]), False)]

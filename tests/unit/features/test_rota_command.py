@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.nodes.homes import PATIENCE, Home, two_members
+from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, two_members
 from tests.support.nodes.two_computers import wait_until
 
 
@@ -66,3 +66,11 @@ def test_a_rota_applies_once_both_agree_and_a_shift_is_swapped(tmp_path: Path) -
         )
         away = ana.sign("rota", "away", "1d", "3d", "--json").json["operation"]
         assert away
+
+        ana.sign("rota", "task", "Cooking", "daily", "--people", "2")
+        made = ana.sign("rota", "propose", "--weeks", "1", "--from", "20d", "--json").json
+        wait_for_operation(ben, made["motion"])
+        ben.sign("assent", made["proposal"], "--attached", made["attached"], "--wait")
+        wait_for_operation(ana, ben.sign("rota", "swap", "20d", "--json").json["operation"])
+        assert "  ben needs a replacement.\n" in ana.moot("rota", "list").out
+        assert "You already do this task on that day" in ana.moot("rota", "take", "20d", passphrase=PASSPHRASE).err

@@ -203,3 +203,21 @@ async def test_a_finished_shift_is_neither_given_away_nor_recorded_by_a_second_m
         write_rota_operation(world, BEN, "take", offer, swap=offer)
         await hall.hears()
         assert ">Done</button>" not in await hall.page(BEN, "/rota")
+
+
+async def test_those_who_share_a_shift_are_not_asked_for_its_other_place(tmp_path: Path) -> None:
+    world, _ = found_with_members("Ben", "Cyd", durations={"discussion": 0, "notice": 0})
+    write_rota_operation(world, ADA, "task", task="Bathroom", days=[0], people=2)
+    people = [[membership(world, who), 1] for who in (ADA, BEN)]
+    text, rota = propose_rota(world, MONDAY + timedelta(days=14), people=people, shifts=[[0, 0, 0], [0, 0, 1]])
+    adopt_proposal(world, text)
+    offer = write_rota_operation(world, ADA, "swap", rota, list=rota, shift=0)
+    async with open_pages(tmp_path / "hall", world) as hall:
+
+        async def list_asked(path: str) -> list[Person]:
+            await hall.hears()
+            return [who for who in (BEN, CYD) if 'data-act="takeShift"' in await hall.page(who, path)]
+
+        assert await list_asked("") == await list_asked("/rota") == [CYD]
+        write_rota_operation(world, BEN, "take", offer, swap=offer)  # as an earlier release let him
+        assert await list_asked("") == await list_asked("/rota") == [CYD]

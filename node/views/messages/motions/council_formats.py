@@ -88,8 +88,12 @@ class CouncilFormats(EffectFormats):
     format_applicant = format_member
 
     def format_members(self, members: Iterable[bytes | None]) -> str:
-        """Name members for a row. None is an option that elects no one."""
-        return self.join(self.join(()) if one is None else self.format_member(one) for one in members)
+        """Name members for a row, without the option that elects no one (None)."""
+        return self.join(self.format_member(one) for one in members if one is not None)
+
+    def format_refusable(self, candidates: Iterable[object]) -> bool:
+        """Return whether an election has an option that elects no one."""
+        return None in candidates
 
     def format_names(self, members: Iterable[bytes]) -> str:
         """Name members for a title. Empty if there are none."""
@@ -289,7 +293,7 @@ class CouncilFormats(EffectFormats):
 
     def format_delegates(self, delegates: Sequence[Mapping[str, bytes] | None]) -> str:
         """Name delegates or candidates, in order."""
-        return self.join(self.join(()) if one is None else self.format_person(one["person"]) for one in delegates)
+        return self.join(self.format_person(one["person"]) for one in delegates if one is not None)
 
     @cached_property
     def _skipped(self) -> Delegates:

@@ -1,4 +1,4 @@
-"""A member's proposals, questions and comments, as shown to the others, the latest first."""
+"""A member's proposals, changes, questions, talks and comments, as shown to the others, the latest first."""
 
 from collections.abc import Iterator
 from heapq import merge
@@ -15,18 +15,19 @@ from node.views.messages.motions.objections import parse_objection
 from node.views.queries.ballots.ballot_states import find_standing
 from node.views.queries.discussion.comments import get_comment_subject, is_withdrawn_question
 from node.views.queries.discussion.hidden_comments import is_hidden
+from node.views.queries.discussion.suggestions import is_base_erased, list_suggestions
 from node.views.queries.operations import find_title
 from protocol.council.council import Council
 
 
 class Contribution(NamedTuple):
-    """A proposal, ballot or comment that a member wrote, as one entry in the list of their recent activity.
+    """Something that a member wrote, such as a proposal or a comment, as an entry in the list of their recent activity.
 
-    id: the id of the proposal, ballot or comment.
-    title: the title of the proposal or ballot, also for a comment on it.
+    id: the id of its operation.
+    title: the title of the proposal, ballot or talk, also for a change or a comment.
     """
 
-    kind: Literal["proposed", "asked", "said"]
+    kind: Literal["proposed", "suggested", "asked", "began", "said"]
     id: bytes
     time: int
     title: str | None
@@ -35,7 +36,7 @@ class Contribution(NamedTuple):
 
 
 def list_contributions(service: CouncilSource, council: Council, membership: bytes, limit: int) -> list[Contribution]:
-    """List up to `limit` of a member's proposals, questions and comments, the latest first by their timestamps.
+    """List up to `limit` of a member's contributions, the latest first by their timestamps.
 
     Withdrawn, erased and hidden ones are left out.
     """
@@ -43,7 +44,7 @@ def list_contributions(service: CouncilSource, council: Council, membership: byt
 
 
 def _iterate_contributions(service: CouncilSource, council: Council, membership: bytes) -> Iterator[Contribution]:
-    """Yield the proposals, ballots and comments of the member `membership`, the latest first.
+    """Yield the contributions of the member `membership`, the latest first.
 
     They are built one by one, because most members have written more than is shown.
     """
@@ -59,6 +60,9 @@ def _iterate_contributions(service: CouncilSource, council: Council, membership:
         for ballot in ballots.values()
         if ballot.opener == membership and find_standing(service, council, ballot).phase != "failed"
     }
+    times |= {one.id: one.time for one in council.talks.said.values() if one.author == membership}
+    changes = dict(_list_changes(council, membership))
+    times |= changes
     started = sorted(((time, id) for id, time in times.items()), reverse=True)
     remarks = ((talk.remarks[id].time, id) for id in reversed(talk.since(0)) if talk.remarks[id].author == membership)
     for time, id in merge(started, remarks, reverse=True):
@@ -66,10 +70,30 @@ def _iterate_contributions(service: CouncilSource, council: Council, membership:
             yield Contribution("proposed", id, time, find_title(service, council, id))
         elif id in ballots:
             yield Contribution("asked", id, time, find_title(service, council, id))
+        elif id in changes:
+            yield Contribution("suggested", id, time, find_title(service, council, id))
+        elif id in council.talks.said:
+            if not is_hidden(council, id) and (title := find_title(service, council, id)):
+                yield Contribution("began", id, time, title)
         elif not is_withdrawn_question(council, subject := get_comment_subject(council, id)) and (
             text := _get_comment_text(service, council, id)
         ):
             yield Contribution("said", id, time, find_title(service, council, subject), text)
+
+
+def _list_changes(council: Council, membership: bytes) -> Iterator[tuple[bytes, int]]:
+    """Yield the id and time (ms) of a member's suggestions, and of her versions of others' proposals."""
+    for proposal in council.talk.proposals.values():
+        if council.withdrawn(proposal.id):
+            continue
+        for suggestion, body in list_suggestions(council, proposal):
+            if suggestion.author == membership and not (
+                is_base_erased(council, body) or is_hidden(council, suggestion.id)
+            ):
+                yield suggestion.id, suggestion.time
+        for version in proposal.versions.values():
+            if version.author == membership != proposal.author and not council.erased(version.id):
+                yield version.id, version.time
 
 
 def _get_comment_text(service: CouncilSource, council: Council, id: bytes) -> str | None:

@@ -1,5 +1,6 @@
 // Describe what a checked proof shows, and what it does not. The report is a list of lines, each [style, text].
 import { hex, operationText, personText } from "../base/ids.js";
+import { ngettext } from "../base/phone_words.js";
 import { countApproval, isAdopted } from "./proof_certificate.js";
 import { ITEM_DECIDED, listTicks, listUnchosen, listUnseated, NO_WINNER_BACKED, TOO_FEW, TOO_FEW_AGREED, TOO_FEW_ASKED, winsOnlyByChosenWeights } from "./proof_elections.js";
 import { computeOvertime, findProvedEnd } from "./proof_overtime.js";
@@ -217,9 +218,12 @@ export class Report {
     const [{ item: { call }, file }] = votes, begins = Number(call.body.begins), known = Math.max(...votes.map(({ item }) => item.known));
     // The rules may leave an hour for the start of summer time (node/formats/documents/assembly_notice.py).
     const hour = DAY / 24, clockChange = (file.charter.assembly.notice * 1000 + hour) % DAY ? 0 : hour;
-    const notice = this.say("notice", { date: this.formatDate(known), days: Math.floor((begins - known + clockChange) / DAY) });
+    const days = Math.floor((begins - known + clockChange) / DAY), needed = Math.ceil((file.charter.assembly.notice * 1000) / DAY);
+    const notice = ngettext("The counting computers had the agenda on %(date)s, %(num)s day before the assembly.",
+      "The counting computers had the agenda on %(date)s, %(num)s days before the assembly.", days, { date: this.formatDate(known) });
+    const required = ngettext("Required under the council’s rules: %(num)s day.", "Required under the council’s rules: %(num)s days.", needed);
     yield ["title", this.say("when", { time: this.formatDate(begins, { timeStyle: "short" }) })];
-    yield ["plain", `${notice} ${this.say("required", { days: Math.ceil((file.charter.assembly.notice * 1000) / DAY) })}`];
+    yield ["plain", `${notice} ${required}`];
     for (const [number, index] of call.body.titles.entries()) {
       const itemVotes = votes.filter(({ item }) => item.number === number);
       if (itemVotes.length || isWhole) yield ["heading", this.say("item", { number: number + 1, title: readText(call, index) ?? this.say("missing") })];

@@ -109,9 +109,10 @@ export class EffectFormats {
   formatMember = async (membership) => guard((await this.findName(membership)) ?? `${gettext("someone")} (${spellCode(membership)})`);
   formatApplicant = this.formatMember;
   formatCommune = this.formatMember;
-  formatMembers = (members) => join(members.map((one) => (one ? this.formatMember(one) : join([]))));
+  formatMembers = (members) => join(members.filter(Boolean).map(this.formatMember));
+  formatRefusable = (candidates) => !candidates.every(Boolean);
   formatNames = async (members) => formatList(await Promise.all(members.map(this.formatMember)));
-  formatDelegates = (delegates) => join(delegates.map((one) => (one ? this.formatPerson(one.person) : join([]))));
+  formatDelegates = (delegates) => join(delegates.filter(Boolean).map((one) => this.formatPerson(one.person)));
   formatDelegate = async (delegates) => this.formatDelegates((await this.dropSkipped(delegates)).slice(0, 1));
   formatSubstitutes = async (delegates) => this.formatDelegates((await this.dropSkipped(delegates)).slice(1));
 

@@ -232,3 +232,28 @@ def test_a_program_without_this_kind_has_the_same_state(world: World, monkeypatc
     older = copy_council(world)
     assert older.digest() == world.council.digest()
     assert (list(older.items), older.rota.said) == (list(world.council.items), {})
+
+
+def test_no_one_fills_two_places_of_one_shift(world: World) -> None:
+    text = world.proposal(ADA)
+    march = write_plan(world, ADA, text, ADA, BEN, shifts=[[0, 0, 0], [0, 0, 1], [1, 0, 0], [1, 0, 0]])
+    adopt(world, text, ADA, BEN, CYD)
+    leaver, partner = sorted((ADA, BEN), key=lambda one: membership(world, one))
+    first, second, cyd, dov = (membership(world, one) for one in (leaver, partner, CYD, DOV))
+
+    def list_holders() -> list[bytes | None]:
+        return [shift.who for shift in list_shifts(world.council)]
+
+    assert list_holders() == [first, second, first, None], "a list names someone twice"
+    offer = write_rota_op(world, leaver, "swap", march, list=march, shift=0)
+    write_rota_op(world, partner, "take", offer, swap=offer)
+    assert list_holders()[:2] == [None, second]
+    write_rota_op(world, CYD, "take", offer, swap=offer)
+    assert list_holders()[:2] == [cyd, second], "the next to accept is not too late"
+    for who, expected in ((leaver, None), (DOV, dov)):
+        offer = write_rota_op(world, who, "swap", march, list=march, shift=3)
+        write_rota_op(world, who, "take", offer, swap=offer)
+        assert list_holders()[2:] == [first, expected]
+    offer = write_rota_op(world, CYD, "swap", march, list=march, shift=0)
+    write_rota_op(world, leaver, "take", offer, swap=offer)
+    assert list_holders()[:2] == [first, second], "who has given a place away can take one again"

@@ -162,6 +162,14 @@ def test_an_election_names_its_places_and_those_that_stayed_empty():
     assert read(word_entry(*source, street.entry(ballot)))[2:] == ["- no one", "+ Ada", "Places not filled: 1"]
 
 
+def test_no_one_is_not_listed_as_a_candidate():
+    street = VotingStreet(build_setup_charter(), 6)
+    effect = {"kind": "elect", "office": "Board", "candidates": [street.id(street.people[0]), None]}
+    ballot = street.open(street.people[0], {"rule": "approval/1", "options": [*"AB"]}, effect=effect)
+    lines = read(word_decision(*look_up(street.world), ballot))
+    assert lines[-2:] == ["Candidates: Ada", "Voters can also choose no one."]
+
+
 def test_a_sheet_can_neither_hide_a_row_nor_turn_a_no_into_a_yes():
     def word(effect):
         return SheetFormats(EffectSheet(effect, "Valley", 3, [], "Lake", "Yes"), Language()).word("Valley")

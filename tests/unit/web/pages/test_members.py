@@ -161,7 +161,10 @@ async def test_a_founder_is_asked_to_invite_and_newcomers_are_welcomed_once(tmp_
         assert "Nothing has been decided" not in first  # A federation may have decided something.
         assert "Welcome" not in await hall.page(BEN, **hall.given)  # With the cookies from the first visit.
         await adopt_proposal(hall, world, world.proposal(BEN, "A bench"))
+        world.say(ADA, "talk.open", {"title": 0}, texts=("The shed",))
+        await hall.hears()
         assert "Our latest decisions" in (page := await hall.page(CLEO))
+        assert "The shed" in page.partition('id="news" data-live>')[2], "the welcome does not hide the news"
         assert (
             0
             < page.find("Welcome, Cleo.")
@@ -215,3 +218,22 @@ async def test_decisions_are_grouped_by_month(tmp_path: Path) -> None:
             "September 2026",
             "waters the lime",
         ]
+
+
+async def test_a_members_page_has_her_changes_to_texts_and_her_talks(tmp_path: Path) -> None:
+    world = World(named=True, charter=small_charter(size={"min": 1, "max": 24, "reason": "a test"}))
+    admit_member(world, BEN, [ADA])
+    bench = world.proposal(ADA, "A bench")
+    suggestion, erased = (
+        world.say(BEN, "proposal.suggest", {"on": bench, "text": 0}, (bench,), texts=(text,)) for text in ("Oak", "Tin")
+    )
+    world.say(BEN, "talk.erase", {"operation": erased, "attachments": [0]}, (erased,))
+    body = {"proposal": bench, "replaces": bench, "text": 0}
+    version = world.say(BEN, "proposal.amend", body, (bench,), texts=("Ash",))
+    talk = world.say(BEN, "talk.open", {"title": 0}, texts=("The shed",))
+    async with open_pages(tmp_path, world) as hall:
+        ben = world.council.membership_of(talk)
+        page = await hall.page(ADA, f"/us/{format_operation_id(ben)}")
+        listed = re.findall(r'href="/c/[^"]*/(?:p|t)/[^"]*?(\w+)"', page)
+        assert listed == [format_operation_id(id) for id in (talk, version, suggestion)]
+        assert "Suggested a change" in page
