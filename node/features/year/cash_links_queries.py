@@ -118,6 +118,11 @@ class CashLinks:
         """Return whether the entry or reversal with this id has an offset that stands."""
         return id in self._offsets
 
+    def find_offset_count(self, entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
+        """Return the count that an entry's offset corrects, or None if it has no offset."""
+        offsets = self._offsets.get(entry.id)
+        return self.standing.get(offsets[0].body.on or b"") if offsets else None
+
     def had_offset(self, id: bytes) -> bool:
         """Return whether an entry has an offset, or had one that was undone with it."""
         book = self._council.book
@@ -141,13 +146,13 @@ class CashLinks:
 
     def is_opening(self, count: SignedEntry[Entry]) -> bool:
         """Return whether a count is the opening balance: it saw no other cash, or was dated back to the beginning."""
-        if self.first_counts.get(count.body.unit) is not count:
-            return False
-        days = self._list_days_seen(count, self.standing.values())
-        return not days or self.is_dated_back(count)
+        is_first = self.first_counts[count.body.unit] is count
+        return self.is_dated_back(count) or (is_first and not self._list_days_seen(count, self.standing.values()))
 
     def is_dated_back(self, count: SignedEntry[Entry]) -> bool:
         """Return whether a count saw cash that is dated after it, and none that stands and is dated before it."""
+        if count.body.day > self.first_counts[count.body.unit].body.day:
+            return False
         undone = filter(None, map(self._council.book.entry, list_corrected_entries(self._council)))
         days = self._list_days_seen(count, self.standing.values())
         day = count.body.day
@@ -188,8 +193,8 @@ class CashLinks:
 
     def find_count_since(self, entry: SignedEntry[Entry]) -> SignedEntry[Entry] | None:
         """Return the first count that corrected the cash box after an accepted entry had changed it."""
-        if offsets := self._offsets.get(entry.id):
-            return self.standing.get(offsets[0].body.on or b"")
+        if count := self.find_offset_count(entry):
+            return count
         confirmed = self._council.book.confirmed_at(entry.id)
         later = (count for count in self.counts if count.body.unit == entry.body.unit and count.time >= confirmed)
         return next((count for count in later if self._council.dag.builds_on(count.id, [entry.id])), None)

@@ -6,7 +6,9 @@ from node.features.year.cash_links_queries import CashLinks
 from node.features.year.cash_messages import build_opening_question
 from node.formats.i18n.languages import Language
 from protocol.council.accounting.accounts import PLACE_ACCOUNT
+from protocol.council.accounting.signed_entry import SignedEntry
 from protocol.council.council import Council
+from protocol.council.operations.accounts import Entry
 
 
 def list_missing_openings(council: Council, language: Language, until: str) -> list[MissingOpening]:
@@ -20,11 +22,30 @@ def list_missing_openings(council: Council, language: Language, until: str) -> l
     entries = [one.body for one in list_fund_entries(council)]
     payments = [body for body in entries if any(kind == PLACE_ACCOUNT for kind, _, _ in body.lines)]
     openings = []
-    for unit, count in links.first_counts.items():
-        day = min((body.day for body in payments), default=count.body.day)
-        amount = links.sum_difference(count)
-        is_late = count.body.day > until
-        if amount > 0 and day < count.body.day and day <= until and (is_late or not links.is_opening(count)):
-            question = build_opening_question(count, amount, day, language, is_likely=is_late)
+    for unit, first in links.first_counts.items():
+        if links.is_dated_back(first):
+            openings += _list_corrections(links, first, language)
+            continue
+        day = min((body.day for body in payments), default=first.body.day)
+        amount = links.sum_difference(first)
+        is_late = first.body.day > until
+        if amount > 0 and day < first.body.day and day <= until and (is_late or not links.is_opening(first)):
+            question = build_opening_question(first, amount, day, language, is_likely=is_late)
             openings.append(MissingOpening(day, unit, amount, question))
     return openings
+
+
+def _list_corrections(links: CashLinks, opening: SignedEntry[Entry], language: Language) -> list[MissingOpening]:
+    """Offer to adjust an opening balance that was worked out from a count, if older cash has turned up since."""
+    day = opening.body.day
+    unit = opening.body.unit
+    count = links.find_offset_count(opening)
+    if count is None or any(one.body.unit == unit and one.body.day < day for one in links.standing.values()):
+        return []
+    amount = links.sum_difference(count)
+    held = amount + sum(
+        links.sum_difference(one) for one in links.counts if one.body.unit == unit and one.body.day == day
+    )
+    if not amount or held < 0:
+        return []
+    return [MissingOpening(day, unit, amount, build_opening_question(count, held, day, language, is_likely=False))]

@@ -190,6 +190,18 @@ def test_a_first_count_in_january_gives_the_old_year_its_opening_balance(is_coun
     assert summarize(read_report(desk, None, None)) == (875_00, 0, 0, 875_00)
 
 
+@pytest.mark.parametrize("late", [-30_00, 30_00])
+def test_an_opening_balance_follows_old_cash_that_turns_up_before_the_closing(late):
+    desk = new_desk()
+    count(desk, "2026-01-08", 120_00)
+    for day, amount in (("2025-11-03", -80_00), ("2025-12-01", late)):
+        answer(desk, type_cash(desk, day, amount))
+        (opening,) = list_missing_openings(desk.world.council, Language(), "2025-12-31")
+        answer(desk, type_cash(desk, opening.day, opening.amount, heading="count"))
+    assert (read_report(desk).start, read_report(desk).end) == (200_00 - late, 120_00)
+    assert totals(desk, "2026-01-01", "2026-12-31") == (0, 0)
+
+
 def test_an_opening_balance_that_is_typed_after_the_closing_changes_no_report():
     books = Books()
     desk = Desk(books.world)
