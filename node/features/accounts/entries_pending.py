@@ -33,7 +33,9 @@ ENTRY_DISPUTED: Final = gettext_noop("%(name)s says this was wrong after all: %(
 
 
 _ENTRY_DENIED: Final = gettext_noop("%(name)s says that what you recorded is wrong. Talk to them, or undo it.")
-_WITHDRAWN: Final = gettext_noop("An entry that you withdrew counts anyway. Undo it if it is wrong.")
+_WITHDRAWN: Final = gettext_noop(
+    "An entry that you withdrew counts anyway. Undo it if it is wrong, or else confirm it."
+)
 
 
 class UnconfirmedEntry(NamedTuple):
@@ -173,12 +175,14 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
 
 def _list_withdrawn_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     """Ask the authors of withdrawn entries that count to undo them."""
-    for entry, since, until in list_withdrawn_entries(snapshot.council):
-        if entry.author in snapshot.members and not snapshot.has_passed(until):
+    for entry in list_withdrawn_entries(snapshot.council):
+        if entry.author in snapshot.members:
             author = frozenset({entry.author})
             kind = "withdrawn-hours" if entry.body.unit == MINUTES else "withdrawn-money"
-            request = ActionRequest(kind, author, since, page=get_book_name(entry.body))
-            yield PendingItem(format_operation_id(entry.id), (request,), can={"book.entry": author})
+            request = ActionRequest(kind, author, entry.time, page=get_book_name(entry.body))
+            yield PendingItem(
+                format_operation_id(entry.id), (request,), can={"book.entry": author, "book.sign": author}
+            )
 
 
 FEATURE: Final = hooks.pending_items.provide(

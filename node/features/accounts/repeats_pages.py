@@ -59,8 +59,8 @@ def build_repeat_views(visit: Visit, book_name: BookName) -> Warnings:
         for repeat in list_recent_repeats(visit.service, visit.council, visit.names, visit.me, book_name, reader.now)
     ]
     withdrawn = []
-    for entry, _, until in list_withdrawn_entries(visit.council):
-        if entry.author == visit.me and get_book_name(entry.body) == book_name and reader.now < until:
+    for entry in list_withdrawn_entries(visit.council):
+        if entry.author == visit.me and get_book_name(entry.body) == book_name:
             size = abs(sum_moved(entry.body))
             view = WithdrawnView(
                 entry=format_operation_id(entry.id),

@@ -12,7 +12,7 @@ Arguments of type `bytes` are the ids of operations, such as entries.
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import Any, Final, TypeGuard, TypeVar
 
 from msgspec.structs import replace
@@ -71,6 +71,7 @@ class Book:
         """Finds the entries that may record the same."""
         self._shown: tuple[tuple[int, int], list[SignedEntry[Entry]]] = ((0, 0), [])
         self._settled: tuple[tuple[int, int], dict[bytes, SignedEntry[Any]]] = ((0, 0), {})
+        self._reversals: tuple[tuple[int, int], dict[bytes, list[SignedEntry[Entry]]]] = ((0, 0), {})
         self._contents = BookContents(
             self._entries,
             self._list_confirmations,
@@ -271,10 +272,19 @@ class Book:
         target = self._operations.get(entry.body.on or b"")
         return target is not None and isinstance(target.body, Gift)
 
-    def list_reversals(self, entry: SignedEntry[Entry]) -> Iterator[SignedEntry[Entry]]:
-        """Yield the entries that name `entry` in `on` and move the same amounts back, whether or not they count."""
-        others = filter(None, map(self.entry, self._list_references_to(entry.id)))
-        return (other for other in others if is_reversal(other.body, entry.body))
+    def list_reversals(self, entry: SignedEntry[Entry]) -> list[SignedEntry[Entry]]:
+        """Return the entries that name `entry` in `on` and move the same amounts back, whether or not they count.
+
+        They are in log order. Do not change the result. It is cached, since any number of entries can name this one.
+        """
+        state = (self.changes, self._rights.epoch)
+        if self._reversals[0] != state:
+            self._reversals = (state, {})
+        known = self._reversals[1]
+        if entry.id not in known:
+            others = filter(None, map(self.entry, self._list_references_to(entry.id)))
+            known[entry.id] = sorted((one for one in others if is_reversal(one.body, entry.body)), key=get_log_position)
+        return known[entry.id]
 
     def unread(self) -> int:
         """Return how many records of hours or money (entries) are left out of the balances as unreadable.
@@ -409,10 +419,6 @@ class Book:
             for one in self._list_responses(id)
             if self._rights.holds(one.id, keeper=True) and not is_recipient(one.author, body)
         ]
-
-    def answered_at(self, id: bytes) -> int:
-        """Return when an entry was last confirmed or disputed, or else when it was written, in ms."""
-        return max(one.time for no in (False, True) for one in self._list_responses(id, no))
 
     def may_say(self, who: Membership, id: bytes) -> frozenset[Account]:
         """Return the accounts on whose behalf the member `who` could now confirm a record of hours or money (an entry).

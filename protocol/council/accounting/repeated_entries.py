@@ -17,6 +17,7 @@ from .accounts import (
     COMMON_ACCOUNT,
     CONTRIBUTIONS_HEADING,
     COUNT_HEADING,
+    MEMBER_ACCOUNT,
     PAY_HEADING,
     PLACE_ACCOUNT,
     TILL,
@@ -48,7 +49,7 @@ class _Book(Protocol):
     def bill_of(self, entry: SignedEntry[Entry]) -> SignedEntry[Bill] | None: ...
     def is_gift(self, entry: SignedEntry[Entry]) -> bool: ...
     def is_signed_by_treasurer(self, id: bytes) -> bool: ...
-    def list_reversals(self, entry: SignedEntry[Entry]) -> Iterator[SignedEntry[Entry]]: ...
+    def list_reversals(self, entry: SignedEntry[Entry]) -> list[SignedEntry[Entry]]: ...
 
 
 class RepeatedEntries:
@@ -87,11 +88,12 @@ class RepeatedEntries:
         return None
 
     def _list_rivals(self, entry: SignedEntry[Entry], is_gift: bool) -> Iterator[SignedEntry[Entry]]:
-        """Yield the equal entries of a typed one, except those that its author recorded for other days."""
+        """Yield the equal entries of a typed one, except those for other days that its author has recorded too."""
         if entry.body.mark is None:
-            for other in self.list_equal(entry, is_gift=is_gift):
-                is_daily = other.author == entry.author and other.body.day != entry.body.day
-                if not is_daily or is_at_bank(other.body) or self.find_undone(entry):
+            equal = list(self.list_equal(entry, is_gift=is_gift))
+            other_days = {other.body.day for other in equal if other.author == entry.author} - {entry.body.day}
+            for other in equal:
+                if other.body.day not in other_days or is_at_bank(other.body) or self.find_undone(entry):
                     yield other
 
     def list_equal(self, entry: SignedEntry[Entry], *, is_gift: bool = False) -> Iterator[SignedEntry[Entry]]:
@@ -127,11 +129,18 @@ class RepeatedEntries:
     def _list_reversals(self, entry: SignedEntry[Entry]) -> Iterator[SignedEntry[Entry]]:
         return filter(self.find_undone, islice(self._book.list_reversals(entry), _MAX_COMPARED))
 
+    def _list_trusted_reversals(self, entry: SignedEntry[Entry]) -> Iterator[SignedEntry[Entry]]:
+        """Leave out a bystander's reversal until it counts. She could withdraw it once a repeat has counted."""
+        for reversal in self._list_reversals(entry):
+            is_party = Account(MEMBER_ACCOUNT, reversal.author) in map_parties(reversal.body)
+            if is_party or _is_about_fund(reversal.body) or self._book.counts(reversal.id):
+                yield reversal
+
     def _stands(self, entry: SignedEntry[Entry]) -> bool:
         """Return whether an entry is neither rejected nor undone. It stands again once its reversals are undone."""
         if not self._book.counts(entry.id) and self._book.said(entry.id, no=True):
             return False
-        return all(any(self._list_reversals(reversal)) for reversal in self._list_reversals(entry))
+        return all(any(self._list_trusted_reversals(reversal)) for reversal in self._list_trusted_reversals(entry))
 
     def _list_similar(self, entry: SignedEntry[Entry], is_gift: bool) -> Iterator[SignedEntry[Entry]]:
         for gap, id in islice(self._list_nearby(entry.body), _MAX_COMPARED):

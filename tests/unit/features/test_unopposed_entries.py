@@ -210,6 +210,7 @@ async def test_an_author_is_asked_to_undo_a_withdrawn_entry_that_was_confirmed_w
     apart = copy_world(world)
     confirm_entries(world, ADA, *entries, no=True)
     confirm_entries(apart, BEN, *entries)
+    world.clock += 40 * DAY
     bring_back(world, apart)
     await house.hears()
     assert "you withdrew counts anyway" in await house.page(ADA, "")
@@ -218,5 +219,6 @@ async def test_an_author_is_asked_to_undo_a_withdrawn_entry_that_was_confirmed_w
     record(world, ADA, (ADA, -700), (BEN, 700), on=entries[0])
     await house.hears()
     assert (await house.page(ADA, "/money")).count("You withdrew this, but it counts") == 1
-    world.clock += 31 * DAY
+    confirm_entries(world, ADA, entries[1])
+    await house.hears()
     assert "withdrew" not in await house.page(ADA, "") + await house.page(ADA, "/money")

@@ -14,7 +14,7 @@ from tests.life.commune import MemoryService
 from tests.pages.halls import admit_member
 from tests.support.councils.account_entries import write_entry
 from tests.support.councils.former_tellers import copy_world
-from tests.support.councils.restored_accounts import bring_back, record
+from tests.support.councils.restored_accounts import attach_closing, bring_back, record
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import PageClient, open_pages
 
@@ -124,3 +124,20 @@ def test_a_surplus_reversal_and_its_undoing_are_neither_income_nor_spending() ->
     sums = get_period_sums(service, world.council, PeopleNames(service, world.council), "EUR", None)
     assert [(one.name, one.amount) for one in sums.came] == [("gifts", 900_00)]
     assert (sums.start, sums.went, sums.end, sums.twice) == (0, [], 900_00, 0)
+
+
+def test_the_next_report_warns_of_a_surplus_reversal_that_a_closed_period_has() -> None:
+    world = seat_two_treasurers()
+    mistake = record(world, ADA, (OURS, -500_00), (BANK, 500_00))
+    apart = copy_world(world)
+    reverse_entry(apart, BEN, mistake)
+    version = world.proposal(ADA)
+    reverse_entry(world, ADA, mistake)
+    attach_closing(world, ADA, version)
+    world.assent(BEN, world.move(ADA, {"kind": "adopt", "proposal": version, "version": version}, (version,)))
+    world.epoch()
+    assert world.council.book.periods()
+    bring_back(world, apart)
+    service = MemoryService(world)
+    sums = get_period_sums(service, world.council, PeopleNames(service, world.council), "EUR", None)
+    assert (sums.end, sums.twice) == (500_00, 1)

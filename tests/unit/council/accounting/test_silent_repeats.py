@@ -19,6 +19,7 @@ from tests.support.councils.restored_accounts import (
     BEN,
     CYD,
     DEBT,
+    DOV,
     FLAT,
     FUND,
     PEOPLE,
@@ -105,6 +106,34 @@ def test_an_hour_of_help_on_each_working_day_counts(world: World) -> None:
     assert wait_five_days(world, "min")["Ben"] == 600
 
 
+@pytest.mark.parametrize(
+    ("bens", "cyds", "hours"), [(range(1, 8), [4], 7), ([1, 2], [2, 3], 2)], ids=["one", "shifted"]
+)
+def test_a_day_that_both_recorded_holds_up_no_other_day(world: World, bens: Any, cyds: Any, hours: int) -> None:
+    for author, days in ((CYD, cyds), (BEN, bens)):
+        for day in days:
+            write_entry(world, author, (BEN, 60), (CYD, -60), day=f"2027-03-{day:02}")
+    assert wait_five_days(world, "min")["Ben"] == 60 * hours
+
+
+def test_a_bystanders_reversals_let_no_repeat_count(world: World) -> None:
+    debt = record(world, BEN, *DEBT)
+    record(world, ADA, *DEBT)
+    for _ in range(3):
+        reversal = record(world, DOV, *REVERSED, on=debt)
+        run_tellers(world, [TellerTasks(world.council, world.teller.seed, EarlyWitness())], 2 * 86_400)
+        confirm_entries(world, DOV, reversal, no=True)
+    assert wait_five_days(world)["Ada"] == 40
+
+
+def test_the_reversals_of_an_entry_are_only_searched_again_after_a_change(world: World) -> None:
+    book = world.council.book
+    debt = get_entry(world, record(world, BEN, *DEBT))
+    assert book.list_reversals(debt) is book.list_reversals(debt)
+    reversal = record(world, ADA, *REVERSED, on=debt.id)
+    assert [one.id for one in book.list_reversals(debt)] == [reversal]
+
+
 def test_equal_shares_of_two_bills_count_and_only_their_author_is_warned(world: World) -> None:
     shares = [record_share(world, text) for text in ("Bread", "Light bulbs")]
     assert [is_repeat(world, share) for share in shares] == [False, True]
@@ -117,9 +146,10 @@ def test_a_share_that_its_debtor_has_recorded_counts_once(world: World) -> None:
     assert wait_five_days(world)["Ada"] == 40
 
 
-def test_an_entry_that_replaces_an_undone_one_counts(world: World) -> None:
+@pytest.mark.parametrize("author", [ADA, BEN], ids=["at-once", "by-silence"])
+def test_an_entry_that_replaces_an_undone_one_counts(world: World, author: Any) -> None:
     wrong = record(world, BEN, *DEBT)
-    record(world, ADA, *REVERSED, on=wrong)
+    record(world, author, *REVERSED, on=wrong)
     record(world, ADA, *DEBT, day="2027-02-28")
     assert wait_five_days(world)["Ada"] == 40
 
@@ -180,11 +210,3 @@ def test_a_gift_of_hours_repeats_no_help(world: World) -> None:
     later = get_entry(world, write_entry(world, CYD, (BEN, 60), (CYD, -60)))
     assert world.council.book.repeats.find_earlier(later)
     assert not world.council.book.repeats.find_earlier(later, is_gift=True)
-
-
-def test_a_withdrawn_entry_is_answered_when_it_is_confirmed(world: World) -> None:
-    entry = record(world, ADA, *DEBT)
-    confirm_entries(world, ADA, entry, no=True)
-    world.clock += 86_400_000
-    confirmation = confirm_entries(world, BEN, entry)
-    assert world.council.book.answered_at(entry) == world.council.book.word(confirmation).time
