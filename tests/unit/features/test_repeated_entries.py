@@ -93,6 +93,14 @@ def test_whoever_has_to_confirm_a_repeat_is_told(mill: Treasury, book: str, word
 
 
 @pytest.mark.long
+def test_an_author_can_confirm_a_withdrawn_entry_that_counts(mill: Treasury) -> None:
+    entry = run(mill, "ben money gave 13EUR cleo --json").json["entry"]
+    run(mill, f"ben money no {entry}")
+    run(mill, f"cleo money yes {entry}")
+    run(mill, f"ben money yes {entry}")
+
+
+@pytest.mark.long
 def test_an_invoice_that_is_typed_after_its_import_can_be_undone(mill: Treasury) -> None:
     run(mill, "ana till put 200EUR")
     today = read_book(mill, "ana", "till")["moves"][0]["day"]
