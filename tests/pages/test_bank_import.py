@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page, Route, expect
 
 from tests.pages.halls import ADA, BROKEN, Phones, RunningHall, drop_response, find_barriers, intercept_next
 
@@ -65,8 +65,16 @@ def test_bank_file_is_recorded_once(phones: Phones, hall: RunningHall) -> None:
     expect(ada.get_by_text("A payment cannot be recorded in part.")).to_be_visible()
     ada.get_by_label("Whose is it this time?").last.select_option("General")
     assert find_barriers(ada) == []
+    # An answer that is changed after a broken connection counts, unless the earlier one had arrived.
+    for typed, break_connection in (("10", Route.abort), ("30", drop_response)):
+        ada.get_by_label("How much of it?").nth(1).fill(typed)
+        intercept_next(ada, f"{hall.path}/operations", lambda route, act=break_connection: act(route))
+        ada.get_by_role("button", name="Record it").click()
+        expect(ada.get_by_text(BROKEN)).to_be_visible()
+    ada.get_by_label("How much of it?").nth(1).fill("45")
     ada.get_by_role("button", name="Record it").click()
     expect(ada.get_by_text("4 lines are already in the accounts.")).to_be_visible()
+    expect(ada.get_by_text("recorded with your earlier answers")).to_be_visible()
 
     # A file whose balance does not fit is recorded only once its account is confirmed.
     preview_file(ada, HEAD + "14.06.2026;Elverket;power;-7,00;SEK\n")
@@ -82,6 +90,7 @@ def test_bank_file_is_recorded_once(phones: Phones, hall: RunningHall) -> None:
     expect(ada.get_by_text("1 line is already in the accounts.")).to_be_visible()
     ada.goto(f"{hall.path}/year")
     expect(ada.get_by_text("bank: SEK 60.00", exact=True)).to_be_visible()
+    expect(ada.get_by_text("contributions: SEK 70.00", exact=True)).to_be_visible()
     expect(ada.get_by_text("We owe SEK 70.00 to 1 person or household.", exact=True)).to_be_visible()
 
 

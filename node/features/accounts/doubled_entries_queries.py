@@ -4,7 +4,7 @@ Older rules count both, so someone has to undo one.
 """
 
 from collections import defaultdict
-from collections.abc import Hashable
+from collections.abc import Callable, Hashable, Mapping
 
 from node.features.accounts.corrected_entries_queries import list_corrected_entries
 from node.features.accounts.derived_values import cached_by_entry, cached_sum
@@ -43,10 +43,17 @@ def _group_alike(signings: list[tuple[Hashable, SignedEntry[Entry]]]) -> list[li
 @cached_by_book
 def map_doubled_entries(council: Council) -> dict[bytes, SignedEntry[Entry]]:
     """Return, by id, the entries to undo so that each signing counts once."""
-    corrected = list_corrected_entries(council)
+    return find_doubled_entries(council, list_corrected_entries(council), council.book.counts)
+
+
+def find_doubled_entries(
+    council: Council, corrected: Mapping[bytes, bytes], is_present: Callable[[bytes], bool]
+) -> dict[bytes, SignedEntry[Entry]]:
+    """Do what `map_doubled_entries` does, among some of the entries and their corrections."""
     cancelled = {*corrected, *corrected.values()}
     doubled = dict[bytes, SignedEntry[Entry]]()
-    for entries in _group_alike(council):
+    for alike in _group_alike(council):
+        entries = [entry for entry in alike if is_present(entry.id)]
         if all(council.book.can_have_twins(entry.id) for entry in entries):
             continue  # The rules have told them apart.
         standing = [entry for entry in entries if entry.id not in cancelled]

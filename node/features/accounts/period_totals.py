@@ -1,13 +1,13 @@
 """Sum accounting entries into income and expenses by category, and draw a random sample of them for auditors."""
 
-from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, timedelta
 from hashlib import sha256
 from typing import Final, NamedTuple
 
 from node.features.accounts.deposits import find_deposit_owner
-from node.features.accounts.entry_lines import NamedEntry
+from node.features.accounts.entry_lines import NamedAccount, NamedEntry, NamedLine
 from protocol.council.accounting.accounts import CONTRIBUTIONS_HEADING as CONTRIBUTIONS_HEADING
 from protocol.council.operations.accounts import EntryLine as BookLine
 
@@ -42,28 +42,42 @@ def get_month_bounds(month: str | None, today: date) -> tuple[str, str]:
 def sum_cash_flow(items: Iterable[NamedEntry], entries_by_id: Mapping[str, NamedEntry], unit: str) -> CashFlow:
     """Sum the money that came in and went out in the accounting entries `items`, by category (heading).
 
-    A correction counts under the heading of the entry that it corrects.
+    A correction counts under the heading of the entry that it corrects. Each part of a split payment has its own.
 
     entries_by_id: all entries by id, for looking up corrected ones.
     unit: the currency. Entries in other units are ignored.
     """
-    changes = defaultdict[str, int](int)
-    headings = dict[str, str]()
+    changes = defaultdict[str, Counter[NamedAccount]](Counter)
+    roots = dict[str, NamedEntry]()
     for item in items:
         if item.unit != unit:
             continue
-        change = -sum(line.amount for line in item.lines if line.account.sort == "place")
         root = find_root_entry(item, entries_by_id)
-        changes[root.id] += change
-        headings[root.id] = (
-            root.heading or _find_purpose(root) or _find_purpose(entries_by_id.get(root.corrected_id or ""))
-        )
+        roots[root.id] = root
+        # An entry adds up to zero, so its other lines say what changed in the places.
+        for account, amount in item.lines:
+            if account.sort != "place":
+                changes[root.id][account] += amount
     incoming = defaultdict[str, int](int)
     outgoing = defaultdict[str, int](int)
-    for entry_id, change in changes.items():
-        if change:
-            (incoming if change > 0 else outgoing)[headings[entry_id]] += abs(change)
+    for entry_id, parts in changes.items():
+        root = roots[entry_id]
+        named = entries_by_id.get(root.corrected_id or "")
+        for lines, change in _divide_payment(root, parts):
+            heading = root.heading or _find_purpose(lines) or _find_purpose(named.lines if named else ())
+            if change:
+                (incoming if change > 0 else outgoing)[heading] += abs(change)
     return CashFlow(dict(sorted(incoming.items())), dict(sorted(outgoing.items())))
+
+
+def _divide_payment(root: NamedEntry, parts: Counter[NamedAccount]) -> list[tuple[Sequence[NamedLine], int]]:
+    """Return the lines and the amount of each part of a payment.
+
+    If some parts go in and others out, it stays whole, since only their difference has moved.
+    """
+    if +parts and -parts:
+        return [(root.lines, parts.total())]
+    return [([line for line in root.lines if line.account == account], amount) for account, amount in parts.items()]
 
 
 def find_root_entry(item: NamedEntry, entries_by_id: Mapping[str, NamedEntry]) -> NamedEntry:
@@ -86,13 +100,12 @@ def _is_offset(item: NamedEntry, count: NamedEntry) -> bool:
     return is_of_count and accounts <= {("ours", b""), ("place", b"till"), ("place", b"moving")}
 
 
-def _find_purpose(item: NamedEntry | None) -> str:
-    """Return the report category (heading) for an accounting entry that does not name one.
+def _find_purpose(lines: Sequence[NamedLine]) -> str:
+    """Return the report category (heading) for lines of an accounting entry that does not name one.
 
     That is `DEPOSIT_HEADING` for a deposit, `CONTRIBUTIONS_HEADING` for a household's payment, and otherwise what the
     money was set aside for, such as `kitchen`, or an empty string.
     """
-    lines = () if item is None else item.lines
     if any(find_deposit_owner(line.account.sort, line.account.name) for line in lines):
         return DEPOSIT_HEADING
     if any(line.account.sort == "home" and line.amount > 0 for line in lines):

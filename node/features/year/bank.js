@@ -7,7 +7,7 @@ import { forgetEncodings, uploadWithEncodings } from "./file_encodings.js";
 import { watchFileForm } from "./file_previews.js";
 import { bytesOf } from "./files.js";
 import { parseOperation, unhex } from "./ids.js";
-import { afresh, sayMany } from "./batch_submit.js";
+import { afresh, hasSentOthers, sayMany } from "./batch_submit.js";
 import { call, callPatiently } from "./submit_operation.js";
 import { change } from "./moved_buttons.js";
 
@@ -377,9 +377,12 @@ export async function bankWrite(context, sentences, _, form) {
   const opening = preview.first && form.elements.before.value.trim() ? await buildOpeningBalance(context, place, form.elements.before.value) : [];
   const payments = items.filter(Boolean);
   const isOtherWork = !payments.length && [opening, reversals, preview.unfinished].some(({ length }) => length);
-  await sayMany(context, [...opening, ...reversals, ...payments]);
+  const all = [...opening, ...reversals, ...payments];
+  await sayMany(context, all);
+  const isOutdated = hasSentOthers(all);
   if (!hasChanged()) await loadPreview(context, fileForm, { isRecorded: true });  // show what is left
   if (!hasChanged() && preview.unfinished.length) await finishLines(context);
+  if (isOutdated) return { stay: true, told: sentences.earlier };
   const recorded = isOtherWork ? sentences.recorded : sentences.payments.replace("{number}", payments.length);
   const left = items.length - payments.length;
   return { stay: true, told: left ? `${recorded} ${sentences.left.replace("{number}", left)}` : recorded };

@@ -13,7 +13,7 @@ from node.features.accounts.corrected_entries_queries import cached_by_standing_
 from node.features.accounts.deposits import find_deposit_owner
 from node.features.accounts.opening_balances import find_bank_account, is_opening_balance
 from node.features.accounts.payment_matching import BankEntry, CounterAccount, MatchedPayment
-from node.features.accounts.period_totals import SHARES_HEADING
+from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING, SHARES_HEADING
 from node.features.accounts.schemas import (
     MAX_DAYS_TO_BOOK,
     BankCashAnswer,
@@ -172,7 +172,9 @@ class BankBook:
             if _is_cash_movement(self._council.book, entry.body):
                 by_payer[payer].append(None)
             elif len(sides) == 1 and not is_deposit_account(*sides[0]) and not is_shares and not is_count:
-                by_payer[payer].append(CounterAccount(*sides[0], entry.body.heading))
+                # A household's payment is a contribution anyway. The heading would also cover other accounts' parts.
+                is_implied = sides[0][0] == HOUSEHOLD_ACCOUNT and entry.body.heading == CONTRIBUTIONS_HEADING
+                by_payer[payer].append(CounterAccount(*sides[0], None if is_implied else entry.body.heading))
         recent = {payer: accounts[-_RECENT_PAYMENTS:] for payer, accounts in by_payer.items()}
         most_common = {payer: Counter(accounts).most_common(1)[0] for payer, accounts in recent.items()}
         return {payer: side for payer, (side, count) in most_common.items() if side and count * 2 > len(recent[payer])}

@@ -4,7 +4,7 @@ from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
-from itertools import combinations
+from itertools import chain, combinations
 from typing import Final, NamedTuple, TypeAlias
 from weakref import WeakKeyDictionary
 
@@ -12,13 +12,14 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.common_fund import COUNT_HEADING
 from node.features.accounts.corrected_entries_queries import list_corrected_entries
 from node.features.accounts.derived_values import cached_by_entry
-from node.features.accounts.doubled_entries_queries import map_doubled_entries
+from node.features.accounts.doubled_entries_queries import find_doubled_entries
 from node.features.accounts.opening_balances import find_bank_account, is_opening_balance
 from node.features.accounts.pairing import pair_off
 from node.features.accounts.payment_matching import split_words
 from node.features.accounts.period_totals import CONTRIBUTIONS_HEADING, reverse_lines
 from node.features.accounts.queries import cached_by_book
 from node.features.year.cash_links_queries import find_offset_entry
+from node.features.year.last_days_queries import list_adopted_reports
 from node.views.messages.discussion.attachments import attachment_text
 from protocol.council.accounting.accounts import (
     COMMON_ACCOUNT,
@@ -43,11 +44,13 @@ class _Findings(NamedTuple):
 
     similar: groups of entries with the same day and amount, by several authors, which may repeat each other.
     statements: an author and a bank account -> the lines that she imported there, by day.
+    corrected: the id of each undone entry -> the id of its reversal.
     """
 
     duplicates: dict[bytes, SignedEntry[Entry]]
     similar: list[list[SignedEntry[Entry]]]
     statements: dict[tuple[bytes, Account | None], list[SignedEntry[Entry]]]
+    corrected: Mapping[bytes, bytes]
 
 
 _DUPLICATE_CACHE: Final = WeakKeyDictionary[object, dict[bytes, CachedValue[list[SignedEntry[Entry]]]]]()
@@ -66,18 +69,32 @@ def list_duplicates(council: Council, service: CouncilSource | None = None) -> l
     """
     findings = _find_duplicates(council)
     if service is None:
-        return _select_duplicates(council, findings, lambda _: None)
-
-    def read_text(entry: SignedEntry[Entry]) -> str | None:
-        return attachment_text(service, council, entry.id, entry.body.text)
-
+        return _select_duplicates(council, findings, None)
     cached = _DUPLICATE_CACHE.setdefault(service.changed, {}).setdefault(council.id, CachedValue())
-    return cached.of((findings,), lambda: _select_duplicates(council, findings, read_text))
+    return cached.of((findings,), lambda: _select_duplicates(council, findings, service))
+
+
+def collect_sheet_duplicates(council: Council, service: CouncilSource, since: str, until: str | None) -> set[bytes]:
+    """Return the ids of the duplicates for the totals of a span of days. Some may lie outside it.
+
+    A report with a last day keeps those that it had, since later reversals and copies count in the next one.
+    """
+    reports = list_adopted_reports(council)
+    current = (entry.id for entry in list_duplicates(council, service))
+    ids = {id for id in current if id not in reports.numbers or reports.is_undated(id)}
+    for number, last_day in enumerate(reports.last_days):
+        if last_day is not None and since <= last_day and reports.first_days[number] <= (until or last_day):
+            found = _select_duplicates(council, _find_reported_duplicates(council, number), service)
+            ids.update(entry.id for entry in found if reports.numbers[entry.id] == number)
+    return ids
 
 
 def _select_duplicates(
-    council: Council, findings: _Findings, read_text: Callable[[SignedEntry[Entry]], str | None]
+    council: Council, findings: _Findings, service: CouncilSource | None
 ) -> list[SignedEntry[Entry]]:
+    def read_text(entry: SignedEntry[Entry]) -> str | None:
+        return None if service is None else attachment_text(service, council, entry.id, entry.body.text)
+
     def is_alike(entry: SignedEntry[Entry], other: SignedEntry[Entry]) -> bool:
         return not _is_bank_payment(entry) or _has_same_payer(texts[entry.id] or "", texts[other.id] or "")
 
@@ -92,7 +109,8 @@ def _select_duplicates(
 
     texts = {entry.id: read_text(entry) for group in findings.similar for entry in group}
     tests = (is_alike, is_alike_without_payer)
-    repeated = {one.id: one for group in findings.similar for one in _list_repeated_imports(council, group, tests)}
+    repeats = (_list_repeated_imports(council, findings.corrected, group, tests) for group in findings.similar)
+    repeated = {one.id: one for one in chain.from_iterable(repeats)}
     return sorted((findings.duplicates | repeated).values(), key=get_log_position)
 
 
@@ -152,15 +170,33 @@ def _get_similarity_key(entry: SignedEntry[Entry]) -> tuple[object, ...]:
 
 @cached_by_book
 def _find_duplicates(council: Council) -> _Findings:
+    return _compare_entries(council, lambda _: True)
+
+
+def _find_reported_duplicates(council: Council, number: int) -> _Findings:
+    """Compare the entries of the adopted reports up to the one at position `number`."""
+    numbers = list_adopted_reports(council).numbers
+    cache = _get_report_cache(council)
+    if number not in cache:
+        cache[number] = _compare_entries(council, lambda id: id in numbers and numbers[id] <= number)
+    return cache[number]
+
+
+@cached_by_book
+def _get_report_cache(_: Council) -> dict[int, _Findings]:
+    return {}
+
+
+def _compare_entries(council: Council, is_present: Callable[[bytes], bool]) -> _Findings:
     book = council.book
-    corrected = list_corrected_entries(council)
+    corrected = {id: reversal for id, reversal in list_corrected_entries(council).items() if is_present(reversal)}
 
     def is_in_force(entry: SignedEntry[Entry]) -> bool:
-        return entry.id not in corrected and book.counts(entry.id)
+        return is_present(entry.id) and entry.id not in corrected and book.counts(entry.id)
 
-    repeatable = _select_repeatable_entry(council)
+    repeatable = [entry for entry in _select_repeatable_entry(council) if is_present(entry.id)]
     aliases = _map_account_aliases([entry for entry in repeatable if book.counts(entry.id)])
-    duplicates = dict(map_doubled_entries(council))
+    duplicates = find_doubled_entries(council, corrected, is_present)
     for mark, marked in book.marks().items():
         entries = marked | {mark} if book.entry(mark) else marked  # The copy of a cash payment has its id as a mark.
         if len(entries) > 1:
@@ -199,11 +235,11 @@ def _find_duplicates(council: Council) -> _Findings:
     statements = defaultdict[tuple[bytes, Account | None], list[SignedEntry[Entry]]](list)
     for entry in sorted(filter(_is_bank_payment, repeatable), key=_get_day):
         statements[entry.author, find_bank_account(entry.body)].append(entry)
-    return _Findings(duplicates, similar, statements)
+    return _Findings(duplicates, similar, statements, corrected)
 
 
 def _list_repeated_imports(
-    council: Council, group: Sequence[SignedEntry[Entry]], tests: Sequence[_Likeness]
+    council: Council, corrected: Mapping[bytes, bytes], group: Sequence[SignedEntry[Entry]], tests: Sequence[_Likeness]
 ) -> Iterator[SignedEntry[Entry]]:
     """Yield those of several similar entries that repeat another treasurer's under another mark, as in another format.
 
@@ -211,7 +247,6 @@ def _list_repeated_imports(
 
     tests: each says whether two entries are alike. The strongest evidence comes first.
     """
-    corrected = list_corrected_entries(council)
     payments = dict[bytes, SignedEntry[Entry]]()
     authors = defaultdict[bytes, set[bytes]](set)
     for entry in group:

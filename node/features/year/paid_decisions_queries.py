@@ -5,10 +5,11 @@ A member's purchase counts when she is paid back. Only the report's own entries 
 
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
+from itertools import accumulate
 
 from node.features.accounts.corrected_entries_queries import list_cancelled_entries, list_corrected_entries
 from node.features.accounts.entry_lines import NamedEntry
-from node.features.accounts.period_totals import find_root_entry, sum_cash_flow
+from node.features.accounts.period_totals import DEPOSIT_HEADING, find_root_entry, sum_cash_flow
 from node.features.accounts.shares_queries import is_share_entry
 from node.features.till.spending_queries import compute_spending
 from protocol.council.accounting.accounts import MEMBER_ACCOUNT, PLACE_ACCOUNT
@@ -35,8 +36,10 @@ def sum_paid_by_decision(
     paid = Amounts()
     unheaded = Amounts()
     for root, group in groups.items():
-        for heading, amount in sum_cash_flow(group, by_id, unit).outgoing.items():
-            taken = _take(costs[parse_operation_id(root)], amount)
+        outgoing = sum_cash_flow(group, by_id, unit).outgoing
+        # In a split payment, a pot's decision belongs to the pot's part, and a deposit is no cost.
+        for heading in sorted(outgoing, key=lambda name: (name == DEPOSIT_HEADING, not name)):
+            taken = _take(costs[parse_operation_id(root)], outgoing[heading])
             paid.update(taken)
             if not heading:
                 unheaded.update(taken)
@@ -58,19 +61,23 @@ def _map_costs(council: Council, by_id: Mapping[str, NamedEntry], unit: str) -> 
 
 
 def _move_costs_to_refunds(costs: defaultdict[bytes, Amounts], entries: Sequence[SignedEntry[Entry]]) -> None:
-    """Let each refund to a member cover the purchase that it names, and then her oldest ones. A transfer names none."""
+    """Let each refund to a member cover the purchase that it is for, and then her oldest ones."""
     purchases = defaultdict[bytes, list[bytes]](list)
     for entry in entries:
         for kind, member, amount in entry.body.lines:
             if kind == MEMBER_ACCOUNT and amount > 0:
                 purchases[member].append(entry.id)
+    seen = set[bytes]()
     for entry in entries:
+        seen.add(entry.id)
         if not any(kind == PLACE_ACCOUNT and amount > 0 for kind, _, amount in entry.body.lines):
             continue
         refunds = {name: -amount for kind, name, amount in entry.body.lines if kind == MEMBER_ACCOUNT and amount < 0}
         for member, refund in refunds.items():
+            unpaid = {id: costs[id].total() for id in purchases[member] if id in seen}
+            first = entry.body.on if entry.body.on in purchases[member] else _find_equal_purchase(unpaid, refund)
             covered = Amounts()
-            for purchase in sorted(purchases[member], key=lambda id: id != entry.body.on):
+            for purchase in sorted(purchases[member], key=lambda id: id != first):
                 covered.update(_take(costs[purchase], refund - covered.total()))
                 if covered.total() == refund:
                     break
@@ -78,10 +85,17 @@ def _move_costs_to_refunds(costs: defaultdict[bytes, Amounts], entries: Sequence
             purchases[member] = [id for id in purchases[member] if any(costs[id].values())]
 
 
+def _find_equal_purchase(unpaid: Mapping[bytes, int], transfer: int) -> bytes | None:
+    """Return a purchase of a transfer's amount, unless the oldest ones add up to it. `claim_balances` does the same."""
+    if transfer in accumulate(unpaid.values()):
+        return None
+    return next((id for id, amount in unpaid.items() if amount == transfer), None)
+
+
 def _take(costs: Amounts, amount: int) -> Amounts:
-    """Remove up to `amount` from `costs`, and return what was removed."""
+    """Remove up to `amount` from `costs`, those with a decision first, and return what was removed."""
     taken = Amounts()
-    for decision, cost in (+costs).items():
+    for decision, cost in sorted((+costs).items(), key=lambda item: item[0] is None):
         taken[decision] = min(cost, amount - taken.total())
     costs.subtract(taken)
     return +taken

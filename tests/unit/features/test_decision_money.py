@@ -173,15 +173,29 @@ def test_the_report_files_payments_and_refunds_under_their_decision() -> None:
     assert to_builtins(report.went) == [{"name": "", "amount": 560}]
 
 
-def test_a_transfer_to_a_member_counts_under_the_decisions_of_her_oldest_purchases() -> None:
+def test_a_split_payment_lists_the_part_of_a_decisions_pot_once() -> None:
+    c = commune_after(TEXT)
+    (text,) = c.council.talk.proposals
+    roof = ["ours", b"roof"]
+    _entry(c, "Ada", "EUR", roof, OURS, 90, text)
+    lines = [[*OURS[:2], -20], [*roof, -30], [*BANK, 50]]
+    c.say("Ada", "book.entry", {"day": "2027-03-01", "unit": "EUR", "lines": lines})
+    report = read(c, get_period_sums, "EUR", None)
+    assert {row.name: row.amount for row in report.went} == {"": 20, "roof": 30}
+    assert (report.went_decided, report.decided[0].amount, report.undecided) == ([], 30, 20)
+
+
+@pytest.mark.parametrize(("transfer", "decided"), [(100, [90]), (50, [])], ids=["oldest first", "same amount"])
+def test_a_transfer_to_a_member_counts_under_the_decisions_of_her_purchases(transfer: int, decided: list[int]) -> None:
     c = commune_after(TEXT)
     (text,) = c.council.talk.proposals
     ben = ["member", c.member("Ben")]
     yes(c, "Ada", _entry(c, "Ben", "EUR", ben, OURS, 90, text), 0)
     yes(c, "Ada", _entry(c, "Ben", "EUR", ben, OURS, 50), 0)
-    _entry(c, "Ada", "EUR", BANK, ben, 100)
+    _entry(c, "Ada", "EUR", BANK, ben, transfer)
     report = read(c, get_period_sums, "EUR", None)
-    assert (report.went[0].amount, report.decided[0].amount, report.undecided) == (100, 90, 10)
+    assert [one.amount for one in report.decided] == decided
+    assert (report.went[0].amount, report.undecided) == (transfer, transfer - sum(decided))
     assert report.went_decided == report.decided
 
 

@@ -6,9 +6,11 @@ from random import Random
 import pytest
 
 from node.errors import Refused
+from node.features.year.bank_queries import compare_statement
 from node.features.year.closing_queries import describe_closings
 from node.features.year.messages import format_proposal_text
 from node.features.year.queries import build_closing, draw_sample, get_period_sums, list_months, sum_closing
+from node.formats.file_formats.accounts.bank_statement import Payment, Statement
 from node.formats.i18n.languages import load_language
 from node.formats.parsing.dates import day_start
 from node.views.messages.people import PeopleNames
@@ -16,10 +18,12 @@ from protocol.ids import format_operation_id
 from tests.life.commune import MemoryService
 from tests.support.assemblies.small_assemblies import MINUTE, AssemblyCouncil
 from tests.support.councils.account_entries import confirm_entries
+from tests.support.councils.former_tellers import copy_world
 from tests.support.councils.restored_accounts import (
     ADA,
     BANK,
     BEN,
+    FLAT,
     FUND,
     PEOPLE,
     adopt,
@@ -124,6 +128,41 @@ def test_what_was_paid_is_a_part_of_what_went_out_in_the_same_year(books):
     books.undo(rent)
     assert books.read(get_period_sums, "EUR", "2026-12-01", NEW_YEARS_EVE) == december
     assert books.read(get_period_sums, "EUR", None).undecided == 1230
+
+
+def test_a_closed_sheet_warns_of_the_duplicates_that_its_report_had(books):
+    apart = copy_world(books.world)
+    record(apart, ADA, (FUND, 700), (BANK, -700), day="2026-11-20", mark=b"n" * 32)
+    write_merges(books.world)
+    books.pay_in("2026-11-20", 700, mark=b"n" * 32)
+    _, double = [books.pay_in("2026-12-20", 5000, mark=b"m" * 32) for _ in range(2)]
+    books.close(NEW_YEARS_EVE)
+    sheets = [("2026-11-01", "2026-11-30"), ("2026-12-01", NEW_YEARS_EVE)]
+    closed = [books.read(get_period_sums, "EUR", *days) for days in sheets]
+    assert [sheet.twice for sheet in closed] == [0, 1]
+    books.undo(double)
+    bring_back(books.world, apart)
+    assert [books.read(get_period_sums, "EUR", *days) for days in sheets] == closed
+    assert books.read(get_period_sums, "EUR", None).twice == 1, "the late copy is in the open report"
+
+
+def test_each_part_of_a_split_payment_has_its_own_heading(books):
+    parts = ((FLAT, 2000), (FUND, 3000), (("home", "held for Eve"), 4000), (("ours", "roof"), 500))
+    split = record(books.world, ADA, *parts, (BANK, -9500))
+    report = books.read(get_period_sums, "EUR", None)
+    came = {row.name: row.amount for row in report.came}
+    assert came == {"contributions": 2000, "": 3000, "held": 4000, "roof": 500}
+    record(books.world, ADA, *((account, -amount) for account, amount in parts), (BANK, 9500), on=split)
+    assert books.totals() == (0, 0, 0, 0)
+    record(books.world, ADA, (FLAT, 2000), (FUND, -100), (BANK, -1900))
+    assert books.totals() == (0, 1900, 0, 1900), "only 19.00 came in"
+
+
+def test_a_households_heading_is_not_passed_to_the_other_parts_of_its_next_payment(books):
+    record(books.world, ADA, (FLAT, 200), (BANK, -200), text="Otto\nMarch", heading="contributions", mark=b"m" * 32)
+    statement = Statement([Payment("2027-04-01", "EUR", 500, "Otto", "April, and a gift")])
+    (line,) = books.read(compare_statement, statement, "bank").lines
+    assert (line.sort, line.heading) == ("home", None)
 
 
 def test_what_comes_too_late_changes_neither_the_closed_year_nor_its_sample(books):
