@@ -15,8 +15,8 @@ import { voice } from "./submit_operation.js";
 const id = operationText(new Uint8Array(32)), device = await newKey(), form = new FormData();
 form.set("who", id);
 const PRESSES = {
-  payment: ["/operations", (context) => handed(context, { me: id }, form)],
-  shares: [`/c/${id}/operations`, (context) => paid(context, { me: id }, form)],
+  payment: ["/operations", (context) => handed(context, { me: id }, form, new EventTarget())],
+  shares: [`/c/${id}/operations`, (context) => paid(context, { me: id }, form, new EventTarget())],
   import: [`/c/${id}/operations`, (context) => sayMany(context, [["debt", ["book.entry", {}]]])],
 };
 
@@ -63,7 +63,7 @@ globalThis.fetch = async (path, { body }) => {
   if (path.endsWith("/operations")) requests.push(path === "/operations" ? [body] : decode(body));
   return Response.json({ state: "accepted", deps: [id], depth: 1, now: 1, paid: 15, parts: [part, part] });
 };
-await paid({ device, council: id, path: "", ...voice(device, id) }, { me: id }, new FormData());
+await paid({ device, council: id, path: "", ...voice(device, id) }, { me: id }, new FormData(), new EventTarget());
 console.log(JSON.stringify(requests.map((envelopes) => envelopes.map((bytes) => readHeader(bytes)[6]))));
 """
 
