@@ -2,6 +2,9 @@
 
 An item that closes keeps its place, and one that is new or returns goes to the end. Both follow from the log, so that
 computers agree, also after a restart. If they learn of items in different orders, each keeps its own numbers.
+
+Two cases rely on `_SHOWN`, which a restart empties: a change of members that reopens or closes a refused item, and a
+text that displaces another from a full agenda.
 """
 
 from collections.abc import Iterable, Iterator

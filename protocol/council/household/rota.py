@@ -57,15 +57,10 @@ class Shift:
     late: list[RotaOperation] = field(default_factory=list)
     """Operations of members who wanted to take the shift after someone else had taken it. These members are informed.
     """
-    team: set[Membership] = field(default_factory=set)
-    """The members who do this task on this day. All its shifts share the set."""
-
-    def assign(self, member: Membership) -> None:
-        """Give the shift to a member. If she has another shift of this task on this day, this one becomes free."""
-        if self.who is not None:
-            self.team.remove(self.who)
-        self.who = None if member in self.team else member
-        self.team.add(member)
+    team: frozenset[Membership] = frozenset()
+    """The members who do this task on this day."""
+    is_second_place: bool = False
+    """Whether the member has another shift of this task on this day, so that anyone else can take this one."""
 
 
 @dataclass(slots=True)
@@ -228,36 +223,66 @@ class Rota(Subject[RotaBody]):
     def shifts(self, list_: bytes, roll: Container[Membership]) -> list[Shift]:
         """Return the shifts of the list in the operation `list_`, each with the person who does it after all swaps.
 
-        roll: the present members. They can only offer their own shifts, and those of people who have left.
+        roll: the present members. They can only offer their own shifts, those of people who have left, and second
+            places.
         """
         plan = self.said[list_].body
         assert isinstance(plan, ShiftList)
         first = parse_day(plan.day).toordinal()
-        teams: dict[tuple[int, int], set[Membership]] = {}
-        shifts: list[Shift] = []
-        for number, (day, task, *assignee) in enumerate(plan.shifts):
-            team = teams.setdefault((day, task), set())
-            shift = Shift(list_, number, date.fromordinal(first + day), *plan.tasks[task], who=None, team=team)
-            if assignee:
-                shift.assign(Membership(plan.people[assignee[0]][0]))
-            shifts.append(shift)
+        shifts = [
+            Shift(
+                list_,
+                number,
+                date.fromordinal(first + day),
+                *plan.tasks[task],
+                Membership(plan.people[assignee[0]][0]) if assignee else None,
+            )
+            for number, (day, task, *assignee) in enumerate(plan.shifts)
+        ]
+        places: dict[tuple[date, str], list[Shift]] = {}
+        for shift in shifts:
+            places.setdefault((shift.day, shift.task), []).append(shift)
         offered_shifts: dict[bytes, Shift] = {}
         self._list_operations()
         for operation in self._swaps.get(list_, ()):
             match operation.body:
                 case Swap(shift=number):
                     shift = shifts[number]
-                    if shift.who == operation.author or shift.who not in roll:
+                    if (
+                        shift.who == operation.author
+                        or shift.who not in roll
+                        or _is_second_place(shift, places[shift.day, shift.task])
+                    ):
                         offered_shifts[operation.id] = shift
                         shift.offer = shift.offer or operation
                 case Take(swap=swap) if swap in offered_shifts:
                     shift = offered_shifts[swap]
-                    if shift.offer is not None or shift.who is None:
-                        shift.taken = shift.offer or self.said[swap], operation
-                        shift.assign(operation.author)
+                    if shift.offer is not None:
+                        shift.taken = shift.offer, operation
+                        shift.who = operation.author
                         shift.offer = None
                     elif shift.who != operation.author:
                         shift.late.append(operation)
                 case _:
                     pass
+        for group in places.values():
+            team = frozenset(shift.who for shift in group if shift.who is not None)
+            for shift in group:
+                shift.team = team
+                shift.is_second_place = _is_second_place(shift, group)
         return shifts
+
+
+def _is_second_place(shift: Shift, places: list[Shift]) -> bool:
+    """Return whether the member who has a shift keeps another of the `places`, the shifts of its task and day."""
+    held = (place for place in places if place.who == shift.who)
+    return shift.who is not None and min(held, key=_rank_place) is not shift
+
+
+def _rank_place(shift: Shift) -> tuple[bool, int, bytes]:
+    """Return a sort key that puts shifts on offer last, and otherwise follows the order in which they were taken."""
+    is_offered = shift.offer is not None
+    if shift.taken is None:
+        return is_offered, 0, b""
+    _, take = shift.taken
+    return is_offered, take.depth, take.id

@@ -52,23 +52,26 @@ const adoptedLists = (council, factsOf) =>
 
 /** Return who does each shift of a list, after all swaps. */
 const assigneesOf = ({ id, body }, factsOf, members) => {
-  const who = body.shifts.map(() => null);
-  const assign = (shift, member) => {
-    const isAlike = ([day, task], other) => other !== shift && day === body.shifts[shift][0] && task === body.shifts[shift][1];
-    who[shift] = body.shifts.some((one, other) => who[other] === member && isAlike(one, other)) ? null : member;
-  };
-  body.shifts.forEach(([, , person], shift) => person === undefined || assign(shift, hex(body.people[person][0])));
+  const who = body.shifts.map(([, , person]) => (person === undefined ? null : hex(body.people[person][0])));
   const offers = new Map(); // offer -> its shift
   const open = new Set(); // shifts that are on offer
-  for (const fact of factsOf("rota.swap", "rota.take")) {
+  const taken = who.map(() => -1); // shift -> the position of the last take that counted
+  const isSecond = (shift) => {
+    const [day, task] = body.shifts[shift];
+    const held = [...who.keys()].filter((one) => who[one] === who[shift] && body.shifts[one][0] === day && body.shifts[one][1] === task);
+    return held.sort((one, other) => open.has(one) - open.has(other) || taken[one] - taken[other])[0] !== shift;
+  };
+  for (const [position, fact] of factsOf("rota.swap", "rota.take").entries()) {
     const { list, shift, swap } = fact.body;
     if (fact.kind === "rota.take") {
       const offered = offers.get(hex(swap));
-      if (open.delete(offered) || who[offered] === null) assign(offered, fact.who);
-    } else if (hex(list) === id && (who[shift] === fact.who || !members.has(who[shift]))) {
+      if (!open.delete(offered)) continue;
+      who[offered] = fact.who;
+      taken[offered] = position;
+    } else if (hex(list) === id && (who[shift] === fact.who || !members.has(who[shift]) || isSecond(Number(shift)))) {
       offers.set(fact.id, Number(shift));
       open.add(Number(shift));
     }
   }
-  return who;
+  return who.map((member, shift) => (isSecond(shift) ? null : member));
 };

@@ -234,26 +234,30 @@ def test_a_program_without_this_kind_has_the_same_state(world: World, monkeypatc
     assert (list(older.items), older.rota.said) == (list(world.council.items), {})
 
 
-def test_no_one_fills_two_places_of_one_shift(world: World) -> None:
+@pytest.mark.parametrize(
+    ("steps", "expected"),
+    [
+        # Ada and Ben cook together. "Ada 0" offers place 0, and "Ben take" takes the latest offer.
+        ("Ada 0, Ben take", [None, BEN]),
+        ("Ada 0, Ben take, Cyd 0, Cyd take", [CYD, BEN]),
+        ("Ada 0, Ben take, Cyd 1, Cyd take", [None, BEN]),
+        ("Ada 0, Cyd take, Ben 1, Ada take", [CYD, ADA]),
+        # Release 0.7.0 let Ben take both places. Those whom it showed in the end keep them.
+        ("Ada 0, Ben take, Ben 1", [BEN, None]),
+        ("Ada 0, Ben take, Ben 1, Cyd take", [BEN, CYD]),
+        ("Ada 0, Ben take, Cyd take", [None, BEN]),
+        ("Ada 0, Ben take, Cyd take, Ben 0, Dov take", [DOV, BEN]),
+    ],
+)
+def test_no_one_fills_two_places_of_one_shift(world: World, steps: str, expected: list[Person | None]) -> None:
     text = world.proposal(ADA)
-    march = write_plan(world, ADA, text, ADA, BEN, shifts=[[0, 0, 0], [0, 0, 1], [1, 0, 0], [1, 0, 0]])
+    people = [[membership(world, who), 4] for who in (ADA, BEN)]
+    march = write_plan(world, ADA, text, ADA, people=people, shifts=[[0, 0, 0], [0, 0, 1]])
     adopt(world, text, ADA, BEN, CYD)
-    leaver, partner = sorted((ADA, BEN), key=lambda one: membership(world, one))
-    first, second, cyd, dov = (membership(world, one) for one in (leaver, partner, CYD, DOV))
-
-    def list_holders() -> list[bytes | None]:
-        return [shift.who for shift in list_shifts(world.council)]
-
-    assert list_holders() == [first, second, first, None], "a list names someone twice"
-    offer = write_rota_op(world, leaver, "swap", march, list=march, shift=0)
-    write_rota_op(world, partner, "take", offer, swap=offer)
-    assert list_holders()[:2] == [None, second]
-    write_rota_op(world, CYD, "take", offer, swap=offer)
-    assert list_holders()[:2] == [cyd, second], "the next to accept is not too late"
-    for who, expected in ((leaver, None), (DOV, dov)):
-        offer = write_rota_op(world, who, "swap", march, list=march, shift=3)
-        write_rota_op(world, who, "take", offer, swap=offer)
-        assert list_holders()[2:] == [first, expected]
-    offer = write_rota_op(world, CYD, "swap", march, list=march, shift=0)
-    write_rota_op(world, leaver, "take", offer, swap=offer)
-    assert list_holders()[:2] == [first, second], "who has given a place away can take one again"
+    offer = b""
+    for name, step in map(str.split, steps.split(", ")):
+        if step == "take":
+            write_rota_op(world, Person(name), "take", offer, swap=offer)
+        else:
+            offer = write_rota_op(world, Person(name), "swap", march, list=march, shift=int(step))
+    assert [shift.who for shift in list_shifts(world.council)] == [who and membership(world, who) for who in expected]
