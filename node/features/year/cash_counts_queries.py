@@ -22,7 +22,7 @@ from protocol.council.council import Council
 from protocol.council.operations.accounts import Entry
 
 _DAYS_TO_EXPLAIN: Final = 35
-"""For how many days after a count any cash that would reduce its difference is asked about."""
+"""For how many days after a count any cash that can be part of its difference is asked about."""
 
 
 class _Change(NamedTuple):
@@ -30,12 +30,18 @@ class _Change(NamedTuple):
 
     counts: the one to ask about, and perhaps a later one that the cash certainly came before.
     is_likely: whether more than the day or the amount suggests that it came before the first.
+    latest: the count to ask about instead, if only the amount points to the first. A no then holds for all counts.
     """
 
     amount: int
     counts: list[SignedEntry[Entry]]
     is_likely: bool = False
     subject: CountSubject = "cash"
+    latest: SignedEntry[Entry] | None = None
+
+    @property
+    def asked(self) -> SignedEntry[Entry]:
+        return self.latest or self.counts[0]
 
 
 _NO_CHANGE: Final = _Change(0, [])
@@ -111,18 +117,24 @@ class _Counts:
         explained = [count for count in counts if count.body.day <= day and self._can_explain(count, day, amount)]
         same_day = [count for count in counts if count.body.day == day]
         first = [count for count in same_day if count in explained][-1:] or same_day[-1:]
-        found = [*first, *later] or explained[-1:]
+        found = [*first, *later]
+        latest = None
+        if explained and not found:
+            found = [min(reversed(explained), key=lambda count: abs(self.links.sum_difference(count) - amount))]
+            latest = counts[-1]
         if is_before and not found:
             found = counts[-1:]
         if not found:
             return _NO_CHANGE
         was_waiting = entry is not None and self._council.dag.builds_on(found[0].id, [entry.id])
-        return _Change(amount, found, is_likely=was_waiting or day < found[0].body.day)
+        return _Change(amount, found, is_likely=was_waiting or day < found[0].body.day, latest=latest)
 
     def _can_explain(self, count: SignedEntry[Entry], day: str, amount: int) -> bool:
         difference = self.links.sum_difference(count)
         is_recent = _count_days_since(count, day) <= _DAYS_TO_EXPLAIN
-        fits = amount == difference or (is_recent and abs(difference - amount) < abs(difference))
+        # Other missing cash, such as a withdrawal whose statement has not come, can give the difference its sign.
+        is_part = abs(amount) < abs(difference) or abs(difference - amount) < abs(difference)
+        fits = amount == difference or (is_recent and is_part)
         return fits and not self.links.is_opening(count)
 
     def describe_entry(self, entry: SignedEntry[Entry], *, is_before: bool = False) -> _Change:
@@ -191,7 +203,7 @@ def find_count_question(
         change = counts.describe_entry(signed)
     if not change.counts:
         return None
-    count = change.counts[0]
+    count = change.asked
     if signed is not None and not undo and counts.was_asked(signed, count):
         return None
     difference = None if counts.links.is_opening(count) else counts.links.sum_difference(count)
@@ -220,7 +232,7 @@ def list_open_questions(council: Council) -> list[SignedEntry[Entry]]:
     """
     counts = _get_counts(council)
     changes = ((entry, counts.describe_entry(entry)) for entry in counts.list_unseen())
-    return [entry for entry, change in changes if change.counts and not counts.was_asked(entry, change.counts[0])]
+    return [entry for entry, change in changes if change.counts and not counts.was_asked(entry, change.asked)]
 
 
 def describe_open_entry(service: CouncilSource, council: Council, entry: SignedEntry[Entry], language: Language) -> str:

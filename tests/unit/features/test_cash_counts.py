@@ -80,13 +80,22 @@ def test_a_receipt_that_turns_up_after_the_count_is_spent_once(day):
 
 
 @pytest.mark.parametrize(
-    ("day", "amount", "is_asked"), [("05-11", -10_00, True), ("05-11", 10_00, False), ("08-01", -10_00, False)]
+    ("day", "amount", "is_asked"),
+    [("05-11", -10_00, True), ("05-11", 10_00, True), ("05-11", 30_00, False), ("08-01", -10_00, False)],
 )
 def test_later_cash_is_asked_about_only_if_it_could_explain_the_count(day, amount, is_asked):
     desk = count_short()
     assert (ask(desk, day=f"2025-{day}", unit="EUR", amount=amount) is not None) == is_asked
     answer(desk, type_cash(desk, f"2025-{day}", amount), is_before=False)
     assert places(desk) == {"till": 290_00 + amount}
+
+
+def test_cash_without_its_day_is_asked_about_the_latest_count_and_corrects_the_one_that_it_fits():
+    desk = count_short()
+    count(desk, "2025-05-20", 291_00)
+    assert ask(desk, day="2025-05-25", unit="EUR", amount=-30_00).day == "2025-05-20"
+    answer(desk, type_cash(desk, "2025-05-25", -30_00))
+    assert (places(desk), totals(desk)) == ({"till": 291_00}, (321_00, 30_00))
 
 
 def test_cash_after_the_count_of_its_day_came_before_the_next_count():
