@@ -1,5 +1,7 @@
 """Play a year's end with a truthful treasurer, and judge the balances and the reports by the test's own books."""
 
+from collections.abc import Mapping
+
 from node.features.accounts.schemas import BankLineAnswer, YearAnswer
 from node.features.year.queries import get_period_sums, sum_closing
 from node.views.messages.people import PeopleNames
@@ -19,18 +21,20 @@ _FIRST_DAY = "2025-01-01"
 _NEW_YEAR = "2026-01-01"
 
 
-class _Cashier(Treasurer):
+class Cashier(Treasurer):
     """A truthful treasurer, who also remembers when she took cash to or from the bank."""
 
-    def __init__(self, co_op: CoOp, truth: YearEnd) -> None:
+    def __init__(self, co_op: CoOp, cash_days: Mapping[Line, str]) -> None:
         super().__init__("truthful", co_op)
-        self._truth = truth
+        self._cash_days = cash_days
 
     def _answer(self, line: BankLineAnswer, payment: Line, place: str) -> list[str]:
         is_recorded = line.like is not None and self._find_payment(line.like, place) == payment
         if payment.account != TILL or is_recorded:
             return super()._answer(line, payment, place)
-        options = [f"--is={line.who}={TILL}", f"--cash-day={line.mark}={self._truth.cash_days[payment]}"]
+        options = [f"--is={line.who}={TILL}"]
+        if any(count.day <= line.day for count in line.counts):  # Only then is she asked.
+            options.append(f"--cash-day={line.mark}={self._cash_days[payment]}")
         if line.typed is not None and self._find_payment(line.typed.entry, place) == payment:
             options.append(f"--same={line.mark}")
         elif line.typed is not None or line.like is not None:
@@ -38,9 +42,9 @@ class _Cashier(Treasurer):
         return options
 
 
-def play_year_end(truth: YearEnd) -> Outcome:
-    co_op = CoOp({})
-    cashier = _Cashier(co_op, truth)
+def play_year_end(truth: YearEnd, co_op: CoOp | None = None) -> Outcome:
+    co_op = co_op or CoOp({})
+    cashier = Cashier(co_op, truth.cash_days)
     outcome = Outcome()
     for step in truth.list_steps():
         outcome.diary.append(step)
@@ -64,12 +68,17 @@ def play_year_end(truth: YearEnd) -> Outcome:
 
 
 def _close_year(co_op: CoOp) -> YearAnswer:
-    """Propose and adopt the report for 2025. Return the figures that members read beside the proposal."""
     world = co_op.world
     dated = world.say(ADA, "book.until", {"day": LAST_DAY})
     text = world.say(ADA, "proposal.open", {"title": 0, "text": 1}, (dated,), texts=("2025", "Our accounts."))
     balances = compute_balances_digest(world.council.book.closing().balances)
     close = world.say(ADA, "book.close", {"on": text, "balances": balances}, (text,))
+    return adopt_report(co_op, text, close)
+
+
+def adopt_report(co_op: CoOp, text: bytes, close: bytes) -> YearAnswer:
+    """Adopt a proposal and its closing. Return the figures that members read beside the proposal."""
+    world = co_op.world
     names = PeopleNames(co_op.service, world.council)
     (report,) = sum_closing(co_op.service, world.council, names, world.council.book.would_close(close))
     decide(world, [ADA, BEN], {"kind": "adopt", "proposal": text, "version": text}, (text,))
@@ -78,7 +87,7 @@ def _close_year(co_op: CoOp) -> YearAnswer:
     return report
 
 
-def _sum_flows(report: YearAnswer) -> tuple[int, int]:
+def sum_flows(report: YearAnswer) -> tuple[int, int]:
     return sum(row.amount for row in report.came), sum(row.amount for row in report.went)
 
 
@@ -90,7 +99,7 @@ def _compute_total(truth: YearEnd, day: str) -> int:
 def _judge_adopted_report(truth: YearEnd, report: YearAnswer) -> Breaches:
     places = {row.name: row.amount for row in report.places}
     banks = truth.history.payments
-    found = (_sum_flows(report), report.end, [places.get(place, 0) for place in banks])
+    found = (sum_flows(report), report.end, [places.get(place, 0) for place in banks])
     totals = truth.compute_totals("", LAST_DAY)
     expected = (totals, _compute_total(truth, LAST_DAY), [truth.compute_bank(place, LAST_DAY) for place in banks])
     if found != expected:
@@ -104,12 +113,12 @@ def _judge_reports(truth: YearEnd, co_op: CoOp) -> Breaches:
         return get_period_sums(co_op.service, council, PeopleNames(co_op.service, council), "EUR", since, until)
 
     for period in ((_FIRST_DAY, LAST_DAY), (_NEW_YEAR, END)):
-        if (found := _sum_flows(read(*period))) != (expected := truth.compute_totals(*period)):
+        if (found := sum_flows(read(*period))) != (expected := truth.compute_totals(*period)):
             yield "totals", f"{period}: the report has {found}, the books {expected}"
-    halves = [_sum_flows(read(_FIRST_DAY, "2025-06-30")), _sum_flows(read("2025-07-01", LAST_DAY))]
-    if tuple(map(sum, zip(*halves, strict=True))) != _sum_flows(read(_FIRST_DAY, LAST_DAY)):
+    halves = [sum_flows(read(_FIRST_DAY, "2025-06-30")), sum_flows(read("2025-07-01", LAST_DAY))]
+    if tuple(map(sum, zip(*halves, strict=True))) != sum_flows(read(_FIRST_DAY, LAST_DAY)):
         yield "halves", str(halves)
     running = read(None, None)
     expected_next = (_compute_total(truth, LAST_DAY), truth.compute_totals(_NEW_YEAR, END))
-    if (found_next := (running.start, _sum_flows(running))) != expected_next:
+    if (found_next := (running.start, sum_flows(running))) != expected_next:
         yield "next", f"the report has {found_next}, the books {expected_next}"

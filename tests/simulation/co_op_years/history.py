@@ -72,15 +72,15 @@ class History:
     payments: dict[str, list[Line]]
     typed: list[TypedEntry]
     downloads: list[Download]
-    months: int
+    months: range
 
     def list_steps(self) -> list[TypedEntry | Download]:
         return sorted([*self.typed, *self.downloads], key=lambda step: step.day)
 
-    def compute_balances(self) -> Counter[str]:
+    def compute_balances(self, opening_cash: int = OPENING_CASH) -> Counter[str]:
         """Return each account's true balance at the end. As in the book, a place that holds money is negative."""
         balances = Counter[str]()
-        move(balances, COMMON, TILL, OPENING_CASH)
+        move(balances, COMMON, TILL, opening_cash)
         for place, lines in self.payments.items():
             move(balances, COMMON, f"place:{place}", self.openings[place])
             for line in lines:
@@ -103,16 +103,16 @@ def draw_habits(seed: int) -> frozenset[str]:
 
 
 def invent_history(
-    seed: int, habits: Collection[str], months: int = 12, extend: Callable[[History], None] = lambda _: None
+    seed: int, habits: Collection[str], months: range = range(1, 13), extend: Callable[[History], None] = lambda _: None
 ) -> History:
-    """months: how many, from January 2025. extend: adds payments before the files are planned."""
+    """months: 1 is January 2025. extend: adds payments before the files are planned."""
     random = Random(seed)
     openings = {place: 0 if "empty" in habits else random.randint(100000, 900000) for place in ("bank", "savings")}
     if "overdrawn" in habits:
         openings["bank"] = -random.randint(1000, 90000)
     history = History(frozenset(habits), openings, {"bank": [], "savings": []}, [], [], months)
     _add_contributions(history, random)
-    for month in range(1, months + 1):
+    for month in months:
         _add_invoices(history, random, month)
         _add_cash_movements(history, random, month)
         _add_fees_and_gifts(history, random, month)
@@ -127,25 +127,29 @@ def invent_history(
     return history
 
 
-def _get_date(month: int, day: int) -> date:
+def get_date(month: int, day: int) -> date:
     """Month 13 is January 2026."""
     return date(2025 + (month - 1) // 12, (month - 1) % 12 + 1, day)
 
 
 def _get_working_day(month: int, day: int) -> str:
-    when = _get_date(month, day)
+    when = get_date(month, day)
     return str(when + timedelta(7 - when.weekday() if when.weekday() > 4 else 0))
 
 
+def add_days(day: str, days: int) -> str:
+    return str(date.fromisoformat(day) + timedelta(days))
+
+
 def _subtract_days(day: str, days: int) -> str:
-    return str(date.fromisoformat(day) - timedelta(days))
+    return add_days(day, -days)
 
 
 def _add_contributions(history: History, random: Random) -> None:
     for flat, payer in enumerate(PAYERS, 1):
         home = f"home:flat {flat:02}"
         usual_day = random.choice([1, 1, 1, 3, 15])
-        for month in range(1, history.months + 1):
+        for month in history.months:
             day = _get_working_day(month, usual_day if random.random() < 0.85 else random.randint(1, 25))
             if "cash" in history.habits and random.random() < 0.06:
                 history.typed.append(TypedEntry(day, CONTRIBUTION, home, "membership fee"))
@@ -210,12 +214,12 @@ def _plan_files(random: Random, history: History, lines: list[Line], months: int
 
     habits = history.habits
     cuts = [0]
-    for month in range(1 + months, history.months + 1, months):
+    for month in history.months[months::months]:
         if "divided" in habits:
             day = _get_working_day(month, random.choice([1, 1, 3, 7]))
             cuts.append(random.randint(count_before(day), sum(line.day <= day for line in lines)))
         else:
-            cuts.append(count_before(str(_get_date(month, 1))))
+            cuts.append(count_before(str(get_date(month, 1))))
     files = list(zip(cuts, [*cuts[1:], len(lines)], strict=True))
     if "overlap" in habits:
         files = [(count_before(_subtract_days(lines[start].day, random.randint(5, 40))), end) for start, end in files]

@@ -1,21 +1,26 @@
 """Faults that are planted in the real code, to show that the laws find them. Each lasts for a `with` block."""
 
-from contextlib import AbstractContextManager
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager
 from unittest.mock import patch
 
 from msgspec.structs import replace
 
+from node.features.money import command as money_command
 from node.features.year import (
     bank_command,
     bank_doubts_queries,
     bank_messages,
     bank_plan_command,
+    bank_queries,
     cash_day_command,
     last_days_queries,
     queries,
+    routes,
 )
 from node.features.year.bank_book_queries import BankBook
 from protocol.council.accounting.permissions import AccountingRights
+from protocol.council.accounting.repeated_entries import RepeatedEntries
 from protocol.council.accounting.twin_entries import TwinEntries
 
 
@@ -95,6 +100,30 @@ def skip_the_first_day_of_a_period() -> AbstractContextManager:
 
 def ignore_the_last_day() -> AbstractContextManager:
     return patch.object(last_days_queries, "find_last_day", lambda *_: None)
+
+
+@contextmanager
+def lose_the_opening_cash() -> Iterator[None]:
+    """Every balance stays right, and the year can close with a negative cash box."""
+    with patch.object(routes, "list_missing_openings", lambda *_: []), patch.object(queries, "_check_cash"):
+        yield
+
+
+def ask_nothing_about_counts() -> AbstractContextManager:
+    return patch.object(routes, "find_count_question", lambda *_, **__: None)
+
+
+def let_silence_confirm_repeats() -> AbstractContextManager:
+    return patch.object(RepeatedEntries, "find_prevailing", lambda *_: None)
+
+
+def ask_nothing_about_repeats() -> AbstractContextManager:
+    return patch.object(money_command, "confirm_repeats", lambda *_: None)
+
+
+def let_every_balance_fit() -> AbstractContextManager:
+    """The check of account numbers stays."""
+    return patch.object(bank_queries, "has_statements", lambda _: False)
 
 
 def overlook_twins() -> AbstractContextManager:

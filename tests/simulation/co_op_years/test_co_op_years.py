@@ -4,17 +4,23 @@ import pytest
 
 from node.features.year.bank_book_queries import BankBook
 from protocol.council.accounting.book import Book
+from tests.support.accounts.bank_files import Line
+from tests.support.accounts.desks import places
 from tests.support.councils.small_councils import default_rules
 from tests.support.harness.case_selection import select_cases
+from tests.support.harness.releases import PREVIOUS_RELEASE
 from tests.support.harness.repetitions import covered_by, repetitions
 
 from . import planted_faults
 from .closings import play_year_end
 from .co_op import CoOp
-from .history import HABITS, draw_habits, invent_history
+from .first_closings import NewCoOp, play_first_year
+from .first_years import FIRST_HABITS, FirstYear, Upload, draw_first_habits
+from .history import HABITS, Download, draw_habits, invent_history
 from .releases import VERSION_0_4_0, check_book, run_release
 from .restores import Restores
-from .treasurers import TREASURERS
+from .stored_books import check_figures
+from .treasurers import TREASURERS, Treasurer
 from .year_ends import YearEnd
 from .years import import_again, play_year
 
@@ -82,17 +88,74 @@ def test_a_year_that_is_closed_in_february_equals_its_books(seed):
 
 @pytest.mark.parametrize(
     ("fault", "law"),
-    [
-        (planted_faults.take_the_banks_day_for_the_cash, "totals"),
-        (planted_faults.forget_second_entries, "right"),
-        (planted_faults.report_transfers, "closed"),
-        (planted_faults.skip_the_first_day_of_a_period, "halves"),
-        (planted_faults.ignore_the_last_day, "next"),
-    ],
+    select_cases(
+        [
+            (planted_faults.forget_second_entries, "right"),
+            (planted_faults.report_transfers, "closed"),
+            (planted_faults.skip_the_first_day_of_a_period, "halves"),
+            (planted_faults.ignore_the_last_day, "next"),
+        ],
+        in_ci=[(planted_faults.take_the_banks_day_for_the_cash, "totals")],
+    ),
 )
 def test_a_law_of_the_years_end_finds_a_planted_fault(fault, law):
     with fault():
         assert law in play_year_end(YearEnd(1, ())).broken
+
+
+@pytest.mark.parametrize("seed", repetitions(range(40), quick=0, long=1))
+def test_a_first_year_that_is_closed_in_january_equals_its_books(seed):
+    assert play_first_year(FirstYear(seed, draw_first_habits(seed) if seed else FIRST_HABITS)).broken == {}
+
+
+def test_an_answer_from_the_preview_is_accepted_although_the_typed_balance_settles_its_line():
+    truth = FirstYear(0, ())
+    co_op = NewCoOp(truth)
+    fee = Line("2025-11-26", -590, "Valley Bank", "account fee")
+    gift = Line("2025-11-27", 1000, "Solar club", "gift")
+    uploads = [
+        ("bank", (fee._replace(day="2025-10-27"), fee), 9000),
+        ("savings", (gift._replace(day="2025-10-01"),), 0),
+    ]
+    for place, lines, before in [*uploads, ("savings", (fee, gift), 1000)]:
+        download = Download("", place, "csv-plain", lines, before)
+        co_op.knowledge.upload = Upload("", download, place)
+        Treasurer("truthful", co_op).import_file(download)
+    assert places(co_op) == {"bank": 7820, "savings": 1410}
+
+
+@pytest.mark.parametrize(
+    ("fault", "seed", "habit", "law"),
+    select_cases(
+        [
+            (planted_faults.ask_nothing_about_counts, 0, "receipts", "counted"),
+            (planted_faults.ask_nothing_about_counts, 0, "mistakes", "counted"),
+            (planted_faults.let_silence_confirm_repeats, 0, "both sides", "once"),
+            (planted_faults.ask_nothing_about_repeats, 0, "both sides", "once"),
+            (planted_faults.let_every_balance_fit, 2, "wrong file", "own account"),
+        ],
+        in_ci=[(planted_faults.lose_the_opening_cash, 0, "", "closed")],
+    ),
+)
+def test_a_law_of_the_first_year_finds_a_planted_fault(fault, seed, habit, law):
+    with fault():
+        assert law in play_first_year(FirstYear(seed, [habit])).broken
+
+
+@covered_by("tests/unit/features/test_cash_counts.py::test_stored_entries_keep_their_totals_and_raise_no_question")
+@pytest.mark.parametrize(
+    ("arguments", "changed"),
+    [
+        (["--year-ends", "--years=1"], set()),
+        (["--first-years", "--years=5", "--habits", "receipts", "mistakes", "both sides", "wrong file"], set()),
+        (["--first-years", "--years=2", "--habits", "mistakes", "two treasurers"], {"open totals"}),
+    ],
+)
+def test_books_of_the_previous_release_keep_their_figures_except_for_a_surplus_reversal(tmp_path, arguments, changed):
+    run_release(PREVIOUS_RELEASE, [f"--save={tmp_path}", *arguments])
+    books = sorted(tmp_path.glob("*.json"))
+    assert books
+    assert {name for book in books for name in check_figures(book)} == changed
 
 
 def play_with_restores(seed, manner, habits):

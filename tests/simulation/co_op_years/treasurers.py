@@ -44,8 +44,10 @@ class Treasurer:
     def type_entry(self, typed: TypedEntry) -> None:
         self._transfers[self._co_op.type_entry(typed)] = typed.transfer
 
-    def import_file(self, download: Download) -> Import:
+    def import_file(self, download: Download, place: str | None = None) -> Import:
+        """place: the name that she gives the file's account by mistake."""
         data = download.data
+        download = download._replace(place=place or download.place)
         preview = self._co_op.compare(data, download.place)
         payments = {line.mark: _identify(line, download) for line in preview.lines}
         self._marked |= {(download.place, mark): payment for mark, payment in payments.items()}
@@ -53,6 +55,8 @@ class Treasurer:
         questions = sum(bool(_get_like(line)) or payments[line.mark].who in self._payers for line in asked)
         questions += download.place in self._places and asks_for_opening(preview) and preview.balance is None
         options = self._choose_options(preview, download)
+        if place is None and getattr(preview, "misfit", False):
+            options.append("--new-number")
         for line in asked:
             if payments[line.mark].who not in download.postponed:
                 options += self._answer(line, payments[line.mark], download.place)
@@ -71,8 +75,6 @@ class Treasurer:
         # This stands for her yes at the terminal, or for following the advice of a refusal.
         if _CAN_ASK and is_first and (self._manner == "defaults" or preview.resembles):
             options.append("--new-place")
-        if getattr(preview, "misfit", False):
-            options.append("--new-number")
         if self._manner == "script":
             options.append("--json")
         gives_balance = {"truthful": asks_for_opening(preview), "defaults": is_first, "script": True}[self._manner]

@@ -5,18 +5,17 @@ As in `history.py`, nothing here uses the program.
 
 from collections import Counter
 from collections.abc import Collection, Iterator
-from datetime import date, timedelta
 from random import Random
 from typing import NamedTuple
 
 from tests.support.accounts.bank_files import Line
 
-from .history import COMMON, OPENING_CASH, TILL, Download, History, TypedEntry, invent_history, move
+from .history import COMMON, OPENING_CASH, TILL, Download, History, TypedEntry, add_days, invent_history, move
 
 MOVING = "place:moving"
 LAST_DAY = "2025-12-31"
 END = "2026-12-31"
-_MONTHS = 14
+_MONTHS = range(1, 15)
 _OTHER_HABITS = {"deposits", "late"}
 """These years have deposits of their own, and a statement that comes after the closing belongs in the next report."""
 
@@ -34,10 +33,6 @@ class Closing(NamedTuple):
     day: str
 
 
-def _add_days(day: str, days: int) -> str:
-    return str(date.fromisoformat(day) + timedelta(days))
-
-
 class YearEnd:
     """The truth about a year and the two months after it.
 
@@ -48,8 +43,8 @@ class YearEnd:
         self._random = Random(f"year end {seed}")
         self.cash_days = dict[Line, str]()
         self.history = invent_history(seed, set(habits) - _OTHER_HABITS, _MONTHS, self._add_movements)
-        days = {_add_days("2025-01-01", self._random.randrange(420)) for _ in range(10)}
-        days |= {_add_days(day, self._random.randint(-2, 4)) for day in self.cash_days.values() if self._flip(0.6)}
+        days = {add_days("2025-01-01", self._random.randrange(420)) for _ in range(10)}
+        days |= {add_days(day, self._random.randint(-2, 4)) for day in self.cash_days.values() if self._flip(0.6)}
         self.counts = [Count(day, self._random.choice([0, 0, -1, 1]) * self._draw_cents()) for day in sorted(days)]
         self.closing = Closing(f"2026-02-{self._random.randint(15, 25)}")
 
@@ -61,20 +56,20 @@ class YearEnd:
 
     def _add_movements(self, history: History) -> None:
         # The turns of the half-year and the year are where a report can go wrong.
-        days = ["2025-06-29", "2025-12-29", *(_add_days("2025-01-15", 35 * step) for step in range(12))]
+        days = ["2025-06-29", "2025-12-29", *(add_days("2025-01-15", 35 * step) for step in range(12))]
         for day in sorted(set(days)):
-            self._add_cash(history, _add_days(day, self._random.randint(-2, 2)))
+            self._add_cash(history, add_days(day, self._random.randint(-2, 2)))
             if day.endswith("29") or self._flip(0.3):
                 self._add_transfer(history, day)
 
     def _add_cash(self, history: History, day: str) -> None:
         amount = self._random.choice([1, 1, -1]) * (10000 + self._random.randrange(30000))
-        line = Line(_add_days(day, self._random.randint(0, 6)), amount, f"Counter {len(self.cash_days)}", "cash", TILL)
+        line = Line(add_days(day, self._random.randint(0, 6)), amount, f"Counter {len(self.cash_days)}", "cash", TILL)
         history.payments["bank"].append(line)
         self.cash_days[line] = day
         if amount > 0:
             takings = amount + self._random.choice([0, 1500])
-            history.typed.append(TypedEntry(_add_days(day, -self._random.randint(0, 5)), takings, COMMON, "party"))
+            history.typed.append(TypedEntry(add_days(day, -self._random.randint(0, 5)), takings, COMMON, "party"))
         if self._flip(0.15):
             history.typed.append(TypedEntry(day, -amount, COMMON, "to or from the bank", line))
 
@@ -82,7 +77,7 @@ class YearEnd:
         source, target = self._random.sample(sorted(history.payments), 2)
         amount = self._random.randint(50000, 90000)
         history.payments[source].append(Line(day, -amount, f"Mill {amount}", "transfer", MOVING))
-        arrival = _add_days(day, self._random.randint(0, 5))
+        arrival = add_days(day, self._random.randint(0, 5))
         history.payments[target].append(Line(arrival, amount, f"Mill e.V. {amount}", "transfer", MOVING))
 
     def list_steps(self) -> list[TypedEntry | Count | Download | Closing]:
