@@ -30,7 +30,7 @@ def overlook_cash_entries() -> AbstractContextManager:
 
 def leave_transfers_in_the_cash_box() -> AbstractContextManager:
     """The fund's total stays right."""
-    return patch.object(bank_command, "_sign_same_payment", lambda *_: None)
+    return patch.object(bank_command, "_sign_same_payment", lambda *_, **__: None)
 
 
 def confuse_two_households() -> AbstractContextManager:

@@ -12,6 +12,7 @@ import click
 import msgspec
 
 from node.api.single_routes import select_routes
+from node.cli.terminal import consent
 from node.cli.terminal.context import CommandContext
 from node.client.signer import build_body
 from node.features.accounts import entries_command
@@ -69,6 +70,7 @@ def run_command(signer: Desk, command: click.Command, arguments: Sequence[str], 
             stack.enter_context(patch.object(module, "pick_operation", _pick_operation, create=True))
         for module, names in _UNREAD.items():
             stack.enter_context(patch.multiple(module, **dict.fromkeys(names, lambda *_: "")))
+        stack.enter_context(patch.object(consent, "is_run_by_script", lambda _: False))  # A script may run the tests.
         stack.enter_context(patch("time.time_ns", lambda: signer.world.clock * 1_000_000))
         stack.enter_context(patch("sys.stdin", _Keyboard(output, answer)))
         stack.enter_context(redirect_stdout(output))

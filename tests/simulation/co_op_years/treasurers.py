@@ -89,7 +89,9 @@ class Treasurer:
         if like is None or self._manner != "truthful":
             return [category]
         if self._find_payment(like, place) == payment:
-            return [f"--same={line.mark}"]
+            # A transfer that was typed as cash never left the box, so a count in between found its money there.
+            count = getattr(line.doubt, "question", None)
+            return [f"--same={line.mark}", *([f"--cash-day={line.mark}={count.day}"] if count else [])]
         return [f"--another={line.mark}"] if line.doubt.usual else [f"--another={line.mark}", category]
 
     def _find_payment(self, entry: str, place: str) -> Line | None:
