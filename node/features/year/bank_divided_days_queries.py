@@ -6,10 +6,11 @@ from typing import NamedTuple
 from node.features.accounts.payment_matching import MatchedPayment
 from node.features.year.bank_book_queries import BankBook, Doubt
 from node.features.year.bank_doubts_queries import MarkedLines, compute_own_mark, predict_balance
+from node.features.year.bank_numbers_queries import SHORT_ID, KnownNumber, find_start
 from node.features.year.bank_opening_queries import find_opening
 from node.features.year.cash_links_queries import sum_moved
 from node.formats.file_formats.accounts.bank_statement import Balance, Payment, Statement, compute_start
-from protocol.ids import format_operation_id
+from protocol.ids import format_operation_id, parse_operation_id
 
 
 class TakenLine(NamedTuple):
@@ -65,6 +66,29 @@ def find_divided_day(
     has_overlap = any(payment.day > first and mark in marked.recorded for payment, mark in marked.lines)
     is_fresh = any(one.entry is None for one in matches) and len(lines) == len(taken) and not has_overlap
     return DividedDay(lines, is_proved=is_fresh and not is_usual)
+
+
+def list_claimed_lines(
+    book: BankBook,
+    statement: Statement,
+    marked: MarkedLines,
+    matches: Sequence[MatchedPayment],
+    files: Collection[KnownNumber],
+) -> list[TakenLine]:
+    """Return the lines that are taken for an entry of a file that ends where this one begins, or the other way round.
+
+    Such files share no payment. That holds also if the accounts differ from the bank, and so prove nothing.
+    """
+    start = find_start(statement)
+    claimed = list[TakenLine]()
+    for file in files:
+        for ours, theirs in ((start, file.balance), (statement.balance, file.start)):
+            if ours is not None and ours == theirs and file.balance != statement.balance:
+                of_day = [line for line in _list_taken(book, marked, matches) if line.payment.day == ours.day]
+                lines = [line for line in of_day if parse_operation_id(line.entry)[SHORT_ID] in file.outer]
+                # A day whose payments cancel out begins and ends with the same balance, so both files may have it.
+                claimed += lines if sum(line.payment.amount for line in lines) else []
+    return claimed
 
 
 def _list_taken(book: BankBook, marked: MarkedLines, matches: Sequence[MatchedPayment]) -> list[TakenLine]:

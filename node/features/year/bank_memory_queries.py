@@ -25,6 +25,8 @@ from protocol.council.council import Council
 from protocol.ids import format_operation_id
 
 _NUMBERS: Final = "account numbers"
+_CLOSINGS: Final = "closing balances"
+"""These have a key of their own, since 0.7.0 would drop all numbers if one of them had a balance."""
 
 
 def load_file_meaning(config: Config, council: Council, signature: str) -> str | None:
@@ -85,18 +87,26 @@ def _build_encoding_key(council: Council, place: str) -> str:
 
 
 def load_numbers(config: Config, council: Council) -> list[KnownNumber]:
-    """Return the numbers that this computer knows for the council's bank accounts. Empty if they are damaged."""
-    saved = _load_answers(config, BANKS_FILE).get(_build_key(council, _NUMBERS), "[]")
+    """Return the numbers and closing balances that this computer knows for the council's bank accounts.
+
+    Empty if they are damaged.
+    """
+    saved = _load_answers(config, BANKS_FILE)
+    lists = [saved.get(_build_key(council, name), "[]") for name in (_NUMBERS, _CLOSINGS)]
     try:
-        return msgspec.json.decode(saved, type=list[KnownNumber])
+        return [one for text in lists for one in msgspec.json.decode(text, type=list[KnownNumber])]
     except msgspec.DecodeError:
         return []
 
 
 def save_numbers(config: Config, council: Council, numbers: Sequence[KnownNumber]) -> None:
-    """Replace the numbers of the council's bank accounts."""
-    saved = msgspec.json.encode(numbers).decode()
-    _save_answers(config, BANKS_FILE, {_build_key(council, _NUMBERS): saved})
+    """Replace the numbers and closing balances of the council's bank accounts."""
+    lists = {
+        _NUMBERS: [(one.place, one.number, one.entry) for one in numbers if one.number],
+        _CLOSINGS: [one for one in numbers if not one.number],
+    }
+    saved = {_build_key(council, name): msgspec.json.encode(items).decode() for name, items in lists.items()}
+    _save_answers(config, BANKS_FILE, saved)
 
 
 def load_payers(config: Config, council: Council, names: Iterable[str]) -> Mapping[str, str]:

@@ -12,7 +12,7 @@ from node.features.accounts.corrected_entries_queries import list_corrected_entr
 from node.features.accounts.schemas import BankAnswer, BankNumberAnswer
 from node.features.year.cash_links_queries import sum_moved
 from node.formats.file_formats.accounts.bank_file import mark_payments
-from node.formats.file_formats.accounts.bank_statement import Balance, Statement
+from node.formats.file_formats.accounts.bank_statement import Balance, Statement, compute_start
 from protocol.council.accounting.accounts import PLACE_ACCOUNT, Account
 from protocol.council.council import Council
 
@@ -22,24 +22,37 @@ _MIN_LENGTH: Final = 6
 """Shorter numbers are padded with zeros, so that 1001 is not taken for the end of 21001."""
 _MAX_LENGTH: Final = 80
 _MAX_FILES: Final = 50
-"""The number of files that are remembered for each bank account."""
+"""How many numbers are remembered for each bank account, and how many closing balances."""
+SHORT_ID: Final = slice(6)
 
 
 class KnownNumber(NamedTuple):
-    """The number and the closing balance that a file stated for the bank account `place`. It may lack either.
+    """Either the number or the closing `balance` that a file stated for the bank account `place`.
 
     entry: the id of an entry from that file. Undoing it, as after a slip, makes the file unknown again.
+    start: the balance before the file's first payment, on that payment's day.
+    outer: the `SHORT_ID` of each entry for the file's first and last day.
     """
 
     place: str
     number: str
     entry: bytes
     balance: Balance | None = None
+    start: Balance | None = None
+    outer: tuple[bytes, ...] = ()
 
 
-def list_closings(council: Council, place: str, known: Sequence[KnownNumber]) -> list[Balance]:
-    """Return the balances at which the known files of a bank account ended."""
-    return [one.balance for one in _list_standing(council, known) if one.balance and _is_for(one, place)]
+def list_known_files(council: Council, place: str, known: Sequence[KnownNumber]) -> list[KnownNumber]:
+    """Return the known files of a bank account that have a balance."""
+    return [one for one in _list_standing(council, known) if one.balance and _is_for(one, place)]
+
+
+def find_start(statement: Statement) -> Balance | None:
+    """Return the balance before a file's first payment, on that payment's day. None if the file has no balance."""
+    amount = compute_start(statement)
+    if amount is None:
+        return None
+    return Balance(min(payment.day for payment in statement.payments), statement.payments[0].unit, amount)
 
 
 def has_own_number(council: Council, statement: Statement, place: str, known: Sequence[KnownNumber]) -> bool:
@@ -70,16 +83,22 @@ def learn_file(
     is_own = _is_recorded(answer) if answer.balance is None else bool(answer.known)
     if not is_own or answer.foreign or answer.misfit:
         return known
+    entries = list(_list_entries(council, statement, _to_account(place)))
+    if not entries:
+        return known
+    _, entry = entries[0]
     number = statement.account[:_MAX_LENGTH]
-    own = [one for one in known if _is_for(one, place)]
-    balance = None
+    numbers = [one for one in known if _is_for(one, place) and one.number]
+    if number and number not in {one.number for one in numbers}:
+        numbers.append(KnownNumber(place, number, entry))
+    files = {one.balance: one for one in list_known_files(council, place, known)}
     if answer.day and answer.unit and answer.balance is not None:
         balance = Balance(answer.day, answer.unit, answer.balance)
-    if (number, balance) in [("", None), *((one.number, one.balance) for one in own)]:
-        return known
-    if entry := next(_list_entries(council, statement, _to_account(place)), None):
-        own.append(KnownNumber(place, number, entry, balance))
-    return [*(one for one in known if not _is_for(one, place)), *own[-_MAX_FILES:]]
+        outer_days = (min(payment.day for payment in statement.payments), balance.day)
+        outer = tuple(id[SHORT_ID] for day, id in entries if day in outer_days)
+        files[balance] = KnownNumber(place, "", entry, balance, find_start(statement), outer)
+    others = [one for one in known if not _is_for(one, place)]
+    return [*others, *numbers[-_MAX_FILES:], *[*files.values()][-_MAX_FILES:]]
 
 
 def _is_recorded(answer: BankAnswer) -> bool:
@@ -109,11 +128,11 @@ def _is_standing(council: Council, id: bytes, account: Account) -> bool:
     return entry is not None and bool(sum_moved(entry.body, account)) and id not in list_corrected_entries(council)
 
 
-def _list_entries(council: Council, statement: Statement, account: Account) -> Iterator[bytes]:
-    """Return the ids of the entries that record a file's lines in an account."""
+def _list_entries(council: Council, statement: Statement, account: Account) -> Iterator[tuple[str, bytes]]:
+    """Yield the day of each line of a file that is recorded in an account, with the id of its entry."""
     imported = council.book.marks()
-    ids = (id for _, mark in mark_payments(statement.payments, imported) for id in sorted(imported.get(mark, ())))
-    return (id for id in ids if _is_standing(council, id, account))
+    for payment, mark in mark_payments(statement.payments, imported):
+        yield from ((payment.day, id) for id in sorted(imported.get(mark, ())) if _is_standing(council, id, account))
 
 
 def _is_same_number(one: str, other: str) -> bool:

@@ -1,14 +1,21 @@
 """Tests: a file's balance keeps it out of another bank account, and shows the payments of a divided day."""
 
 import io
+import json
+from hashlib import sha256
+from pathlib import Path
 
 import pytest
+import trio
 
 from node.errors import Refused
 from node.formats.file_formats.accounts.bank_file import read_bank_file
+from protocol.codec import encode
 from protocol.errors import Malformed
+from protocol.ids import format_operation_id
 from tests.support.accounts.bank_files import Line, write_statement
-from tests.support.accounts.desks import NOVAK, POWER, WATER, bring, list_open, new_desk, places, type_cash
+from tests.support.accounts.desks import ADA, NOVAK, POWER, WATER, bring, list_open, new_desk, places, type_cash
+from tests.support.pages.page_client import open_pages
 from tests.unit.features.test_bank_notices import pack
 
 MARCH = [Line("2025-03-04", 500_00, "Fair"), Line("2025-03-20", -31_00, "Waterworks")]
@@ -170,3 +177,79 @@ def test_a_script_needs_no_balance() -> None:
     bring(desk, "csv-plain", MARCH, 0, "--before", "1000")
     bring(desk, "csv-plain", APRIL)
     assert places(desk) == {"bank": 1470_00}
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Date,Name,Amount,Balance (EUR)\n2025-06-30,Interest,12.34,25012.34\n",
+        "Opening balance,25000.00\nClosing balance,25012.34\nDate,Name,Amount\n2025-06-30,Interest,12.34\n",
+    ],
+    ids=["beside it", "above it"],
+)
+def test_the_balance_of_a_single_payment_keeps_it_out_of_another_account(text: str) -> None:
+    desk = new_desk()
+    bring(desk, "csv", MARCH, 1000_00)
+    with pytest.raises(Refused, match="does not fit"):
+        desk.write(text.encode(), "--is=Interest=ours:")
+    desk.write(text.encode(), "--is=Interest=ours:", "--place=savings")
+    assert places(desk) == {"bank": 1469_00, "savings": 25_012_34}
+
+
+def test_the_balance_before_a_single_payment_is_not_taken_for_the_one_after_it() -> None:
+    data = b"Date,Name,Amount,Balance before\n2025-06-30,Interest,12.34,25000.00\n"
+    assert read_bank_file(data, "EUR").balance is None
+
+
+@pytest.mark.parametrize(
+    "frame",
+    [
+        "Opening balance,100.00\nClosing balance,159.26\nDate,Name,Amount\n{}",
+        "Date,Name,Amount\n2025-06-01,Opening balance,100.00\n{}2025-06-30,Closing balance,159.26\n",
+    ],
+    ids=["above", "in the table"],
+)
+def test_the_balances_around_a_table_show_that_a_row_is_missing(frame: str) -> None:
+    statement = read_bank_file(frame.format("2025-06-29,Interest,12.34\n2025-06-30,Tax,-3.08\n").encode(), "EUR")
+    assert (statement.balance, statement.missing) == (("2025-06-30", "EUR", 159_26), 50_00)
+
+
+def test_a_divided_day_is_asked_about_if_the_accounts_already_differ() -> None:
+    desk = new_desk()
+    bring(desk, "csv", [Line("2025-02-25", 12_00, "Unknown", account="later"), *MORNING])
+    bring(desk, "csv", EVENING, 19_10)
+    (line,) = list_open(desk, "csv", EVENING, 19_10)
+    bring(desk, "csv", EVENING, 19_10, "--another", line.mark)
+    assert places(desk) == {"bank": 9_20}
+    assert list_open(desk, "csv", EVENING, 19_10) == []
+
+
+def test_a_recorded_part_of_a_day_is_not_asked_about_if_the_accounts_differ() -> None:
+    desk = new_desk()
+    bring(desk, "csv", [Line("2025-02-25", 12_00, "Unknown", account="later"), Line("2025-03-04", 10_00, "Fair")])
+    bring(desk, "csv", [TICKET, EVENING[1]._replace(account="later")], 22_00)
+    assert [line.who for line in list_open(desk, "csv", EVENING, 22_00)] == ["Gift"]
+
+
+def test_a_divided_day_is_asked_about_if_a_file_fills_a_gap() -> None:
+    desk = new_desk()
+    bring(desk, "camt", [Line("2025-02-25", 12_00, "Sale")])
+    bring(desk, "camt", EVENING, 19_10)
+    bring(desk, "camt", MORNING, 12_00)
+    (line,) = list_open(desk, "camt", MORNING, 12_00)
+    bring(desk, "camt", MORNING, 12_00, "--another", line.mark)
+    assert places(desk) == {"bank": 21_20}
+    assert list_open(desk, "camt", MORNING, 12_00) == list_open(desk, "camt", EVENING, 19_10) == []
+
+
+@pytest.mark.slow
+@pytest.mark.trio
+async def test_account_numbers_are_stored_as_0_7_0_reads_them(tmp_path: Path) -> None:
+    desk = new_desk()
+    bring(desk, "camt", MARCH, 1000_00)
+    async with open_pages(tmp_path / "hall", desk.world) as hall:
+        await hall.press(ADA, "/year/bank", encode([write_statement("camt", MARCH, 1000_00), "EUR", "bank"]))
+    (file,) = await trio.Path(tmp_path).rglob("banks.json")
+    key = f"{format_operation_id(desk.world.council.id)} {sha256(b'account numbers').hexdigest()[:32]}"
+    ((place, number, _),) = json.loads(json.loads(await file.read_text())[key])
+    assert (place, number) == ("bank", read_bank_file(write_statement("camt", MARCH)).account)

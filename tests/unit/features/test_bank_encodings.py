@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 
+from node.support.garbled_text import is_garbled
 from protocol.codec import encode
 from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.accounts.desks import ADA, bring, new_desk, places
@@ -64,9 +65,9 @@ async def test_the_choice_is_remembered_for_one_account_as_far_as_it_settles_the
 
 @pytest.mark.slow
 @pytest.mark.trio
-async def test_the_choice_is_asked_for_again_if_it_garbles_a_recorded_payer(tmp_path: Path) -> None:
+async def test_the_choice_is_asked_for_again_if_it_garbles_a_payer(tmp_path: Path) -> None:
     desk = new_desk()
-    bring(desk, "csv", [Line("2025-04-15", 5000, "Jörg Roth", "fee")])
+    bring(desk, "csv", [Line("2025-04-15", 5000, "Jörg Roth", "fee"), Line("2025-04-16", 5000, "Ute Groß", "fee")])
     async with open_pages(tmp_path / "hall", desk.world) as hall:
 
         async def is_asked(payer: str, written: str, chosen: str | None = None) -> bool:
@@ -77,9 +78,30 @@ async def test_the_choice_is_asked_for_again_if_it_garbles_a_recorded_payer(tmp_
         assert not await is_asked("Jörg Roth", "windows-1252", "windows-1252")
         assert not await is_asked("René Roux", "windows-1252")
         assert await is_asked("Jörg Roth", "cp850")
+        assert await is_asked("Ute Groß", "cp850"), "only the recorded name speaks against Groá"
+        assert await is_asked("Käthe Köhler", "cp850"), "she is new"
         assert not await is_asked("Jörg Roth", "cp850", "windows-1252"), "a person's answer stands"
         assert not await is_asked("Jörg Roth", "cp850", "cp850")
         assert not await is_asked("Jörg Roth", "cp850")
+
+
+@pytest.mark.parametrize(
+    ("text", "written", "read"),
+    [
+        ("Jörg MüLLER, STRAßE 3, 20m² für 50€ „Gebühr“ Müller\xb4s", "windows-1252", "cp850"),
+        ("Hélène d\u2019Orléans, prélèvement n°4 «Noël» adhérent·e", "windows-1252", "mac-roman"),
+        ("René Lefèvre", "cp850", "windows-1252"),
+        ("Jörg Müller", "windows-1252", "windows-1251"),
+        ("Żółć, Wąsik, Wiśniewska", "iso-8859-2", "windows-1250"),
+        ("Ayşe Işık düşüğü ödeme günü", "windows-1254", "cp850"),
+        ("Иван Петров, взнос №4, СберБанк", "windows-1251", "cp866"),
+        ("Γιώργος Παπαδόπουλος, \u03a0A\u03a0A\u03a3", "windows-1253", "windows-1252"),
+        ("محمد علي،رُسُوم", "windows-1256", "windows-1252"),
+    ],
+)
+def test_only_a_misread_text_is_garbled(text: str, written: str, read: str) -> None:
+    assert not is_garbled([text])
+    assert is_garbled([text.encode(written).decode(read)])
 
 
 @pytest.mark.long

@@ -114,6 +114,11 @@ class PaymentGrid:
             return is_amount_heading(words) or (not words and find_currency(self.header[column]) is not None)
         return kind in ("who", "payer", "payee") and find_side(split_joined_words(self.header[column])) == kind
 
+    def list_plain_balances(self) -> list[int]:
+        """Return the columns of figures that are headed as the balance, without a further word such as `before`."""
+        headed = (column for column in self.figures if column < len(self.header))
+        return [column for column in headed if _strip_currency(self.header[column]) in COLUMN_HEADINGS["after"]]
+
     def take_first_rows(self) -> "PaymentGrid":
         """Return a copy with only the first `_SAMPLE_ROWS` payments, enough to rule out most readings of the table."""
         return replace(

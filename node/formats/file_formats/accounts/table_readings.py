@@ -258,6 +258,27 @@ def find_closing_balance(grid: PaymentGrid, layout: AmountLayout, rows: Sequence
     return None
 
 
+def find_labelled_balance(grid: PaymentGrid, layout: AmountLayout, rows: Sequence[int]) -> tuple[int, int] | None:
+    """Return what `find_closing_balance` does, for a table whose balances only their labels identify.
+
+    That is one opening and one closing balance around the payments in `rows`, or the balance beside an only payment.
+    """
+    if grid.is_card or layout.is_inverted or layout.is_in_cents:
+        return None
+    values = compute_amounts(grid, layout)
+    others = sorted(set(range(len(values))) - set(rows))
+    labelled = [(normalize_words(" ".join(grid.rows[row][1])), values[row]) for row in others if values[row]]
+    labelled += grid.surrounding_amounts
+    openings = [*{amount for words, amount in labelled if _mentions_heading(words, "before")}]
+    closings = [*{amount for words, amount in labelled if _mentions_heading(words, "after all")}]
+    if len(openings) == len(closings) == 1:
+        return closings[0], closings[0] - openings[0] - sum(values[row] for row in rows)
+    columns = grid.list_plain_balances()
+    if len(rows) == len(columns) == 1 and rows[0] in _list_balance_rows(grid, columns[0]):
+        return grid.figures[columns[0]][rows[0]], 0
+    return None
+
+
 def _is_headed_balance(grid: PaymentGrid, column: int, rows: Sequence[int], values: Sequence[int]) -> bool:
     """Return whether a column is called the balance, and behaves like the one after each of the payments in `rows`.
 
