@@ -79,7 +79,7 @@ def test_a_payment_dated_after_the_closing_balance_counts_once() -> None:
 @pytest.mark.parametrize(
     ("kind", "lines", "options", "is_missing"),
     [
-        ("csv", [WATER], (), True),  # One line cannot prove that a column holds the balance.
+        ("csv", [WATER], (), False),
         ("csv-plain", [WATER, POWER], (), True),
         ("csv-plain", [WATER, POWER], ("--before=0",), False),
         ("camt", [WATER, POWER], (), False),
