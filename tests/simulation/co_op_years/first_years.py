@@ -129,7 +129,7 @@ class FirstYear:
         self._steps: list[Step] = [Closing(f"2026-01-{self._random.randint(28, 31)} 20")]
         self.counts = [Count(f"{self._draw_day(FOUNDED, 6)} {_NOON}", 0)]
         for first_day in ("2026-01-16", "2026-01-24", "2026-02-03"):
-            found = self._random.choice([0, 0, -1, 1]) * self._random.randint(1, 800)
+            found = self._random.choice([0, 0, -1, 1]) * self._random.randint(1, 400)
             self.counts.append(Count(f"{self._draw_day(first_day, 3)} {_NOON}", found))
         self.history = invent_history(seed, self.habits & _BANK_HABITS, months, self._add_deposits)
         self._add_uploads()
