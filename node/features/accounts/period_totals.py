@@ -94,9 +94,9 @@ def find_root_entry(item: NamedEntry, entries_by_id: Mapping[str, NamedEntry]) -
 
 
 def _is_offset(item: NamedEntry, count: NamedEntry) -> bool:
-    """Return whether an entry takes back what a count of the cash box found or missed, as a bank line explains it."""
+    """Return whether an entry takes back what a count of the cash box found or missed, as another entry explains it."""
     accounts = {(line.account.sort, line.account.key) for entry in (item, count) for line in entry.lines}
-    is_of_count = item.heading == count.heading == "count" and item.day == count.day
+    is_of_count = item.heading == count.heading == "count" and item.day >= count.day
     return is_of_count and accounts <= {("ours", b""), ("place", b"till"), ("place", b"moving")}
 
 

@@ -47,8 +47,8 @@ class _Change(NamedTuple):
 _NO_CHANGE: Final = _Change(0, [])
 
 
-def _count_days_since(count: SignedEntry[Entry], day: str) -> int:
-    return (date.fromisoformat(day) - date.fromisoformat(count.body.day)).days
+def _count_days_since(start: str, day: str) -> int:
+    return (date.fromisoformat(day) - date.fromisoformat(start)).days
 
 
 class _Counts:
@@ -92,7 +92,7 @@ class _Counts:
             rows = {
                 dag.rows[id]: entry
                 for entry in entries
-                if entry.body.unit == unit and _count_days_since(count, entry.body.day) <= _DAYS_TO_EXPLAIN
+                if entry.body.unit == unit and _count_days_since(count.body.day, entry.body.day) <= _DAYS_TO_EXPLAIN
                 for id in self._list_signatures(entry)[:1]
             }
             seen = dag.past_among([dag.rows[count.id]], set(rows))
@@ -131,7 +131,9 @@ class _Counts:
 
     def _can_explain(self, count: SignedEntry[Entry], day: str, amount: int) -> bool:
         difference = self.links.sum_difference(count)
-        is_recent = _count_days_since(count, day) <= _DAYS_TO_EXPLAIN
+        # An undo opens the difference again, and the right details follow it.
+        opened = max([count.body.day, *self.links.list_undo_days(count)])
+        is_recent = _count_days_since(opened, day) <= _DAYS_TO_EXPLAIN
         # Other missing cash, such as a withdrawal whose statement has not come, can give the difference its sign.
         is_part = abs(amount) < abs(difference) or abs(difference - amount) < abs(difference)
         fits = amount == difference or (is_recent and is_part)
@@ -153,7 +155,8 @@ class _Counts:
     def describe_undo(self, entry: SignedEntry[Entry], reversal: SignedEntry[Entry] | None = None) -> _Change:
         """Find the first count that saw an entry, unless one also saw its reversal."""
         body = entry.body
-        if not sum_moved(body, CASH_BOX) or (body.heading == COUNT_HEADING and not is_count(body)):
+        is_linked = body.heading == COUNT_HEADING and not (is_count(body) or self.links.is_lone_offset(body))
+        if not sum_moved(body, CASH_BOX) or is_linked:
             return _NO_CHANGE
         original = self._book.entry(body.mark or b"") or entry
         if self.links.had_offset(original.id) or self.links.is_tied(entry) or self.links.is_replaced(entry):

@@ -24,7 +24,11 @@ from itertools import chain
 from typing import Final
 
 from node.features.accounts.common_fund import COUNT_HEADING, MOVING, TILL
-from node.features.accounts.corrected_entries_queries import cached_by_standing_entry, list_corrected_entries
+from node.features.accounts.corrected_entries_queries import (
+    cached_by_standing_entry,
+    find_reversed_entry,
+    list_corrected_entries,
+)
 from node.features.accounts.opening_balances import find_bank_account
 from node.features.accounts.period_totals import reverse_lines
 from node.features.accounts.schemas import EntryDraft
@@ -92,6 +96,8 @@ class CashLinks:
         self.standing = {entry.id: entry for entry in _list_cash_entries(council)}
         """The entries that move cash, by id."""
         accepted = [one for one in self.standing.values() if book.counts(one.id) or book.is_signed_by_treasurer(one.id)]
+        self.accepted = accepted
+        """Those that count, or that a treasurer has signed. Any member can write the others."""
         self.counts = [entry for entry in accepted if is_count(entry.body)]
         """In the order of the log."""
         by_day = sorted(self.counts, key=lambda count: count.body.day)
@@ -126,9 +132,27 @@ class CashLinks:
     def had_offset(self, id: bytes) -> bool:
         """Return whether an entry has an offset, or had one that was undone with it."""
         book = self._council.book
-        sources = filter(None, (find_offset_entry(book, entry.body) for entry in self._undone))
-        is_undone = id in list_corrected_entries(self._council)
-        return self.has_offset(id) or (is_undone and any(source.id == id for source in sources))
+        corrected = list_corrected_entries(self._council)
+        if self.has_offset(id) or id not in corrected:
+            return self.has_offset(id)
+        sources = ((find_offset_entry(book, offset.body), corrected[offset.id]) for offset in self._undone)
+        reversals = [reversal for source, reversal in sources if source is not None and source.id == id]
+        # If a count has seen its reversal, the offset was taken back earlier, by itself.
+        dag = self._council.dag
+        return any(not any(dag.builds_on(count.id, [one]) for count in self.counts) for one in reversals)
+
+    def is_lone_offset(self, offset: Entry) -> bool:
+        """Return whether an entry is an offset that can be undone while its count and its entry stand."""
+        source = find_offset_entry(self._council.book, offset)
+        if source is None or source.id == offset.mark:
+            return False
+        return offset.on in self.standing and source.id not in list_corrected_entries(self._council)
+
+    def list_undo_days(self, count: SignedEntry[Entry]) -> list[str]:
+        """Return the days on which entries were undone that were already wrong at a count."""
+        book = self._council.book
+        sources = (book.entry(id) for id, offsets in self._offsets.items() if offsets[0].body.on == count.id)
+        return [source.body.day for source in sources if source and find_reversed_entry(book, source)]
 
     def is_tied(self, entry: SignedEntry[Entry]) -> bool:
         """Return whether an import has tied an entry to another that makes up for its cash, also if they are undone."""
@@ -224,7 +248,8 @@ class CashLinks:
     ) -> EntryDraft:
         """Draft the entry that takes `amount` back from a count, since `entry` has changed the cash by as much.
 
-        It has the count's day, or the first day of the open period if a report has the count.
+        It has the count's day, or the first day of the open period if a report has the count. If `entry` changes the
+        cash box on a later day, it has that one, so that the box is right in between.
         """
         place = MOVING if sum_moved(entry.body, _ON_ITS_WAY) else TILL
         reports = list_adopted_reports(self._council)
@@ -235,6 +260,8 @@ class CashLinks:
         else:
             text = language.gettext("Another entry explains this much of the count’s difference.")
             mark = _invert(entry.id)
+            if find_reversed_entry(self._council.book, entry) is None:  # A reversal counts on its original's day.
+                day = max(day, entry.body.day)
         lines = _format_lines([(COMMON_ACCOUNT, b"", -amount), (PLACE_ACCOUNT, place, amount)])
         return EntryDraft(day, count.body.unit, lines, format_operation_id(count.id), COUNT_HEADING, text, mark.hex())
 
@@ -273,7 +300,7 @@ class CashLinks:
 
     def _list_records(self, original: bytes | None) -> set[bytes]:
         """Return the ids of a cash payment's standing entries. The copy that assigns it has its id as a mark."""
-        return {one.id for one in self.standing.values() if original in (one.id, one.body.mark)}
+        return {one.id for one in self.accepted if original in (one.id, one.body.mark)}
 
 
 def _was_missed(line: Entry) -> bool:

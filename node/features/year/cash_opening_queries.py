@@ -40,7 +40,7 @@ def _list_corrections(links: CashLinks, opening: SignedEntry[Entry], language: L
     day = opening.body.day
     unit = opening.body.unit
     count = links.find_offset_count(opening)
-    if count is None or any(one.body.unit == unit and one.body.day < day for one in links.standing.values()):
+    if count is None or any(one.body.unit == unit and one.body.day < day for one in links.accepted):
         return []
     amount = links.sum_difference(count)
     held = amount + sum(

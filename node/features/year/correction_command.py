@@ -12,7 +12,7 @@ from node.cli.terminal.selection import pick_operation
 from node.errors import Refused
 from node.features.accounts.entries_command import sign_entries
 from node.features.accounts.schemas import ClosingAnswer
-from node.features.till.count_question_command import ask_about_count, count_option, sign_offsets
+from node.features.till.count_question_command import ask_about_count, check_treasurer, count_option, sign_offsets
 from node.features.year.schemas import UndoAnswer
 from node.formats.parsing.dates import today
 
@@ -26,6 +26,11 @@ def sign_reversal(signer: Signer, entry: str, is_before: bool | None = None) -> 
     is_before: whether the entry was already wrong when the cash was counted, or None to ask if that matters.
     """
     original = _fetch_reversal(signer, entry)
+    if is_before and original.undone is not None and original.waits_for is None:
+        # The answer comes late, or the command was interrupted before its offset.
+        check_treasurer(signer)
+        sign_offsets(signer, original.undone, is_before)
+        return original.undone
     if original.undoes is None and (original.undone is None or original.waits_for is not None):
         is_before = ask_about_count(signer, is_before, entry=entry, undo=True)
     for other in original.linked:

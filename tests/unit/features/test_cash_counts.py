@@ -13,6 +13,7 @@ from node.features.year.queries import build_closing
 from node.formats.i18n.languages import Language
 from protocol.council.accounting.closed_periods import compute_balances_digest
 from protocol.ids import format_operation_id, parse_operation_id
+from tests.pages.halls import admit_member
 from tests.support.accounts.bank_files import Line
 from tests.support.accounts.desks import ADA, Desk, new_desk, places, type_cash
 from tests.support.accounts.treasury import Treasury
@@ -104,6 +105,55 @@ def test_cash_after_the_count_of_its_day_came_before_the_next_count():
     answer(desk, type_cash(desk, "2025-05-10", -7_00), is_before=False)
     assert (places(desk), totals(desk)) == ({"till": 283_00}, (320_00, 37_00))
     assert sum_cash_box(desk.world.council, "EUR", "2025-05-10").amount == 283_00
+
+
+def test_a_receipt_that_is_typed_in_january_leaves_the_old_year_as_it_was_counted():
+    desk = new_desk()
+    type_cash(desk, "2025-04-02", 320_00)
+    count(desk, "2025-12-31", 290_00)
+    answer(desk, type_cash(desk, "2026-01-05", -30_00))
+    assert (read_report(desk).end, places(desk)) == (290_00, {"till": 290_00})
+    assert sum_cash_box(desk.world.council, "EUR", "2026-01-02").amount == 290_00
+
+
+def test_the_entry_that_replaces_a_counted_mistake_is_asked_about_months_later():
+    desk = new_desk()
+    type_cash(desk, "2025-04-02", 320_00)
+    mistake = type_cash(desk, "2025-05-03", -50_00)
+    count(desk, "2025-05-10", 266_00)
+    answer(desk, desk.undo(mistake))
+    assert ask(desk, day="2025-12-31", unit="EUR", amount=-55_00) is not None
+    assert ask(desk, day="2026-03-01", unit="EUR", amount=-55_00) is None
+    answer(desk, type_cash(desk, "2025-12-31", -55_00))
+    assert (places(desk), totals(desk)) == ({"till": 266_00}, (321_00, 55_00))
+
+
+@pytest.mark.parametrize("is_undone_first", [True, False])
+def test_a_yes_that_is_taken_back_leaves_the_box_as_the_next_count_found_it(is_undone_first):
+    desk = count_short()
+    receipt = answer(desk, type_cash(desk, "2025-05-12", -10_00))
+    offset = format_operation_id(desk.world.council.book.entries()[-1].id)
+    if is_undone_first:
+        desk.undo(offset)
+    count(desk, "2025-06-10", 279_00)
+    wrong = receipt if is_undone_first else offset
+    assert ask(desk, entry=parse_operation_id(wrong), undo=True).day == "2025-06-10"
+    answer(desk, desk.undo(wrong))
+    assert places(desk) == {"till": 279_00}
+
+
+def test_entries_that_no_treasurer_signed_hide_no_question():
+    desk = new_desk()
+    admit_member(desk.world, BEN, [ADA])
+    count(desk, "2026-01-08", 120_00)
+    count(desk, "2025-11-03", 120_00)
+    answer(desk, type_cash(desk, "2025-12-01", -30_00))
+    mistake = parse_operation_id(type_cash(desk, "2026-01-09", -5_00))
+    count(desk, "2026-01-10", 120_00)
+    type_cash(Desk(desk.world, BEN), "2025-01-01", -900_00, mark=mistake)
+    assert ask(desk, entry=mistake, undo=True) is not None
+    (opening,) = list_missing_openings(desk.world.council, Language(), "2025-12-31")
+    assert opening.amount == 30_00
 
 
 def test_undoing_a_count_leaves_the_box_as_the_next_count_found_it():
@@ -273,7 +323,9 @@ def test_the_commands_take_days_and_answers(tmp_path):
         mistake = ana.moot("till", "put", "20", "--day=2026-01-09", "--json").json["entry"]
         ana.moot("till", "count", "90", "--sure", "--day=2026-01-10")
         assert "--before-count" in refuse("year", "undo", mistake)
-        assert "statement" not in ana.moot("year", "undo", mistake, "--before-count").err
+        # This leaves what an interruption before the offset does.
+        assert "statement" not in ana.moot("year", "undo", mistake, "--after-count").err
+        ana.moot("year", "undo", mistake, "--before-count")
         assert ana.places()["till"] == 90_00
 
         receipt = ("till", "bought", "20", "seeds", "--from-till", "--day=2026-01-09")
