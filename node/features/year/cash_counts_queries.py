@@ -12,7 +12,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.features.accounts.common_fund import COUNT_HEADING
 from node.features.accounts.corrected_entries_queries import find_reversed_entry, is_in_transit, list_corrected_entries
 from node.features.accounts.queries import cached_by_book
-from node.features.accounts.schemas import BankCashAnswer, CountQuestion, EntryDraft
+from node.features.accounts.schemas import MAX_DAYS_TO_BOOK, BankCashAnswer, CountQuestion, EntryDraft
 from node.features.year.cash_links_queries import CASH_BOX, CashLinks, is_count, sum_moved
 from node.features.year.cash_messages import CountSubject, build_count_question, describe_typed_entry
 from node.formats.i18n.languages import Language
@@ -136,7 +136,9 @@ class _Counts:
         is_recent = _count_days_since(opened, day) <= _DAYS_TO_EXPLAIN
         # Other missing cash, such as a withdrawal whose statement has not come, can give the difference its sign.
         is_part = abs(amount) < abs(difference) or abs(difference - amount) < abs(difference)
-        fits = amount == difference or (is_recent and is_part)
+        # It can also hide any amount. Asking about that for longer would mostly annoy.
+        is_hidden = bool(difference) and _count_days_since(opened, day) <= MAX_DAYS_TO_BOOK
+        fits = amount == difference or (is_recent and is_part) or is_hidden
         return fits and not self.links.is_opening(count)
 
     def describe_entry(self, entry: SignedEntry[Entry], *, is_before: bool = False) -> _Change:

@@ -39,11 +39,13 @@ def build_count_question(
     difference: how much of the count's difference is unexplained. None for an opening balance.
     """
     day = language.format_calendar_day(count.body.day, 0)
-    if difference:
-        amount = language.money(difference, count.body.unit)
-        counted = language.gettext("The cash was counted on %(day)s (difference: %(amount)s).", day=day, amount=amount)
-    else:
+    values = {"day": day, "amount": language.money(abs(difference or 0), count.body.unit)}
+    if not difference:
         counted = language.gettext("The cash was counted on %(day)s.", day=day)
+    elif difference > 0:
+        counted = language.gettext("The cash was counted on %(day)s (%(amount)s more than recorded).", **values)
+    else:
+        counted = language.gettext("The cash was counted on %(day)s (%(amount)s less than recorded).", **values)
     questions = {
         "cash": language.gettext("Did this money leave or enter the cash box before that count?"),
         "undo": language.gettext("Was the entry that is undone already wrong at that count?"),

@@ -82,7 +82,13 @@ def test_a_receipt_that_turns_up_after_the_count_is_spent_once(day):
 
 @pytest.mark.parametrize(
     ("day", "amount", "is_asked"),
-    [("05-11", -10_00, True), ("05-11", 10_00, True), ("05-11", 30_00, False), ("08-01", -10_00, False)],
+    [
+        ("05-21", -10_00, True),
+        ("05-21", 10_00, True),
+        ("05-20", 30_00, True),
+        ("05-21", 30_00, False),
+        ("08-01", -10_00, False),
+    ],
 )
 def test_later_cash_is_asked_about_only_if_it_could_explain_the_count(day, amount, is_asked):
     desk = count_short()
