@@ -3,11 +3,12 @@
 from hashlib import sha256
 from typing import Any
 
-from hypothesis import given
+import pytest
+from hypothesis import given, settings
 from hypothesis import strategies as st
 from msgspec.structs import replace
 
-from protocol.codec import decode, encode
+from protocol.codec import MAX_DEPTH, decode, encode
 from protocol.errors import Malformed
 from protocol.keys import derive_public_key
 from protocol.log.batch_decoding import decode_envelopes, restore_operations
@@ -195,6 +196,26 @@ def test_batch_decoding_matches_single_decoding(data: st.DataObject, written: li
         if place < len(many):
             many[place] = data.draw(damaged(many[place]))
     assert decode_batch(many) == decode_singly(many)
+
+
+@pytest.mark.parametrize("innermost", [[], {}, [0], {"a": 0}], ids=str)
+@settings(max_examples=5)
+@given(wrappers=st.lists(st.sampled_from([b"\x81", b"\xa1\x61a"]), min_size=MAX_DEPTH, max_size=MAX_DEPTH))
+def test_batches_and_single_decoding_agree_at_every_depth(innermost: object, wrappers: list[bytes]) -> None:
+    """wrappers: the beginning of a list or a map with one item, for each level."""
+    # Batches are only decoded together if all their operations have this usual form.
+    usual = Draft(SEED, derive_public_key(SEED), 300, (SEED,), 1 << 40, "garden.layout", {"a": "placeholder"}, ())
+    for count in range(len(wrappers) + 1):
+        nested = b"".join(wrappers[:count]) + encode(innermost)
+        headers = [usual.header(), usual.header().replace(encode("placeholder"), nested)]
+        many = [encode([header, bytes(64), []]) for header in headers]
+        singly = decode_singly(many)
+        levels = count + 3  # with the header, the body and the innermost value
+        assert isinstance(singly[1], Envelope) == (levels <= MAX_DEPTH)
+        assert decode_batch(many) == singly
+        if levels <= MAX_DEPTH:
+            saved = [(sha256(header).digest(), raw) for header, raw in zip(headers, many, strict=True)]
+            assert restore_operations(saved) == [decode_header(header, b"") for header in headers]
 
 
 def list_overlong_encodings(data: bytes) -> list[bytes]:

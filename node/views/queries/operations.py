@@ -151,10 +151,17 @@ def list_arrived_ids(service: CouncilSource, council: Council, kind: str | None,
 
 
 def _select_kind(service: CouncilSource, council: Council, ids: list[bytes], kind: str | None) -> list[bytes]:
+    """Return the ids of the operations of this kind, or all for None. Raise `Refused` if one cannot be read."""
     if kind is None:
         return ids
-    operations = restore_operations(list(zip(ids, service.load_envelopes(council.id, ids), strict=True)))
-    return [op.id for op in operations if op is not None and op.kind == kind]
+    restored = restore_operations(list(zip(ids, service.load_envelopes(council.id, ids), strict=True)))
+    operations = [op for op in restored if op is not None]
+    if len(operations) < len(ids):
+        raise Refused(
+            "store",
+            "Part of this council's log on this computer is damaged, so the list would be incomplete. Stop the node, and type: moot repair",
+        )
+    return [op.id for op in operations if op.kind == kind]
 
 
 def _drop_binary(text: str | None) -> str | None:

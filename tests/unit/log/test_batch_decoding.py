@@ -99,6 +99,8 @@ def test_uncommon_envelopes_are_decoded_too(name: str) -> None:
 
 BAD = {
     "nothing": b"",
+    "17 levels": encode_with_raw_field(7, "a16161" + "81" * 15 + "00"),
+    "17 levels, of which the last is empty": encode_with_raw_field(7, "a16161" + "81" * 14 + "80"),
     "a number": b"\x01",
     "a list of two": encode([b"", b""]),
     "a text for a header": encode(["header", bytes(64), []]),

@@ -1,6 +1,7 @@
 """Tests of cursors: a client that resumes gets each event once, in order of arrival, or learns that it cannot."""
 
 import json
+import sqlite3
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing
 from pathlib import Path
@@ -13,7 +14,8 @@ from node.engine.councils.cursors import Place, format_cursor, parse_cursor
 from node.engine.storage.store import Store
 from node.errors import Refused, StoreFailed
 from node.views.queries.event_stream import LIVE_EVENTS, EventPosition, stream_events
-from node.views.queries.operations import build_operation_answer, list_arrived_ids
+from node.views.queries.operations import build_operation_answer, list_arrived_ids, list_operation_ids
+from protocol.codec import MAX_DEPTH
 from protocol.errors import Malformed
 from protocol.ids import format_did_key, format_node_key, format_operation_id
 from protocol.log.operation import Envelope
@@ -115,6 +117,31 @@ async def test_late_and_waiting_operations_come_after_the_cursor(start: Start) -
     council = service.get_council(world.council.id)
     count = parse_cursor(cursor, [council])[council.id].operations
     assert list(list_arrived_ids(service, council, "comment.write", count)) == [[child]]
+
+
+async def test_the_deepest_operation_hides_no_others_from_a_list(start: Start) -> None:
+    world, service = World(), start("db")
+    proposal = world.proposal(ADA, "A bench")
+    beds: object = 0
+    for _ in range(MAX_DEPTH - 2):  # The header and the body are levels too.
+        beds = [beds]
+    layout = world.say(ADA, "org.example.garden.layout", {"beds": beds})
+    await submit(service, *world.said)
+    council = service.get_council(world.council.id)
+    assert list(list_arrived_ids(service, council, "proposal.open", 0)) == [[proposal]]
+    assert list(list_operation_ids(service, council, "org.example.garden.layout", None)) == [[layout]]
+
+
+@pytest.mark.parametrize("first", [b"\x82", b"\x9f"], ids=["another value", "no value"])
+async def test_a_list_is_refused_if_an_operation_cannot_be_read(start: Start, tmp_path: Path, first: bytes) -> None:
+    world, service = World(), start("db")
+    world.proposal(ADA, "A bench")
+    await submit(service, *world.said)
+    with closing(sqlite3.connect(tmp_path / "db")) as database, database:
+        row, raw = database.execute("select row, raw from operations order by row").fetchone()
+        database.execute("update operations set raw = ? where row = ?", (first + raw[1:], row))
+    with pytest.raises(Refused, match="moot repair"):
+        list(list_arrived_ids(service, service.get_council(world.council.id), "proposal.open", 0))
 
 
 async def test_cursor_is_invalid_unless_the_log_begins_with_the_same_operations(start: Start) -> None:
