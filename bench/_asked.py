@@ -65,6 +65,7 @@ _REQUIRED_QUERIES: Final = {
     "/v1/councils/{council}/consequences/{of}": "act=leave",
     "/v1/councils/{council}/news": "since={week}&membership={me}",
     "/v1/councils/{council}/next-rota": "day={today}&weeks=4",
+    "/v1/councils/{council}/questions": "membership={me}",
     "/v1/councils/{council}/slip": "of={proposal}",
     "/v1/councils/{council}/turns": "membership={me}",
     "/v1/councils/{council}/year/sample": "lot=rain&unit=EUR&count=20",

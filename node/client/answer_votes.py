@@ -18,16 +18,14 @@ def plan_votes(signer: MemberSigner, effect: Instruct) -> AnswerVotes:
     return signer.client.post(path, asked, AnswerVotes)
 
 
-def sign_votes(signer: MemberSigner, plan: AnswerVotes, answer: str, reason: str | None = None) -> list[str]:
-    """Sign and submit a plan, and return the ids of the ballots. Raise `Refused` first if a vote would not count."""
+def sign_votes(signer: MemberSigner, plan: AnswerVotes, answer: str, reason: str | None = None) -> dict[str, str]:
+    """Sign and submit a plan, and return ballot id -> vote id. Raise `Refused` first if a vote would not count."""
     drafts = {id: _fetch_draft(signer, id, answer) for id in plan.ballots}
     if plan.opening is not None:
         id = sign_ballot(signer, plan.opening)
         # The node cannot draft this vote in a dry run, in which it never sees the ballot.
         drafts[id] = CastDraft(revision=0, replaces=None, needs=[id], hidden=False, tellers=[], secret=None)
-    for id, draft in drafts.items():
-        cast_vote(signer, id, draft, answer, reason)
-    return list(drafts)
+    return {id: cast_vote(signer, id, draft, answer, reason) for id, draft in drafts.items()}
 
 
 def _fetch_draft(signer: MemberSigner, ballot: str, answer: str) -> CastDraft:
@@ -47,8 +45,8 @@ def fetch_tier_votes(signer: MemberSigner, effect: Instruct) -> TierVotes:
     return signer.client.post(f"{signer.path}/said/{format_operation_id(effect.ballot)}/votes", asked, TierVotes)
 
 
-def sign_tier_votes(signer: MemberSigner, plan: TierVotes, choice: object, reason: str | None = None) -> list[str]:
-    """Open a delegate's planned ballots, vote for `choice` and against the other answers, and return their ids.
+def sign_tier_votes(signer: MemberSigner, plan: TierVotes, choice: object, reason: str | None = None) -> dict[str, str]:
+    """Open a delegate's planned ballots, vote for `choice` and against the other answers. Return ballot id -> vote id.
 
     reason: goes with the yes.
     """
@@ -58,7 +56,18 @@ def sign_tier_votes(signer: MemberSigner, plan: TierVotes, choice: object, reaso
     steps += [("yes" if answer == choice else "no", AnswerVotes(draft, [])) for answer, draft in plan.openings]
     # The yes comes last, so that an interruption never leaves her with two.
     steps.sort(key=lambda one: one[0] == "yes")
-    return [id for vote, step in steps for id in sign_votes(signer, step, vote, reason if vote == "yes" else None)]
+    signed = dict[str, str]()
+    for vote, step in steps:
+        signed |= sign_votes(signer, step, vote, reason if vote == "yes" else None)
+    return signed
+
+
+def vote_for_answer(signer: MemberSigner, effect: Instruct, reason: str | None) -> tuple[TierVotes, dict[str, str]]:
+    """Plan and sign a delegate's votes for a program. Return the plan, and the result of `sign_tier_votes`."""
+    votes = fetch_tier_votes(signer, effect)
+    if not votes.offered:
+        raise Refused("answer-late", "A vote of the delegates on this answer cannot be started now.")
+    return votes, sign_tier_votes(signer, votes, effect.split[0][2], reason)
 
 
 def support_answer(signer: MemberSigner, effect: Instruct, reason: str | None, attached: str | None) -> str:
@@ -67,11 +76,8 @@ def support_answer(signer: MemberSigner, effect: Instruct, reason: str | None, a
     if not plan.steps.by_vote:
         return support(signer, [plan], reason, attached)[0]
     check_unattended(signer, [plan], reason, attached)
-    votes = fetch_tier_votes(signer, effect)
-    if not votes.offered:
-        raise Refused("answer-late", "A vote of the delegates on this answer cannot be started now.")
-    signed = sign_tier_votes(signer, votes, effect.split[0][2], reason)
-    return votes.ballot or signed[-1]
+    votes, signed = vote_for_answer(signer, effect, reason)
+    return votes.ballot or list(signed)[-1]
 
 
 def find_voted_answer(signer: MemberSigner, ballot: str) -> Instruct | None:

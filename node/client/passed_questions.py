@@ -33,8 +33,7 @@ def build_passed_question(item: AskedItem) -> "BallotQuestion":
     from protocol.tellers.question_fields import BallotQuestion
 
     assert item.passed is not None
-    is_consent = not {"agree", "disagree", "block"}.isdisjoint(item.passed.choices)
-    return BallotQuestion("consent/1" if is_consent else "majority-simple/1")
+    return BallotQuestion(item.passed.rule)
 
 
 def build_passed_answer(item: AskedItem, choice: object) -> "Instruct":

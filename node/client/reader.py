@@ -78,7 +78,7 @@ class Reader:
             replaces `cursor`.
         """
         file = CursorFile(cursor_file)
-        with _end_when_closed(), closing(self.client.follow(self.council, file.load(cursor))) as events:
+        with end_when_closed(), closing(self.client.follow(self.council, file.load(cursor))) as events:
             for event in events:
                 if event.name == "ready":
                     file.save(event.cursor)
@@ -95,10 +95,10 @@ class Reader:
         file = CursorFile(cursor_file)
         cursor = file.load(cursor)
         if cursor == "now":
-            with _end_when_closed(), closing(self.client.follow(self.council, cursor)) as events:
+            with end_when_closed(), closing(self.client.follow(self.council, cursor)) as events:
                 cursor = next(events).cursor or cursor
                 file.save(cursor)
-        with _end_when_closed(), closing(self.client.follow(self.council, None)) as changes:
+        with end_when_closed(), closing(self.client.follow(self.council, None)) as changes:
             for _ in changes:
                 while page := self.get("/operations", list[OperationAnswer], cursor=cursor):
                     for operation in page:
@@ -158,7 +158,7 @@ class Reader:
 
 
 @contextmanager
-def _end_when_closed() -> Iterator[None]:
+def end_when_closed() -> Iterator[None]:
     try:
         yield
     except Refused as refused:

@@ -100,10 +100,11 @@ class ReconnectingClient(Client):
         self._lifetime.check()
         check_cancelled()
 
-    def follow(self, council: str, cursor: str | None) -> Generator[Event, None, None]:
-        """Yield a council's events, without `alive`. Each new connection begins with `ready`.
+    def follow(self, council: str, cursor: str | None, *, alive: bool = False) -> Generator[Event, None, None]:
+        """Yield a council's events. Each new connection begins with `ready`.
 
         cursor: where to begin, or None for the brief stream.
+        alive: whether to yield the `alive` events of quiet periods too.
         """
         self._streams.append(process := os.getpid())
         try:
@@ -114,7 +115,7 @@ class ReconnectingClient(Client):
                         while process == os.getpid():
                             self.check_running()
                             cursor = event.cursor
-                            if event.name != "alive":
+                            if alive or event.name != "alive":
                                 yield event
                             event = next(events)
                     except (Refused, TimeoutError):

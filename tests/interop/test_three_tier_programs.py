@@ -72,3 +72,15 @@ def test_texts_go_up_and_votes_are_answered(open_script, real_time_moot):
             assert ballot["effect"]["split"] == [[1, 1, side]]
             assert [one["cast"]["choice"] for one in ballot["votes"]] == [other, other]
             assert [one["words"] for one in ana.at(mill).get(f"/said/{id}")] == [side]
+
+        bridge = ana.at(region).open_ballot("A bridge?", lasts="7d")
+        Home("hall", ana.home).moot_unsigned("ballot", "show", bridge, "-c", region, "--wait", "accepted")
+        (asked,) = (one for one in delegate.questions(wait=False) if one.id == bridge)
+        delegate.wait_for(delegate.answer(asked, "no"))
+        member = ana.at(mill)
+        (asked,) = (one for one in member.questions(wait=False) if one.id == bridge)
+        member.answer(asked, "yes")
+        for ballot in (one["ballot"] for one in delegate.get("/ballots") if one["ballot"] not in ballots):
+            side = delegate.get(f"/ballots/{ballot}")["effect"]["split"][0][2]
+            assert [one["words"] for one in member.get(f"/said/{ballot}")] == [side]
+        assert [one["words"] for one in member.get(f"/said/{bridge}")] == ["yes"]

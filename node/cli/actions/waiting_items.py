@@ -1,10 +1,9 @@
 """List what a bare `moot vote` goes through: the pending items that one answer settles, and a federation's start."""
 
-import re
 import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, Literal
+from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -14,45 +13,12 @@ from node.cli.terminal.advice import is_read_at_terminal
 from node.cli.terminal.context import CommandContext
 from node.client import Client
 from node.support.system.shell import quote_argument
+from node.views.messages.answer_steps import Step, find_step
 from node.views.schemas import CouncilLine, MotionAnswer
 from node.views.schemas.pending import TurnAnswer
 
 if TYPE_CHECKING:
     from node.engine.home.keystore import Person
-
-Step = Literal[
-    "vote",
-    "agreement",
-    "approval",
-    "instruction",
-    "tier vote",
-    "again",
-    "requests",
-    "seat",
-    "joining",
-    "start",
-    "take up",
-]
-"""How an item is answered: as a `QuestionKind`, or by a command of its own.
-
-`again`: a rule change that another one has overtaken. `joining`: joining a federation, together with a delegate.
-`take up`: a text that a member asks her delegate to bring to the federation.
-"""
-
-_STEPS: Final[dict[str, Step]] = {
-    r"ballot cast bafy\w+( .*)?": "vote",
-    r"assent bafy\w+": "agreement",
-    r"assent bafy\w+ --again": "again",
-    r"endorse bafy\w+( .*)?": "approval",
-    r"mandate instruct bafy\w+( .*)?": "instruction",
-    r"mandate instruct --vote bafy\w+( .*)?": "tier vote",
-    r"admit bafy\w+": "requests",
-    r"seat grant bafy\w+": "seat",
-    r"propose --up bafy\w+": "take up",
-}
-"""The step for each pattern of the words after `moot` in a pending item's command."""
-_TEXT_KINDS: Final = ("proposal", "changed")
-"""The kinds that ask for agreement, although their command only shows the text."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,16 +53,6 @@ class Waiting:
     items: list[WaitingItem]
     others: int
     unstarted: list[str]
-
-
-def find_step(turn: TurnAnswer) -> Step | None:
-    """Return how a pending item is answered. None if it only informs, or takes more than an answer."""
-    if turn.section != "waiting":
-        return None
-    if turn.kind in _TEXT_KINDS:
-        return "agreement"
-    words = turn.command.removeprefix("moot ")
-    return next((step for pattern, step in _STEPS.items() if re.fullmatch(pattern, words, re.DOTALL)), None)
 
 
 def fetch_waiting(client: Client, person: "Person") -> Waiting:

@@ -1,25 +1,13 @@
 """Show an effect's rows at a terminal, as a difference."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 
 from node.cli.terminal.formatting import clean_text, print_lines, print_notes, reveal_text
 from node.formats.i18n.english import TERMINAL_LANGUAGE
+from node.views.messages.effect_lines import list_marked_lines
 from node.views.schemas.effects import EffectRow
 
 _COLOURS = {"- ": "red", "+ ": "green", "! ": "yellow"}
-
-
-def list_marked_lines(rows: Iterable[EffectRow]) -> Iterator[tuple[str, str]]:
-    """Yield each line with its mark: `- ` for what goes, `+ ` for what comes, or none."""
-    section = ""
-    for row in rows:
-        if row.sort != "rule" and not row.before:
-            yield "", f"{row.label}: {row.after}" if row.label else row.after
-            continue
-        if row.label and (row.sort != "rule" or row.label != section):
-            yield "", f"In {row.label}" if row.sort == "rule" else row.label
-        section = row.label
-        yield from ((mark, text) for mark, text in (("- ", row.before), ("+ ", row.after)) if text)
 
 
 def print_rows(rows: Iterable[EffectRow], notes: Iterable[str] = (), *, err: bool = False) -> None:

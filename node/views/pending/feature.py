@@ -150,6 +150,7 @@ class ActionRequest(NamedTuple):
     says: the sentence that members read beside the item's title; None for that of the `ItemKind`.
     urgency: the request's rank in a member's inbox, where 1 comes first; None for that of the `ItemKind`.
     page: the page on which to answer it, if that is not the item's.
+    version: the id of the version of a text to which they are asked to agree.
     """
 
     kind: str
@@ -162,6 +163,7 @@ class ActionRequest(NamedTuple):
     says: str | None = None
     urgency: int | None = None
     page: str = ""
+    version: bytes | None = None
 
 
 class PendingItem(NamedTuple):

@@ -133,6 +133,8 @@ def _add_carried(
             first.append(request)
             continue
         again = request._replace(kind="carried", members=told & one.supporters & snapshot.voters, fresh=False)
+        if one.wording is not None:
+            again = again._replace(version=one.wording.version.id)
         # Only a member's first request is shown, and no one can sign a merge on paper.
         (last if one.wording is None else first).append(again)
         if one.wording is None:
@@ -216,8 +218,8 @@ class _QuietProposals:
             return None
         time = proposal.versions[id].time
         requests = (
-            ActionRequest("proposal", asked, time, proposal.author, fresh=True),
-            ActionRequest("changed", NO_MEMBERS, time, proposal.author),
+            ActionRequest("proposal", asked, time, proposal.author, fresh=True, version=id),
+            ActionRequest("changed", NO_MEMBERS, time, proposal.author, version=id),
         )
         title = proposal_title(self._snapshot.service, council, proposal, proposal.versions[id])
         if is_remit(council, title):
@@ -357,13 +359,14 @@ def _ask_about_text(
     if not item.decides and _is_author_silent(snapshot.council, statuses, proposal, text.version):
         awaited -= {by}
     agreed = (awaited - text.yes) & {member for earlier in statuses.arrange(proposal).earlier for member in earlier.yes}
+    id = text.version.id
     comments = _find_earlier_comments(snapshot, proposal, text.version, awaited - agreed)
     # Members whose consent would decide it are asked until they answer.
-    yield ActionRequest("proposal", awaited - agreed - comments.keys(), time, by, fresh=not item.decides)
-    yield ActionRequest("changed", agreed, time, by)
+    yield ActionRequest("proposal", awaited - agreed - comments.keys(), time, by, fresh=not item.decides, version=id)
+    yield ActionRequest("changed", agreed, time, by, version=id)
     for who, comment in comments.items():
         says = _CHANGED_SINCE_COMMENT if parse_objection(comment) is None else _CHANGED_SINCE_OBJECTION
-        yield ActionRequest("changed", [who], time, by, comment, says=says)
+        yield ActionRequest("changed", [who], time, by, comment, says=says, version=id)
 
 
 def _ask_about_copy(wording: Wording) -> Iterator[ActionRequest]:
@@ -373,7 +376,7 @@ def _ask_about_copy(wording: Wording) -> Iterator[ActionRequest]:
     other = next((one.author for one in versions if one.author != copy.author), copy.author)
     for members, named in ((wording.split - {copy.author}, copy.author), (wording.split & {copy.author}, other)):
         if members:
-            yield ActionRequest("proposal", members, copy.time, named, fresh=True, says=_PROPOSES_COPY)
+            yield ActionRequest("proposal", members, copy.time, named, fresh=True, says=_PROPOSES_COPY, version=copy.id)
 
 
 def _ask_about_alternative(
@@ -393,7 +396,8 @@ def _ask_about_alternative(
     if wording.agree < support and not decides:
         return ActionRequest("new-alternative", awaited, version.time, author, fresh=True, says=says)
     times = [] if count is None else sorted(map(council.time_of, count.assents))[:support]
-    return ActionRequest("alternative", awaited, max([version.time, *times]), author, fresh=not decides, says=says)
+    time = max([version.time, *times])
+    return ActionRequest("alternative", awaited, time, author, fresh=not decides, says=says, version=version.id)
 
 
 def _is_final(council: Council, proposal: Proposal) -> bool:

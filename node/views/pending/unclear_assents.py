@@ -54,6 +54,8 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         if found.is_asked:
             kind, item = _describe_question(snapshot, found.last[0].motion)
             request = ActionRequest(kind, [member], snapshot.council.time_of(found.last[0].id), words=words)
+            if isinstance(effect := get_effect(snapshot.council, found.last[0].motion), Adopt):
+                request = request._replace(version=effect.version)
             yield item._replace(requests=(request,), is_optional=True)
 
 

@@ -120,6 +120,12 @@ class PassedVote(Answer, frozen=True):
     progress: list[str]
     """The answers at home and in these tiers, as lines for people to read."""
 
+    @property
+    def rule(self) -> str:
+        """The name of a counting rule that takes the same answers."""
+        is_consent = not {"agree", "disagree", "block"}.isdisjoint(self.choices)
+        return "consent/1" if is_consent else "majority-simple/1"
+
 
 class SuggestionBase(Answer, frozen=True):
     """The version of a text above for which members can suggest a change."""

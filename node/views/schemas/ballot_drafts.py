@@ -132,6 +132,8 @@ class TierVotes(Answer, frozen=True):
     """As in `AskedItem`, but for this answer."""
     ballot: str | None = None
     """The middle tier's open ballot on this answer; null if it has none yet, or tellers pass the vote down."""
+    cast: str | None = None
+    """The id of a vote that a delegate has already cast in these ballots, her yes if there is one; otherwise null."""
 
 
 class RecallAsked(Answer, frozen=True, forbid_unknown_fields=True):

@@ -68,6 +68,8 @@ class TurnAnswer(Answer, frozen=True):
     """For a question from above, the answer that is the commune's vote unless others object."""
     latest_end: int | None = None
     """For a vote, when answers stop counting even if its only teller has not closed it at `until`."""
+    version: str | None = None
+    """The id of the version of a text to which the member is asked to agree; null for anything else."""
 
     def is_past_deadline(self, now: int) -> bool:
         """Return whether it is a vote in overtime. Members can still answer, but get no reminders."""

@@ -45,10 +45,12 @@ def test_an_answer_is_a_vote_only_on_request(tmp_path, real_time_moot):
         assert ballot.body.deadline == asked.start + (169 - 36) * HOUR
         assert f"moot ballot cast {format_operation_id(ballot.id)[:10]}" in answer("ben", "no").err
         program = Person("ben", home.path, passphrase=PASSPHRASE).at("Cedar")
+        (question,) = program.questions(wait=False)
         program.endorse(asked.id, "no")
         assert len(ballot.casts) == 1
-        for _ in range(2):
-            program.endorse(asked.id, "no", vote=True)
+        program.answer(question, "no")
+        assert len(ballot.casts) == 2
+        program.endorse(asked.id, "no", vote=True)
         answer("ben", "abstain", "--vote")
         assert [one.choice for one in ballot.casts.values()] == ["yes", "no", "abstain"]
         shown = Terminal(home.path, {"ben": PASSPHRASE}, warm=real_time_moot).run(

@@ -61,6 +61,9 @@ def test_each_way_of_answering_signs_one_instruction_that_names_the_vote(tmp_pat
             effects = [one["effect"] for one in motions if one["kind"] == "instruct" and one["yes"]]
             return [one["split"][0][2] for one in effects if one["ballot"] == tower.vote.hex()]
 
+        (question,) = program.questions(wait=False)
+        assert (question.id, question.asker, question.title, question.text) == (vote, "Province", FERRY, TEXT)
+        assert (question.kind, question.answers) == ("instruction", ["yes", "no", "abstain"])
         overview = run("moot")
         assert ("Province asks us" in overview, "Do we give" in overview) == (True, False), overview
         listed = run(f"moot ballot list -c {council}")
@@ -77,6 +80,8 @@ def test_each_way_of_answering_signs_one_instruction_that_names_the_vote(tmp_pat
         assert list_answers() == ["no"]
         program.instruct(vote, "yes")
         assert list_answers() == ["yes"]
+        program.answer(question, "no")
+        assert list_answers() == ["no"]
         with pytest.raises(Refused):
             program.instruct(vote, "block")
 
@@ -88,7 +93,13 @@ def test_a_delegate_is_shown_her_communes_advice_and_answers_by_her_votes(tmp_pa
     monkeypatch.setattr(Secrets, "delegate_seed", lambda *_: tower.home.people[0].device_seed(5))
     district = format_operation_id(tower.tiers[1].id)
     with run_in_thread(folder):
+        program = KeyHolder("ben", folder, passphrase=PASSPHRASE).at(district)
+        (question,) = program.questions(wait=False)
         result = home.sign("mandate", "instruct", "--vote", FERRY, "no", "-c", district)
         assert "One of us answered. Added up, our answers give: No." in result.err
         item = home.client().get(f"/v1/councils/{district}/asked/{format_operation_id(tower.vote)}", dict)
         assert item["passed"]["tiers"][0]["choice"] == "no"
+        vote = program.answer(question, "yes")
+        assert program.get(f"/operations/{vote}")["kind"] == "ballot.cast"
+        assert program.answer(question, "yes") == vote
+        assert program.get(f"/asked/{question.id}")["passed"]["tiers"][0]["choice"] == "yes"

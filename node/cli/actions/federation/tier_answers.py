@@ -64,7 +64,7 @@ def vote_as_delegate(
 
     params: the options of the command: wait, seconds, reason.
     """
-    ballots = sign_tier_votes(signer, plan, effect.split[0][2], params["reason"])
+    ballots = list(sign_tier_votes(signer, plan, effect.split[0][2], params["reason"]))
     if params["wait"] and not is_dry_run():
         _wait_for_receipts(signer, ballots, params["seconds"])
     words = (

@@ -1,5 +1,6 @@
 """Plan the votes by which an answer counts in a middle tier's ballots."""
 
+from collections.abc import Sequence
 from typing import Any
 
 from node.engine.context import NodeContext
@@ -68,6 +69,7 @@ def plan_tier_votes(
         choice in offered,
         describe_answer_force(force, PeopleNames(local.service, home).language),
         next((format_operation_id(one.ballot.id) for one in question.running if one.choice == choice), None),
+        _find_cast(question.running, me) if question.middle is home else None,
     )
 
 
@@ -84,7 +86,13 @@ def _plan_passed_votes(question: PassedQuestion, asked: TierAnswerAsked) -> Tier
     ballots = [*question.running, *question.early_ballots] if question.is_by_vote else []
     due = [one for one in ballots if me in one.ballot.roll and _needs_vote(one, me, choice)]
     votes = {format_operation_id(one.ballot.id): one.get_vote(choice) for one in due}
-    return TierVotes(votes, [], offered=True, binds=describe_passed_force(question))
+    return TierVotes(votes, [], offered=True, binds=describe_passed_force(question), cast=_find_cast(ballots, me))
+
+
+def _find_cast(helpers: Sequence[TierBallot], me: Membership) -> str | None:
+    casts = [cast for one in helpers for cast in one.ballot.latest(me)]
+    best = max(casts, key=lambda cast: cast.choice == "yes", default=None)
+    return None if best is None else format_operation_id(best.id)
 
 
 def _needs_vote(helper: TierBallot, me: Membership, choice: Any) -> bool:

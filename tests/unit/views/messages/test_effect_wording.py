@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from node.cli.actions.motions.charter import describe_charter_terms
-from node.cli.terminal.effect_rows import list_marked_lines
 from node.formats.i18n.english import TERMINAL_LANGUAGE, Language
 from node.formats.parsing.effect_sheet import EffectSheet
+from node.views.messages.effect_lines import list_marked_lines
 from node.views.messages.effects import describe_effect
 from node.views.messages.federation.sheet_formats import SheetFormats
 from node.views.messages.motions.council_formats import CouncilFormats

@@ -1,0 +1,52 @@
+"""Check a program's answer to a question, and sign those answers that go through a middle tier's ballots."""
+
+from node.client.answer_votes import build_tier_instructions, fetch_tier_votes, vote_for_answer
+from node.client.motions import check_unattended, plan_motion, sign_plans, support
+from node.client.signer import MemberSigner
+from node.client.terms import check_terms, fetch_effect_terms
+from node.errors import Refused
+from node.formats.parsing.choice import normalize_choice, read_choice
+from node.formats.parsing.pledges import restore_question
+from node.views.messages.json_data import effect_data
+from node.views.schemas.questions import Question
+from protocol.council.operations.seats import Instruct
+from protocol.ids import parse_operation_id
+
+
+def check_answer(signer: MemberSigner, question: object, choice: object) -> None:
+    """Raise `Refused` unless `question` was put to the signer, and for anything but a yes where only that counts."""
+    if not isinstance(question, Question):
+        raise Refused("question", "Pass a question from questions(). An id or a title does not say what was read.")
+    if (question.council, question.membership) != (signer.council.council, signer.me.membership):
+        raise Refused(
+            "question-role",
+            "This was asked in another council, or of another member or delegate. Answer it with the program that listed it.",
+        )
+    if question.kind == "agreement" and choice != "yes":
+        raise Refused(
+            "choice",
+            'Nothing was signed: only those who agree to this are counted, so the only answer is "yes". To say why you do not agree, call comment().',
+        )
+
+
+def answer_through_tier(
+    signer: MemberSigner, question: Question, choice: object, reason: str | None, attached: str | None
+) -> str:
+    """Sign the answer to a question with one of the `tier` methods. Return the id of her vote, or of her motion."""
+    assert question.rule is not None
+    assert question.parent is not None
+    rule = restore_question(question.rule)
+    whole = (1, 1, normalize_choice(rule, read_choice(rule, choice)))
+    effect = Instruct(parse_operation_id(question.parent), parse_operation_id(question.id), [whole])
+    if question.method == "tier instructions":
+        plan = plan_motion(signer, effect)
+        check_unattended(signer, [plan], reason, attached)  # Nothing is signed if the answer itself is refused.
+        for binding in build_tier_instructions(effect.parent, fetch_tier_votes(signer, effect)):
+            sign_plans(signer, [plan_motion(signer, binding)])
+        return support(signer, [plan], reason, attached)[0]
+    check_terms(fetch_effect_terms(signer, effect_data(effect.data())), attached)
+    votes, signed = vote_for_answer(signer, effect, reason)
+    cast = next(reversed(signed.values()), votes.cast)
+    if cast is None:
+        raise Refused("answer-no-vote", "The delegates have no open vote on this question in which you can take part.")
+    return cast

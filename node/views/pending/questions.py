@@ -1,0 +1,160 @@
+"""Turn the inbox items that one answer settles into questions that name exactly what is to be signed."""
+
+from collections.abc import Sequence
+from hashlib import sha256
+
+import msgspec
+from msgspec.structs import replace
+
+from node.engine.councils.visitor_view import CouncilSource
+from node.views.messages.answer_steps import Step, find_step
+from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.discussion.attachments import proposal_title
+from node.views.messages.effect_lines import list_marked_lines
+from node.views.messages.motions.effect_wording import word_effect
+from node.views.messages.motions.motion_details import list_motion_consequences
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer, build_question
+from node.views.queries.councils import list_join_requests
+from node.views.queries.federation.asked import AskTeller, fetch_asked
+from node.views.queries.federation.wordings import read_version_text
+from node.views.queries.motions.assent_history import get_effect
+from node.views.queries.motions.yes_terms import build_terms
+from node.views.schemas.asked import AskedItem
+from node.views.schemas.ballots import QuestionAnswer
+from node.views.schemas.pending import TurnAnswer
+from node.views.schemas.questions import Question
+from protocol.council.council import Council
+from protocol.council.operations.kinds import Admit
+from protocol.ids import format_operation_id, parse_operation_id
+from protocol.tellers.question_fields import BallotQuestion
+
+
+async def fetch_questions(
+    service: CouncilSource, ask: AskTeller | None, home: Council, me: bytes, turns: Sequence[TurnAnswer]
+) -> list[Question]:
+    """List the questions among the inbox items of the membership `me`, in their order."""
+    questions = list[Question]()
+    for turn in turns:
+        with service.faults.isolate("features", f"a question of the kind {turn.kind}"):
+            if (question := await _fetch_question(service, ask, home, me, turn)) is not None:
+                questions.append(_add_key(_add_terms(service, home, question), turn))
+    return questions
+
+
+async def _fetch_question(
+    service: CouncilSource, ask: AskTeller | None, home: Council, me: bytes, turn: TurnAnswer
+) -> Question | None:
+    step = find_step(turn)
+    question = Question(
+        id=turn.id,
+        kind="agreement",
+        title=turn.title,
+        details=[turn.warning] if turn.warning else [],
+        asker=turn.council_name,
+        council=turn.council,
+        membership=format_operation_id(me),
+        answers=["yes"],
+        how=turn.how or "yes",
+        deadline=turn.until,
+        method="assent",
+    )
+    if turn.version is not None and turn.section == "waiting":
+        return _describe_version(service, home, replace(question, id=turn.version))
+    if step in ("agreement", "requests") or turn.kind == "agree-again":
+        return _describe_motion(service, home, question)
+    if step == "vote":
+        return _describe_vote(service, home, question)
+    if step not in ("approval", "instruction", "tier vote"):
+        return None
+    item = await fetch_asked(service, ask, home, parse_operation_id(turn.id))
+    return None if item is None or item.id != turn.id else _describe_above(service, question, item, step)
+
+
+def _describe_version(service: CouncilSource, home: Council, question: Question) -> Question:
+    id = parse_operation_id(question.id)
+    proposal = home.talk.proposals[home.talk.proposal_of[id]]
+    title = proposal_title(service, home, proposal, proposal.versions[id])
+    return replace(question, title=title, text=read_version_text(service, home, id))
+
+
+def _describe_motion(service: CouncilSource, home: Council, question: Question) -> Question:
+    """Complete the question on a motion or a request to join."""
+    id = parse_operation_id(question.id)
+    names = PeopleNames(service, home)
+    if id in home.pending().requests:
+        letter = next((one.letter for one in list_join_requests(service, home) if one.request == question.id), None)
+        return replace(question, title=word_effect(service, home, names, Admit(id)).title, text=letter)
+    effect = get_effect(home, id)
+    wording = word_effect(service, home, names, effect, id)
+    rows = map("".join, list_marked_lines(wording.rows))
+    consequences = list_motion_consequences(home, names, effect, names.language)
+    return replace(question, title=wording.title, details=[*rows, *consequences])
+
+
+def _describe_vote(service: CouncilSource, home: Council, question: Question) -> Question:
+    ballot = build_ballot_answer(service, home, home.box.ballots[parse_operation_id(question.id)], voter=NO_VOTER)
+    words = (*(one.text for one in ballot.texts), ballot.effect_words, ballot.text)
+    question = replace(
+        question,
+        kind="vote",
+        method="vote",
+        text="\n\n".join(filter(None, words)) or None,
+        details=[*question.details, *map("".join, list_marked_lines(ballot.effect_rows)), *ballot.notes],
+        how=ballot.question.how,
+    )
+    if ballot.secret or ballot.hidden:
+        question = replace(question, privacy="secret" if ballot.secret else "hidden")
+    return _add_rule(question, ballot.question)
+
+
+def _describe_above(service: CouncilSource, question: Question, item: AskedItem, step: Step) -> Question:
+    question = replace(
+        question,
+        title=item.title or question.title,
+        text=item.text,
+        details=list(filter(None, (*question.details, *item.changes, item.caution, item.binds))),
+        asker=item.origin or item.council_name,
+        missing=item.missing,
+    )
+    if step == "approval":
+        return replace(question, kind="approval", method="endorse", answers=question.how.split(" | "))
+    question = replace(question, kind="instruction", method="instruct")
+    if item.passed is not None:
+        rule = build_question(BallotQuestion(item.passed.rule), 0)
+        parent = item.passed.parent
+    elif item.route is not None:
+        return _add_rule(question, item.route.question)
+    else:
+        id = parse_operation_id(item.id)
+        origin = next(one for one in service.councils.values() if id in one.box.ballots)
+        ballot = origin.box.ballots[id]
+        rule = build_question(build_shown_question(PeopleNames(service, origin), ballot), len(ballot.roll))
+        parent = item.through or format_operation_id(origin.id)
+    if step == "tier vote":
+        question = replace(question, method="tier votes", parent=parent)
+    elif item.through is not None:
+        question = replace(question, method="tier instructions", parent=parent)
+    return _add_rule(question, rule)
+
+
+def _add_rule(question: Question, rule: QuestionAnswer) -> Question:
+    possible = question.how.split(" | ")  # A yes that would be refused is left out there.
+    answers = [one for one in rule.answers if one in possible]
+    return replace(question, rule=rule, options=rule.options, answers=answers)
+
+
+def _add_terms(service: CouncilSource, home: Council, question: Question) -> Question:
+    terms = build_terms(service, home, parse_operation_id(question.id))
+    late = None if terms.has_text else "The text has not arrived on this computer yet."
+    details = list(dict.fromkeys([*question.details, *terms.words]))
+    return replace(
+        question, attached=terms.attached, details=details, missing=question.missing or terms.missing or late
+    )
+
+
+def _add_key(question: Question, turn: TurnAnswer) -> Question:
+    is_again = turn.kind.endswith("-again")
+    state = (question.membership, question.attached, is_again, question.title is None, question.text is None)
+    digest = sha256(msgspec.json.encode([*state, question.missing is None])).hexdigest()
+    return replace(question, key=f"{question.id}-{digest[:12]}")

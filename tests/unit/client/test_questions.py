@@ -1,0 +1,123 @@
+"""A program lists what its member is asked, and one call signs exactly what each question names."""
+
+from contextlib import closing
+
+import pytest
+from folkmoot import Person, Program, Refused
+
+from tests.support.councils.real_charters import HOUR
+from tests.support.federations.lead_laptops import ask, open_laptop
+from tests.support.nodes.homes import PASSPHRASE
+from tests.support.nodes.shared_computer import WAIT, found_mill
+from tests.unit.cli import test_shared_votes as lists
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(scope="module")
+def hall(tmp_path_factory):
+    with found_mill(tmp_path_factory.mktemp("mill")) as hall:
+        hall.sign("ana", "motion", "charter", "--secret-votes")
+        hall.sign("ben", "motion", "charter", "--secret-votes", *WAIT)
+        yield hall
+
+
+@pytest.fixture(scope="module")
+def members(hall):
+    return [Person(name, hall.home.path, passphrase=PASSPHRASE).at("Mill") for name in ("ana", "ben", "cleo")]
+
+
+def find(program, id):
+    return next((one for one in program.questions(wait=False) if one.id == id), None)
+
+
+def get_rule(method, *args, **options):
+    with pytest.raises(Refused) as caught:
+        method(*args, **options)
+    return caught.value.rule
+
+
+def test_a_loop_yields_each_version_once_and_a_yes_is_for_the_one_that_was_read(members):
+    ana, ben, cleo = members
+    first = ana.propose("A bench", "Of larch.")
+    with closing(ben.questions()) as questions:
+        read = next(one for one in questions if one.id == first)
+        assert (read.kind, read.title, read.text, read.answers) == ("agreement", "A bench", "Of larch.", ["yes"])
+        second = ana.sign("proposal.amend", proposal=first, replaces=first, text="Of gold.")
+        changed = next(one for one in questions if one.title == "A bench")
+    assert (changed.id, changed.text) == (second, "Of gold.")
+    assert {get_rule(ben.answer, read, word) for word in ("no", "abstain", "y")} == {"choice"}
+    assert get_rule(ben.answer, first, "yes") == "question"
+    assert get_rule(cleo.answer, read, "yes") == "question-role"
+    ben.answer(read, "yes")
+    versions = ben.get(f"/proposals/{first}")["versions"]
+    assert [one["agree"] for one in versions] == [[ben.me.membership], []]
+    ben.answer(changed, "yes")
+    assert find(ben, second) is None
+    cleo.wait_for(cleo.answer(find(cleo, second), "yes"))
+
+
+def test_a_closing_is_shown_and_has_to_be_named(members):
+    ana, ben, _ = members
+    text = ana.propose("Our year", "All is well.")
+    before = find(ben, text)
+    ana.sign("book.close", on=text, balances=bytes(32))
+    after = find(ben, text)
+    assert after.key != before.key
+    assert "closes our accounts" in " ".join(after.details)
+    assert get_rule(ben.answer, before, "yes", attached=before.attached) == "attached"
+    assert get_rule(ben.answer, after, "yes") == "attached"
+    ben.answer(after, "yes", attached=after.attached)
+    assert find(ben, text) is None
+
+
+@pytest.mark.parametrize(("privacy", "options"), [("open", ()), ("hidden", ("--hidden",)), ("secret", ("--secret",))])
+def test_a_vote_is_cast_as_its_ballot_needs(hall, members, privacy, options):
+    ben = members[1]
+    ballot = hall.open("ana", f"Paint it, {privacy}?", "--text", "Green.", "--in", "3d", *options)
+    question = find(ben, ballot)
+    assert (question.kind, question.privacy, question.text) == ("vote", privacy, "Green.")
+    assert (question.answers, question.deadline) == (
+        ["yes", "no", "abstain"],
+        ben.get(f"/ballots/{ballot}")["deadline"],
+    )
+    assert get_rule(ben.answer, question, "y") == "choice"
+    ben.wait_for(ben.answer(question, "no"))
+    assert find(ben, ballot) is None
+
+
+def test_motions_and_applicants_are_questions_but_a_limited_key_cannot_answer(hall, members, tmp_path):
+    ana, ben, _ = members
+    motion = ana.form_committee("Garden", "What grows", [ana.me.membership])
+    request = Person("dora", hall.home.path, passphrase=PASSPHRASE).join(ana.invite(), letter="I bake.")
+    hall.sign("ben", "device", "program", "Bot", "--may", "comment", "--key", str(tmp_path / "key"), *WAIT)
+    with Program(tmp_path / "key", hall.home.path) as bot:
+        committee = find(bot, motion)
+        applicant = find(bot, request)
+        with pytest.raises(Refused, match="--may everything"):
+            bot.answer(committee, "yes")
+    assert "What grows" in " ".join([committee.title, *committee.details])
+    assert ("dora" in applicant.title, applicant.text) == (True, "I bake.")
+    assert ben.answer(committee, "yes") == motion
+    assert ben.get(f"/motions/{ben.answer(applicant, 'yes')}")["kind"] == "admit"
+
+
+def test_a_list_from_three_tiers_up_has_the_communes_deadline(tmp_path):
+    tree, mill = lists.ask(HOUR)
+    with lists.open_member(tmp_path, tree, mill, 5) as laptop:
+        (question,) = laptop.program.questions(wait=False)
+        assert (question.kind, question.asker, question.options) == ("instruction", "Union", lists.ROOFERS["options"])
+        assert question.deadline <= tree.ballot.body.deadline - 12 * HOUR
+        assert get_rule(laptop.program.answer, question, ["Bir"]) == "choice"
+        laptop.program.answer(question, ["Birk"])
+        assert laptop.count_answers()["Birk"] == 2
+        assert list(laptop.program.questions(wait=False)) == []
+
+
+@pytest.mark.parametrize("kind", ["instruction", "approval"])
+def test_a_federations_question_is_answered_at_home(tmp_path, kind):
+    with open_laptop(tmp_path, ask(is_approval=kind == "approval"), 1) as laptop:
+        (question,) = laptop.program.questions(wait=False)
+        assert (question.kind, question.asker, question.answers) == (kind, "Valley", ["yes", "no", "abstain"])
+        laptop.program.answer(question, "no")
+        assert laptop.count_answers() == {"No": 1}
