@@ -9,12 +9,14 @@ from node.client.arguments import Duration, read_duration, read_id
 from node.client.deciding import Deciding
 from node.client.fields import sign_fields
 from node.client.signer import MemberSigner
+from node.client.text_arguments import refuse_invalid_text
 from node.errors import Refused
 from node.views.schemas.ballot_drafts import BallotDraft
 from protocol.council.operations.committees import Form, Reform
 from protocol.ids import parse_operation_id
 
 
+@refuse_invalid_text
 class Commissioning(Deciding):
     """`service` is the id that `commission` returned. A proposed text needs `assent`, also from its author."""
 

@@ -7,8 +7,10 @@ from typing import Any
 
 from node.client.fields import sign_fields
 from node.client.signer import MemberSigner
+from node.client.text_arguments import refuse_invalid_text
 
 
+@refuse_invalid_text
 class Planning(ABC):
     """Each method returns the id of what it signed, or raises `Refused`. To read plans: `get("/plans")`."""
 

@@ -13,6 +13,7 @@ from node.client.arguments import Duration, read_id, read_wait
 from node.client.connection import Client, Event, UnknownPath
 from node.client.program_files import CursorFile
 from node.client.reconnecting_client import ReconnectingClient
+from node.client.text_arguments import refuse_invalid_text
 from node.engine.home.config import load_config
 from node.errors import Refused
 from node.support.manual import locate_pages
@@ -23,6 +24,7 @@ T = TypeVar("T")
 _Path = str | os.PathLike[str]
 
 
+@refuse_invalid_text
 class Reader:
     """Reads one council through the node's API. It needs access to the node's data folder, but no key or membership."""
 

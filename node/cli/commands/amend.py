@@ -125,8 +125,9 @@ def command(caller: CommandContext, /, proposal: str, text: str | None, file: st
     You can use --suggest for a text of your federation too. The suggestion is then a draft in your own council, until
     your delegate takes it up with `moot propose --up ID`. With --json, `proposal` and `suggestion` are that draft's id.
 
-    With --take, you read the merged text before you sign it. In a script, the command only prints that draft, unless
-    you add --yes, or supply the result with --file. If two changes conflict, it prints both, and the exit code is 1.
+    With --take, you read the merged text before you sign it. In a script, add --yes, or supply the result with --file.
+    Otherwise the command only prints that draft, and the exit code is 1. The same goes for two changes that conflict:
+    it prints both.
 
     Details:
 
@@ -250,7 +251,11 @@ def _take(signer: Signer, amendment: _Amendment, ids: Sequence[str], result: str
             print_json({"proposal": proposal.proposal, "on": base.version, "title": title, "draft": draft.text})
         else:
             _print_draft(draft.text)
-        return print_notes([*warnings, f"This is a draft, and nothing was signed. To sign it, save it, and {again}"])
+        print_notes(warnings)
+        raise Refused(
+            "not-sure",
+            f"This is a draft, and nothing was signed. To sign it as it is, add --yes. Or save it, and {again}",
+        )
     return _sign_version(signer, amendment, draft.text)
 
 

@@ -37,12 +37,10 @@ def is_read_at_terminal() -> bool:
 
 
 def make_pasteable(hint: str) -> str:
-    """For a terminal, give a line of their own to commands that stand side by side, and to a command's choices.
+    """Give a line of their own to commands that stand side by side, and to a command's choices.
 
     A shell would read `yes | no` as a pipeline, and run the command with `yes`.
     """
-    if not is_read_at_terminal():
-        return hint
     new_line = "\n" + " " * (len(hint) - len(hint.lstrip(" ")))
     hint = re.sub(r"(?<=\S) {6}(?=moot )", new_line, hint)
     if (match := _CHOICES.search(hint)) is None:
@@ -51,9 +49,9 @@ def make_pasteable(hint: str) -> str:
     return _CHOICES.sub(r"\1CHOICE", hint) + f"{new_line}  CHOICE is {choices}."
 
 
-def quote_at_terminal(text: str, piped: str = "{}") -> str:
-    """Return a member's words as one shell argument. A pipe gets them in the format `piped`."""
-    return quote_argument(clean_text(text)) if is_read_at_terminal() else piped.format(text)
+def quote_words(text: str) -> str:
+    """Return a member's words as one shell argument."""
+    return quote_argument(clean_text(text))
 
 
 def remember_council(council: str) -> None:

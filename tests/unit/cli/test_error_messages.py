@@ -93,6 +93,13 @@ def test_a_file_name_given_as_text_is_refused(mill: Home, tmp_path: Path) -> Non
 def test_text_that_is_not_utf8_is_refused(mill: Home) -> None:
     for words in (("propose", "B\udce4nk", "--text", "Larch."), ("propose", "A bench", "--text", "L\udce4rche")):
         assert "not UTF-8 text" in run_refused(mill, *words)
+    for words in (
+        ("ballot", "open", "Which?", "--option", "Oak", "--option", "L\udce4rche"),
+        ("motion", "charter", "--name", "M\udcfchle"),
+        ("council", "found", "--name", "Barn", "--min", "1", "--reason", "f\udcfcr uns"),
+        ("committee", "form", "K\udcfcche", "ana", "--remit", "Meals"),
+    ):
+        assert "not UTF-8 text" in run_refused(mill, *words)
 
 
 @pytest.mark.slow

@@ -110,7 +110,7 @@ def test_a_delegates_vote_against_her_instruction_is_visible_and_without_effect(
     shown = valley.look("--as", "cleo", "show", "Buy the bus?", "-c", "valley")
     assert not re.search("To vote|moot touched", shown)
     (advice,) = re.findall("To answer as a member of Mill: moot (.*)", shown)
-    valley.sign("cleo", *advice.replace("yes | no | abstain", "no").split(), "--dry-run")
+    valley.sign("cleo", *advice.replace("CHOICE", "no").split(), "--dry-run")
     for council in (), ("-c", "mill"):
         assert "moot mandate instruct" in valley.no("cleo", "vote", "Buy the bus?", "no", *council)
     valley.sign("vera", "ballot", "cast", "Buy the bus?", "yes", "-c", "The valley")

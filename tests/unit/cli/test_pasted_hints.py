@@ -1,15 +1,16 @@
 """Tests: a shell reads the commands in hints as they are meant."""
 
+import re
 import shlex
+import subprocess
 
 import pytest
 
-from node.cli.terminal.advice import make_pasteable, quote_at_terminal
+from node.cli.terminal.advice import make_pasteable
 from node.formats.parsing.ballot_question import describe_answer_format
 from protocol.counting.rules import COUNTING_RULES
 from tests.support.nodes.homes import PASSPHRASE, run_in_thread
-from tests.support.nodes.two_computers import WAIT
-from tests.unit.cli.test_terminal_width import open_screen
+from tests.support.nodes.two_computers import WAIT, start_two_computers
 from tests.unit.engine.federation.test_answer_totals import SETTINGS, build_question
 
 HOSTILE = 'Bo\'s $(id) `id` | "x"'
@@ -26,27 +27,71 @@ HOSTILE = 'Bo\'s $(id) `id` | "x"'
         ("ballot cast bafyreia2 {}", '"1, 2, 3": what is easy, what if that is not enough, and the most', None),
     ],
 )
-def test_a_terminal_gets_the_choices_below_the_command(command, choices, explained):
+def test_the_choices_stand_below_the_command(command, choices, explained):
     line = f'  moot {command} -c "Old Mill"'
-    assert make_pasteable(hint := line.format(choices)) == hint
-    with open_screen(80):
-        assert make_pasteable(hint).splitlines() == [line.format("CHOICE"), f"    CHOICE is {explained or choices}."]
+    lines = make_pasteable(line.format(choices)).splitlines()
+    assert lines == [line.format("CHOICE"), f"    CHOICE is {explained or choices}."]
 
 
 @pytest.mark.parametrize("rule", [name for name, rule in COUNTING_RULES.items() if rule.takes in SETTINGS])
 def test_no_counting_rule_has_a_hint_that_is_a_ready_made_vote(rule):
     question = build_question(rule)
-    with open_screen(80):
-        command, explanation = make_pasteable(f"moot vote bafyreia2 {describe_answer_format(question)}").splitlines()
+    command, explanation = make_pasteable(f"moot vote bafyreia2 {describe_answer_format(question)}").splitlines()
     assert command == "moot vote bafyreia2 CHOICE"
     assert ("9000 to spend" in explanation) == ("budget" in question.settings)
 
 
-def test_a_terminal_gets_one_command_on_a_line_and_quoted_words():
-    assert quote_at_terminal("Rye flour=2") == "Rye flour=2"
-    with open_screen(80):
-        assert make_pasteable("  moot till yes a      moot till no a") == "  moot till yes a\n  moot till no a"
-        assert quote_at_terminal(HOSTILE) == shlex.quote(HOSTILE)
+def test_each_command_gets_a_line_of_its_own():
+    assert make_pasteable("  moot till yes a      moot till no a") == "  moot till yes a\n  moot till no a"
+
+
+def split_as_shell(line):
+    """Return the arguments that `moot` gets if a shell runs this line, which must do nothing else."""
+    script = f"moot() {{ printf '%s\\0' \"$@\"; }}\n{line}"
+    done = subprocess.run(
+        ["/bin/sh", "-c", script], env={"PATH": "/nonexistent"}, capture_output=True, text=True, check=True
+    )
+    assert not done.stderr
+    return done.stdout.split("\0")[:-1]
+
+
+def list_pasted(output, start):
+    """Return the arguments of each printed command that begins with `start`.
+
+    `CHOICE` is replaced by the first answer that the next line names.
+    """
+    commands = []
+    for line, choice in re.findall(rf"""(moot {start} .*)(?:\n *CHOICE is ("[^"]*"|[\w-]+))?""", output):
+        commands.append(split_as_shell(line.replace("CHOICE", choice)))
+    return commands
+
+
+@pytest.mark.slow
+def test_the_printed_commands_answer_every_kind_of_question(tmp_path):
+    options = ("--option", "Bo's oak", "--option", '$HOME "ash"', "--option", "Elm; lime")
+    projects = ("--option", "Bo's van=40", "--option", "$HOME oven=30", "--setting", "budget=60")
+    questions = {
+        f"{HOSTILE}?": (),
+        "Tick the trees, please": (*options, "--rule", "approval"),
+        "Rank $them": (*options, "--rule", "irv"),
+        "Grade 'them'": (*options, "--rule", "score", "--setting", "best=5"),
+        "Spend it": (*projects, "--rule", "equal-shares-cost-add1-utilitarian"),
+    }
+    with start_two_computers(tmp_path) as valley:
+        valley.mandate("ben")
+        for title, words in questions.items():
+            valley.asks(title, *words, runs="3d")
+        reminders = valley.look("remind")
+        printed = [
+            ("cleo", valley.look("--as", "cleo"), "mandate instruct"),
+            ("ana", reminders, "mandate instruct"),
+            ("vera", valley.look("--as", "vera", at=valley.above), "ballot cast"),
+        ]
+        for who, output, start in printed:
+            commands = list_pasted(output, start)
+            assert len(commands) == len(questions)
+            for words in commands:
+                valley.sign(who, *words)
 
 
 @pytest.mark.slow
@@ -64,7 +109,13 @@ def test_hints_quote_hostile_names_and_titles(tmp_path):
 
         home.sign(*ana, "ideas", "ask", "Noise?")
         home.sign(*ana, "ideas", "add", "Noise", HOSTILE)
+        twice = home.moot(*ana, "ideas", "add", "Noise", HOSTILE, passphrase=PASSPHRASE).err
+        (mark,) = list_pasted(twice, "ideas mark")
+        home.sign("--as", "ben", *mark)
         assert f"moot propose {quoted}\n" in home.sign(*ana, "ideas", "end", "Noise").out
 
-        order = home.sign(*ana, "order", "open", HOSTILE, "--article", "Oil=9", "--json").json["order"]
+        opened = home.sign(*ana, "order", "open", HOSTILE, "--article", f"{HOSTILE}=9").out
+        (say,) = list_pasted(opened, "order say")
+        home.sign("--as", "ben", *say)
+        order = say[2]
         assert f"moot order sent {quoted}\n" in home.moot(*ana, "order", "bill", order, passphrase=PASSPHRASE).err

@@ -279,7 +279,7 @@ def test_file_of_a_comment_is_named_saved_and_erased_without_its_words(group: Gr
 
 
 def test_suggestions_are_merged_unless_they_conflict(group: Group, tmp_path: Path) -> None:
-    group.propose("House rules", RULES)
+    first = group.propose("House rules", RULES)
     fee = group.amend("eve", "House rules", RULES.replace("20", "30"), "--suggest", "--note", "Prices rose.")
     quiet = group.amend("ida", "House rules", RULES.replace("ten", "nine"), "--suggest", "--title", "Our rules")
     free = group.amend("hugo", "House rules", RULES.replace("20", "5"), "--suggest")
@@ -295,8 +295,14 @@ def test_suggestions_are_merged_unless_they_conflict(group: Group, tmp_path: Pat
     assert conflict.code == 1
     assert "    The fee is 30 euros.\nhugo's wording" in conflict.err
     draft = group.run("ana", "amend", "House rules", "--take", quiet, "--take", fee)
-    assert (draft.code, draft.out) == (0, RULES.replace("20", "30").replace("ten", "nine"))
+    assert (draft.code, draft.out) == (1, RULES.replace("20", "30").replace("ten", "nine"))
     assert len(group.read("House rules")["versions"]) == 1
+    as_json = group.run("ana", "amend", "House rules", "--take", fee, "--json")
+    assert (as_json.code, as_json.json["draft"]) == (1, RULES.replace("20", "30"))
+    assert "without the open suggestions" in group.run("ana", "assent", "House rules").err
+    assert (
+        "without the open suggestions" in group.run("eve", "assent", "House rules", "--version", first, "--dry-run").err
+    )
     (tmp_path / "draft").write_text(draft.out)
     taken = group.sign("ana", "amend", "House rules", "--take", quiet, "--take", fee, "--file", str(tmp_path / "draft"))
     assert (taken["current"], group.read("House rules")["title"]) == (True, "Our rules")
@@ -313,6 +319,8 @@ def test_an_alternative_is_merged_from_the_common_base(group: Group) -> None:
     group.amend("ana", "Yard", RULES.replace("ten", "nine"), "--version", first)
     group.sign("ana", "amend", "Yard", "--take", alternative, "--yes")
     assert group.read("Yard")["versions"][-1]["text"] == RULES.replace("Dogs", "Cats").replace("ten", "nine")
+    agreed = group.run("ana", "assent", group.read("Yard")["versions"][-1]["version"])
+    assert (agreed.code, "suggestions" in agreed.err) == (0, False)
 
 
 def test_a_text_with_an_app_gets_no_suggestions(group: Group, tmp_path: Path) -> None:

@@ -1,10 +1,14 @@
 """The libraries refuse an argument that they would misread, and do not blame the node for it."""
 
+import inspect
 import json
+import os
 import shutil
+from contextlib import closing
+from functools import partial
 
 import pytest
-from folkmoot import Refused
+from folkmoot import Reader, Refused
 
 from node.client.signer import submit_operation
 from scripts.npm import assemble
@@ -89,3 +93,33 @@ def test_an_empty_list_of_tellers_is_no_comparison(tmp_path):
     done = Home(tmp_path / "home").moot("certificate", "verify", str(tmp_path / "proof"), "--tellers", "")
     assert done.code == 2
     assert "at least one key" in done.err
+
+
+def test_every_argument_refuses_half_of_an_emoji(mill):
+    """`json.loads` gives such a text if a message was cut in the middle of an escaped pair."""
+    ana, member = mill
+    proposal = member.propose("A bench", "Of larch.")
+    assert get_rule(member.comment, proposal, "Lovely \ud83d") == "text"
+    assert get_rule(member.vote, proposal, [["Oak"], {"\ud83d": 1}]) == "text"
+    owners = [(owner, name) for owner in (ana, member) for name in dir(owner) if not name.startswith("_")]
+    methods = [getattr(owner, name) for owner, name in owners if inspect.ismethod(getattr(owner, name))]
+    assert len(methods) > 40
+    for method in [type(ana), type(member), Reader, *methods]:
+        parameters = inspect.signature(method).parameters.values()
+        required = {one.name: "a" for one in parameters if one.default is one.empty and "VAR" not in one.kind.name}
+        for one in parameters:
+            if one.name == "passphrase":
+                continue
+            if one.kind is one.VAR_POSITIONAL:
+                call = partial(method, *required.values(), "\ud83d")
+            else:
+                call = partial(method, **{**required, one.name: "\ud83d"})
+            assert get_rule(call) == "text", (method, one.name)
+
+
+def test_a_files_name_need_not_be_utf8(mill, tmp_path):
+    _, member = mill
+    cursor = tmp_path / os.fsdecode(b"M\xfchle.cursor")
+    with closing(member.events(cursor_file=str(cursor))) as events:
+        next(events)
+    assert cursor.exists()

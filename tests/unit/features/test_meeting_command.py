@@ -35,7 +35,7 @@ def test_meeting_is_called_held_and_minuted_from_the_terminal(tmp_path: Path) ->
             "meeting", "call", "31.12.2098 19:00", "--instead", called["meeting"], "--as", "ana", "--json"
         ).json
         assert later["at"] > called["at"]
-        assert "moot meeting answer yes|from-home|no 2098-12-31" in home.moot("--as", "ben").out
+        assert "moot meeting answer CHOICE 2098-12-31" in home.moot("--as", "ben").out
         home.sign("meeting", "answer", "from-home", "2098-12-31", "--as", "ben")
         shown = home.moot("meeting", "show").out
         assert "Coming: ana\nFrom home: ben\nThat is enough" in shown

@@ -9,7 +9,7 @@ from typing import Any, Final
 import click
 
 from node.cli.actions.signing import Signer
-from node.cli.terminal.advice import quote_at_terminal
+from node.cli.terminal.advice import quote_words
 from node.errors import Refused
 from node.views.schemas import CharterAnswer, MemberAnswer
 from node.views.schemas.ballots import BallotAnswer, BallotLine
@@ -110,7 +110,7 @@ def format_own_pledges(signer: Signer, parent_ballot: BallotAnswer) -> str:
         if [pledge.name for pledge in line.brief.given] == names:
             matches.append(line)
     if not matches:
-        title = quote_at_terminal(parent_ballot.title or "TITLE", "'{}'")
+        title = quote_words(parent_ballot.title or "TITLE")
         raise Refused(
             "need-below",
             f"Ask your own members first, with the same title: moot ballot open {title} --need {question.needs[0].each(parent_ballot.people)}",

@@ -149,3 +149,14 @@ def sign_file_names(signer: Signer, on: str, paths: Sequence[str]) -> None:
     names = [file_name(path) for path in paths]
     if any(names):
         signer.sign("talk.names", on=on, names="\n".join(names))
+
+
+def is_in_text(answer: ProposalAnswer, suggestion: SuggestionAnswer, text: VersionAnswer) -> bool:
+    """Return whether the version `text` already has the changes of a suggestion."""
+    from node.formats.texts.merge import is_contained
+
+    base = answer.get_version(suggestion.on)
+    if suggestion.text is None or text.text is None or base is text:
+        return False
+    has_title = suggestion.title in (None, get_title(answer, base), get_title(answer, text))
+    return has_title and is_contained(base.text, text.text, suggestion.text)

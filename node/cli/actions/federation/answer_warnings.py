@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Container, Mapping
 
 from node.cli.actions.answer_hints import suggest_command
+from node.cli.terminal.advice import make_pasteable
 from node.cli.terminal.formatting import one_line, print_notes, short_id
 from node.cli.terminal.reader_language import terminal_reader
 from node.client import Client
@@ -50,7 +51,9 @@ def show_second_requests(
             if turn.kind == "vote-again" and turn.id in ballots:
                 words = describe_pending_item(turn, terminal_reader()).words
                 command = suggest_command(turn, council_option)
-                print_notes([_format_note(name, turn.title or short_id(turn.id), words), f"  {command}"])
+                print_notes(
+                    [_format_note(name, turn.title or short_id(turn.id), words), make_pasteable(f"  {command}")]
+                )
 
 
 def _format_note(names: str, title: str, words: str) -> str:

@@ -17,7 +17,7 @@ from node.cli.actions.federation.question_progress import (
     show_stages,
 )
 from node.cli.actions.motions.last_answer import show_last_answer
-from node.cli.terminal.advice import is_read_at_terminal
+from node.cli.terminal.advice import is_read_at_terminal, make_pasteable
 from node.cli.terminal.formatting import format_end, format_time, indent, one_line, print_lines, print_notes, short_id
 from node.cli.terminal.full_names import check_named_in_full
 from node.cli.terminal.reader_language import terminal_reader
@@ -150,9 +150,8 @@ def show_asked(answer: AskedItem, council: str, client: Client | None = None, me
     if answer.passed is not None:
         how = " | ".join(one for one in answer.passed.choices if not answer.missing or one not in ("yes", "agree"))
         option = "--vote " if answer.passed.by_vote else ""
-        print_lines(
-            f"To answer: {suggest_answer(f'moot mandate instruct {option}{label} {how}', answer.id, how, council)}"
-        )
+        command = suggest_answer(f"moot mandate instruct {option}{label} {how}", answer.id, how, council)
+        print_lines(make_pasteable(f"To answer: {command}"))
     elif answer.missing or (endorsement and endorsement.key_refusal):
         print_lines(f"To answer no or abstain: {suggest_answer(f'moot endorse {label} no', answer.id, 'no', council)}")
     elif endorsement:

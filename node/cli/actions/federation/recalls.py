@@ -1,6 +1,6 @@
 """Fetch the node's plan for a recall, and print the ways that it offers."""
 
-from node.cli.terminal.advice import name_council, print_advice, quote_at_terminal
+from node.cli.terminal.advice import name_council, print_advice, quote_words
 from node.cli.terminal.formatting import clean_text, print_notes, short_id
 from node.client import Client
 from node.views.schemas import MotionAnswer
@@ -21,7 +21,7 @@ def show_successors(plan: RecallPlan, delegate: str) -> None:
         if one.running is not None:
             command = f"moot ballot cast {short_id(one.running)} yes"
         elif one.by_vote:
-            command = f"moot ballot open {quote_at_terminal(f'{title}?')} --motion {short_id(one.motion)} --in 5d"
+            command = f"moot ballot open {quote_words(f'{title}?')} --motion {short_id(one.motion)} --in 5d"
         else:
             command = f"moot assent {short_id(one.motion)}"
         print_notes(name_council(f"{title} instead: {command}"))
@@ -39,9 +39,11 @@ def show_recall_vote(client: Client, council: str, motion: MotionAnswer, me: str
     elif plan.opening is not None:
         mandates = client.get(f"/v1/councils/{council}/mandates", list[MandateAnswer])
         name = next(one.name for mandate in mandates for one in mandate.delegates if one.person == person)
-        command = f"moot mandate recall {quote_at_terminal(name)}"
+        command = f"moot mandate recall {quote_words(name)}"
         if len(mandates) > 1:
             command += f" --parent {short_id(parent)}"
         if not plan.by_vote:
-            command = f"moot ballot open {quote_at_terminal(plan.opening.texts[0])} --motion {short_id(motion.motion)} --in 5d"
+            command = (
+                f"moot ballot open {quote_words(plan.opening.texts[0])} --motion {short_id(motion.motion)} --in 5d"
+            )
         print_advice(f"  Start a vote, which needs at least {plan.vote_needs} taking part: {command}")

@@ -15,6 +15,7 @@ from node.cli.actions.discussion.proposals import (
     get_current,
     get_latest_version,
     get_undisputed_version,
+    is_in_text,
     pick_version,
 )
 from node.cli.actions.discussion.seen_versions import load_seen_versions
@@ -175,8 +176,6 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
         return confirm_missing(signer, lines)
     if NOT_ARRIVED in lines:
         lines.append(lines.pop(lines.index(NOT_ARRIVED)))  # A long text would push it off the screen.
-    if proposal.suggestions:
-        lines.append("You agree to the text above, without the suggestions.")
     if agreed:
         lines.append("This replaces your agreement to the earlier text.")
     print_notes(lines)
@@ -197,6 +196,10 @@ def present_version(signer: Signer, proposal: ProposalAnswer, chosen: ChosenVers
 
 def _list_warnings(proposal: ProposalAnswer, version: str) -> Iterator[str]:
     yield from proposal.vote_warnings.get(version, ())
+    text = proposal.get_version(version)
+    if any(not one.erased and not is_in_text(proposal, one, text) for one in proposal.suggestions):
+        command = f"moot show {short_id(proposal.proposal)}"
+        yield f"You agree to this text without the open suggestions. To read them: {command}"
     if set(proposal.voting) - {version}:
         yield "A vote on another version is running. If this one is decided first, that vote has no effect."
     if any(version in one.versions for one in proposal.amendments):
