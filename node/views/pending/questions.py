@@ -147,10 +147,10 @@ def _add_rule(question: Question, rule: QuestionAnswer) -> Question:
 def _add_terms(service: CouncilSource, home: Council, question: Question) -> Question:
     terms = build_terms(service, home, parse_operation_id(question.id))
     late = None if terms.has_text else "The text has not arrived on this computer yet."
-    details = list(dict.fromkeys([*question.details, *terms.words]))
-    return replace(
-        question, attached=terms.attached, details=details, missing=question.missing or terms.missing or late
-    )
+    if missing := question.missing or terms.missing or late:
+        answers = [one for one in question.answers if one not in ("yes", "agree")]
+        question = replace(question, missing=missing, answers=answers)
+    return replace(question, attached=terms.attached, details=list(dict.fromkeys([*question.details, *terms.words])))
 
 
 def _add_key(question: Question, turn: TurnAnswer) -> Question:

@@ -45,7 +45,7 @@ class Question(Answer, frozen=True, kw_only=True):
     attached: str = ""
     """The key of the rota or closing of accounts that a yes would also cover; empty if there is none."""
     missing: str | None = None
-    """Why a yes is refused for now: the words are not on this node. Otherwise null."""
+    """Why a yes is refused for now, and left out of `answers`: the words are not on this node. Otherwise null."""
     rule: QuestionAnswer | None = None
     """How the answers are counted; null for an agreement or an approval."""
     method: Literal["vote", "assent", "endorse", "instruct", "tier votes", "tier instructions"]

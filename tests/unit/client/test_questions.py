@@ -1,5 +1,8 @@
 """A program lists what its member is asked, and one call signs exactly what each question names."""
 
+import io
+import json
+import runpy
 from contextlib import closing
 
 import pytest
@@ -10,6 +13,7 @@ from tests.support.federations.lead_laptops import ask, open_laptop
 from tests.support.nodes.homes import PASSPHRASE
 from tests.support.nodes.shared_computer import WAIT, found_mill
 from tests.unit.cli import test_shared_votes as lists
+from tests.walkthroughs.test_programs_guide import read_python
 
 pytestmark = pytest.mark.slow
 
@@ -121,3 +125,17 @@ def test_a_federations_question_is_answered_at_home(tmp_path, kind):
         assert (question.kind, question.asker, question.answers) == (kind, "Valley", ["yes", "no", "abstain"])
         laptop.program.answer(question, "no")
         assert laptop.count_answers() == {"No": 1}
+
+
+def test_the_guides_program_asks_a_person(tmp_path, monkeypatch, capsys):
+    cedar = ask()
+    with open_laptop(tmp_path, cedar, 1) as laptop:
+        key = {"format": "folkmoot program key", "council": laptop.council, "seed": cedar.people[1].device_seed().hex()}
+        (tmp_path / "Answers.key").write_text(json.dumps(key))
+        (tmp_path / "answers.py").write_text(read_python("answers.py"))
+        monkeypatch.chdir(tmp_path)
+        monkeypatch.setenv("MOOT_HOME", str(laptop.home.path))
+        monkeypatch.setattr("sys.stdin", io.StringIO("yes\n"))
+        runpy.run_path("answers.py")
+        assert "Valley asks: Buy a ferry?" in capsys.readouterr().out
+        assert laptop.count_answers() == {"Yes": 1}
