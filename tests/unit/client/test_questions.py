@@ -131,7 +131,7 @@ def test_the_guides_program_asks_a_person(tmp_path, monkeypatch, capsys):
     cedar = ask()
     with open_laptop(tmp_path, cedar, 1) as laptop:
         key = {"format": "folkmoot program key", "council": laptop.council, "seed": cedar.people[1].device_seed().hex()}
-        (tmp_path / "Answers.key").write_text(json.dumps(key))
+        (tmp_path / "Answers.key").write_text(json.dumps(key | {"name": "Answers", "kinds": None}))
         (tmp_path / "answers.py").write_text(read_python("answers.py"))
         monkeypatch.chdir(tmp_path)
         monkeypatch.setenv("MOOT_HOME", str(laptop.home.path))
