@@ -178,11 +178,6 @@ class _Counts:
         return _Change(amount, counts[:1] if amount else [], is_likely=True, subject="undo")
 
 
-@cached_by_book
-def _get_counts(council: Council) -> _Counts:
-    return _Counts(council)
-
-
 def find_count_question(
     council: Council,
     language: Language,
@@ -198,7 +193,7 @@ def find_count_question(
     day, unit, amount: those of a new entry. The amount is negative if cash left the box.
     entry: instead of these, the entry that she confirms, or with `undo`, undoes.
     """
-    counts = _get_counts(council)
+    counts = _Counts(council)
     signed = council.book.entry(entry or b"")
     if signed is None:
         change = counts.describe_cash(day, unit, amount) if amount else _NO_CHANGE
@@ -208,9 +203,13 @@ def find_count_question(
         change = counts.describe_entry(signed)
     if not change.counts:
         return None
-    count = change.asked
-    if signed is not None and not undo and counts.was_asked(signed, count):
+    if signed is not None and not undo and counts.was_asked(signed, change.asked):
         return None
+    return _build_question(counts, change, language)
+
+
+def _build_question(counts: _Counts, change: _Change, language: Language) -> CountQuestion:
+    count = change.asked
     difference = None if counts.links.is_opening(count) else counts.links.sum_difference(count)
     return build_count_question(count, difference, change.subject, language, is_likely=change.is_likely)
 
@@ -220,7 +219,7 @@ def draft_offsets(council: Council, language: Language, id: bytes, *, is_before:
 
     is_before: the answer. Cash that came after a count of its own day still came before the next count.
     """
-    counts = _get_counts(council)
+    counts = _Counts(council)
     entry = council.book.entry(id)
     if entry is None or not counts.has_moved(entry):
         return []
@@ -235,9 +234,16 @@ def list_open_questions(council: Council) -> list[SignedEntry[Entry]]:
 
     Usually, they were signed while the treasurers were apart. Confirming one again answers the question.
     """
-    counts = _get_counts(council)
+    counts = _Counts(council)
     changes = ((entry, counts.describe_entry(entry)) for entry in counts.list_unseen())
     return [entry for entry, change in changes if change.counts and not counts.was_asked(entry, change.asked)]
+
+
+def build_open_questions(council: Council, language: Language) -> list[tuple[SignedEntry[Entry], CountQuestion]]:
+    """Return each entry of `list_open_questions` with its question."""
+    counts = _Counts(council)
+    entries = list_open_questions(council)
+    return [(entry, _build_question(counts, counts.describe_entry(entry), language)) for entry in entries]
 
 
 def describe_open_entry(service: CouncilSource, council: Council, entry: SignedEntry[Entry], language: Language) -> str:
