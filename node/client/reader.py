@@ -18,6 +18,7 @@ from node.engine.home.config import load_config
 from node.errors import Refused
 from node.support.manual import locate_pages
 from node.views.schemas import CouncilLine, OperationAnswer
+from node.views.schemas.decision_stream import Decision, DecisionPage
 from protocol.ids import is_short_id
 
 T = TypeVar("T")
@@ -70,8 +71,36 @@ class Reader:
                 f"The answer for {path} does not fit the type that was asked for: {refused.__cause__}. If the type is right, check that the node and this library have the same version.",
             ) from refused
 
+    def decisions(self, cursor: str = "start", *, cursor_file: _Path | None = None) -> Generator[Decision, None, None]:
+        """Yield each outcome of the council and of the federations above it, the oldest first, and wait for more.
+
+        Refusals and failed votes are outcomes too. One that reaches the node late comes when it does. If its figures
+        change, a decision comes again with the same `id`, and `changed` is true. The cursor outlasts a restore.
+
+        cursor: where to begin: `start`, `now`, or the `cursor` of the last decision that you handled.
+        cursor_file: a file in which the cursor is saved whenever you ask for the next decision. Once it exists, it
+            replaces `cursor`.
+        """
+        file = CursorFile(cursor_file)
+        cursor = file.load(cursor)
+        # A report from a teller whose clock is ahead falls due without any change.
+        with end_when_closed(), closing(self.client.follow(self.council, None, alive=True)) as changes:
+            for _ in changes:
+                while True:
+                    page = self.get("/decisions", DecisionPage, cursor=cursor)
+                    for decision in page.decisions:
+                        self.client.check_running()
+                        yield decision
+                        file.save(decision.cursor)
+                    cursor = page.cursor
+                    file.save(cursor)
+                    if not page.decisions:
+                        break
+
     def events(self, cursor: str = "now", *, cursor_file: _Path | None = None) -> Generator[Event, None, None]:
         """Yield what happens in the council, such as each new operation in its log. `alive` events are left out.
+
+        The event `above` says that a federation above has asked or decided something. A cursor does not bring it back.
 
         Raise `Refused` with the rule `cursor-invalid` if the node's log no longer matches what was read.
 
@@ -147,8 +176,8 @@ class Reader:
     def close(self) -> None:
         """Stop, also from another thread or a signal handler. The end of a `with` block does the same.
 
-        Loops over `events` and `operations` end. Other calls, also those that are waiting, raise `Refused` with the
-        rule `program-closed`.
+        Loops over `decisions`, `events` and `operations` end. Other calls, also those that are waiting, raise `Refused`
+        with the rule `program-closed`.
         """
         self.client.close()
 

@@ -101,6 +101,13 @@ def list_reports(service: CouncilSource, council: Council, ballot: Ballot, seat:
     return [_read_report(service, council, one) for one in passes]
 
 
+def count_readable_reports(service: CouncilSource, council: Council) -> int:
+    """Return how many head counts of a council can be read here. Passed arguments do not change that number."""
+    known = _READ_REPORTS.setdefault(council, {})
+    passes = (one for one in council.passes.said.values() if one.body.on == one.body.source)
+    return sum(one.id in known or _read_report(service, council, one).heads is not None for one in passes)
+
+
 def _read_report(service: CouncilSource, council: Council, argument: Argument) -> HeadReport:
     known = _READ_REPORTS.setdefault(council, {})
     is_ended = council.passes.is_ended(argument)

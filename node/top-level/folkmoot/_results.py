@@ -55,6 +55,8 @@ from node.views.schemas.councils import SideAnswer as SideAnswer
 from node.views.schemas.councils import SidesAnswer as SidesAnswer
 from node.views.schemas.councils import SignatureAnswer as SignatureAnswer
 from node.views.schemas.councils import TellerAnswer as TellerAnswer
+from node.views.schemas.decision_stream import Decision as Decision
+from node.views.schemas.decision_stream import DecisionPage as DecisionPage
 from node.views.schemas.delegate_names import DelegateNameAnswer as DelegateNameAnswer
 from node.views.schemas.delegate_names import DelegateNamePlan as DelegateNamePlan
 from node.views.schemas.effects import EffectRow as EffectRow

@@ -109,7 +109,7 @@ def _format_date(time: int, language: Language) -> str:
 def word_entry(entry: ReportEntry, language: Language) -> SheetEntry:
     """Return one decision of a report as it is printed."""
     decision = entry.decision
-    title = collapse_spaces(decision.title or decision.effect_title or capitalize(decision.words, language))
+    title = format_decision_title(decision, language)
     date = _format_date(decision.time, language)
     outcome = describe_final_outcome(decision, language)
     lines = [ReportLine(outcome, "outcome"), *_list_wording(entry, language), *_list_heads(entry, outcome, language)]
@@ -131,6 +131,11 @@ def word_entry(entry: ReportEntry, language: Language) -> SheetEntry:
     return SheetEntry(language.gettext("%(date)s: %(title)s", date=date, title=title), lines)
 
 
+def format_decision_title(decision: DecidedAnswer, language: Language) -> str:
+    """Return what a decision is about, also if it has no title of its own."""
+    return collapse_spaces(decision.title or decision.effect_title or capitalize(decision.words, language))
+
+
 def describe_final_outcome(decision: DecidedAnswer, language: Language) -> str:
     """Say what came of a question, and why it no longer applies, if so."""
     if decision.kind == "carried":
@@ -143,6 +148,18 @@ def describe_final_outcome(decision: DecidedAnswer, language: Language) -> str:
     if decision.ended is not None and decision.ended not in sentences[0]:
         sentences.append(language.gettext("What was decided here no longer applies: %(why)s.", why=decision.ended))
     return " ".join(sentences)
+
+
+def describe_further_counts(entry: ReportEntry, outcome: str, language: Language) -> str:
+    """Say how many people voted or stand behind a decision, unless its `outcome` says so. Empty without figures."""
+    result = entry.decision.brief
+    heads = None if entry.heads is None or entry.counted_in else entry.heads.total
+    if result is not None:
+        heads = result.heads or heads
+    if heads is not None:
+        totals = describe_councils(heads, language), describe_heads(heads, language)
+        return " ".join(sentence for sentence in totals if sentence not in outcome)
+    return "" if result is None or entry.decision.is_from_above else " ".join(_list_counts(result, language))
 
 
 def _list_wording(entry: ReportEntry, language: Language) -> Iterator[ReportLine]:

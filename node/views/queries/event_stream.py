@@ -12,6 +12,7 @@ from node.engine.councils.event_feed import AttachmentsArrived, CouncilEvent, Ev
 from node.engine.councils.visitor_view import CouncilSource
 from node.errors import Refused, StoreFailed
 from node.views.queries.arrival_events import ArrivalReader
+from node.views.queries.federation.events_above import EventsAbove
 from node.views.queries.members.join_requests import build_join_answer
 from node.views.schemas import Answer
 from node.views.schemas.events import (
@@ -78,7 +79,7 @@ class EventPosition:
 
     def __init__(self, service: CouncilService, council: bytes | None = None, cursor: str | None = None) -> None:
         self._service = service
-        self._council = council
+        self.council = council
         self.is_strict = cursor is not None
         self.move_to(cursor or NOW)
 
@@ -105,7 +106,7 @@ class EventPosition:
                 yield _build_message(name, data, self.cursor)
 
     def _list_councils(self) -> dict[bytes, Council]:
-        return {id: council for id, council in self._service.councils.items() if self._council in (None, id)}
+        return {id: council for id, council in self._service.councils.items() if self.council in (None, id)}
 
 
 async def stream_events(
@@ -114,12 +115,14 @@ async def stream_events(
     """Yield the events after `position` as server-sent events, until the node stops.
 
     The first event is `ready`, and `alive` is sent in quiet periods. A `joining` event is added whenever this node's
-    requests to join councils change, since these are not part of any council's log.
+    requests to join councils change, since these are not part of any council's log. The stream of one council also
+    has the events `above`.
 
     subscription: supplies the `LIVE_EVENTS`.
     """
     with subscription:
         joining = service.list_pending_joins()
+        above = None if position.council is None else EventsAbove(service, position.council)
         yield _build_message("ready", MomentEvent(), position.cursor)
         event: CouncilEvent | MissedEvents | bool | None = False
         while True:
@@ -141,6 +144,8 @@ async def stream_events(
                 position.move_to(NOW)
                 if not isinstance(event, MissedEvents):
                     subscription.mark_missed()
+            for news in () if above is None else above.read_events():
+                yield _build_message("above", news)
             if isinstance(event, MissedEvents):
                 yield _build_message("missed", MissedEvent(count=event.count))
             elif isinstance(event, CouncilEvent):

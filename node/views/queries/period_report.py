@@ -15,7 +15,7 @@ from node.views.messages.discussion.attachments import proposal_title
 from node.views.messages.federation.binding_decisions import get_late_end
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import find_epoch_effect
-from node.views.queries.federation.councils_above import find_item_above, has_logs_above
+from node.views.queries.federation.councils_above import find_item_above, has_logs_above, list_tiers_above
 from node.views.queries.federation.departures import list_all_parents
 from node.views.queries.federation.federation_questions import FederationQuestion, list_federation_questions
 from node.views.queries.federation.head_counts import build_head_counts
@@ -48,13 +48,8 @@ class _Source(NamedTuple):
 def build_period_report(service: CouncilSource, home: Council, start: int = 0, end: int | None = None) -> PeriodReport:
     """Return what was decided from `start` until just before `end` (ms). A decision is dated by its outcome."""
     faults = service.faults.counts.total()
-    builder = _EntryBuilder(service, home)
-    since = max(start - 1, 0)
-    # The `until` of `list_decisions` would not apply to the councils above.
-    rows = [*list_decisions(service, home, since, above=True), *builder.list_agreed_above(since)]
-    listed = {row.id for row in rows}
-    rows += [row for row in list_seat_changes(service, home, since) if row.id not in listed]
-    rows = sorted((row for row in rows if end is None or row.time < end), key=lambda row: (row.time, row.id))
+    builder = ReportBuilder(service, home)
+    rows = builder.list_rows(start, end)
     entries = service.faults.build_each("features", "an entry of a report", rows, builder.build)
     return PeriodReport(
         council_name=collapse_spaces(home.charter.name),
@@ -66,27 +61,54 @@ def build_period_report(service: CouncilSource, home: Council, start: int = 0, e
     )
 
 
-class _EntryBuilder:
-    """Adds to each decision what the members of `home` may read about it. Do not keep it over changes."""
+class ReportBuilder:
+    """Lists the decisions, and adds what the members of `home` may read about each. Do not keep it over changes."""
 
     def __init__(self, service: CouncilSource, home: Council) -> None:
         self._service = service
         self._home = home
         self._parents = [service.councils[id] for id in sorted(list_all_parents(home)) if id in service.councils]
-        self._questions = {one.id: list_federation_questions(service, one, home) for one in self._parents}
+        higher = {one: child for one, child in list_tiers_above(service, home) if one is not home}
+        self._above = higher | dict.fromkeys(self._parents, home)
+        questions = {one.id: list_federation_questions(service, one, child) for one, child in self._above.items()}
         has_seats = any(member.seat is not None for member in home.branch.people.values())
-        self._questions[home.id] = list_federation_questions(service, home, None) if has_seats else []
+        questions[home.id] = list_federation_questions(service, home, None) if has_seats else []
+        self._questions = {
+            (council, id): one
+            for council, listed in questions.items()
+            for one in reversed(listed)
+            for id in (one.id, *one.motions, *(ballot.id for ballot in one.ballots))
+        }
+        self._endorsements = dict[tuple[bytes, bytes], list[Ballot]]()
+        for council in (home, *self._above):
+            for ballot in council.box.ballots.values():
+                if proposal := council.talk.proposal_of.get(ballot.body.endorses or b""):
+                    self._endorsements.setdefault((council.id, proposal), []).append(ballot)
 
-    def list_agreed_above(self, since: int) -> Iterator[DecidedAnswer]:
-        """Yield what the delegates in parent councils decided alone and without a vote, after `since` (ms)."""
-        for parent in self._parents:
-            for row in list_decisions(self._service, parent, since, with_ballots=False):
-                question = None if row.agreed is None else self._find_source(row, parent).question
-                if question is not None and question.stage == "decided":
-                    name = collapse_spaces(parent.charter.name)
-                    yield replace(row, council=format_operation_id(parent.id), council_name=name, deed=None)
+    def list_rows(self, start: int = 0, end: int | None = None) -> list[DecidedAnswer]:
+        """List the decisions from `start` until just before `end` (ms), the oldest first."""
+        since = max(start - 1, 0)
+        # The `until` of `list_decisions` would not apply to the councils above.
+        rows = [*list_decisions(self._service, self._home, since, above=True), *self._list_agreed_above(since)]
+        listed = {row.id for row in rows}
+        rows += [row for row in list_seat_changes(self._service, self._home, since) if row.id not in listed]
+        return sorted((row for row in rows if end is None or row.time < end), key=lambda row: (row.time, row.id))
+
+    def _list_agreed_above(self, since: int) -> Iterator[DecidedAnswer]:
+        """Yield what the delegates in councils above decided alone and without a vote, after `since` (ms)."""
+        for above in self._above:
+            for row in list_decisions(self._service, above, since, with_ballots=False):
+                question = None if row.agreed is None else self._find_source(row, above).question
+                if question is not None and question.stage in ("decided", "replaced") and question.subject is None:
+                    name = collapse_spaces(above.charter.name)
+                    yield replace(row, council=format_operation_id(above.id), council_name=name, deed=None)
+
+    def find_ballot(self, row: DecidedAnswer) -> Ballot | None:
+        """Return the ballot that gave a row its outcome. None if there was none, or if its log is not here."""
+        return self._find_source(row, self._find_council(row)).ballot
 
     def build(self, row: DecidedAnswer) -> ReportEntry:
+        """Return the entry for one of the rows."""
         service = self._service
         home = self._home
         council, ballot, question = self._find_source(row, self._find_council(row))
@@ -126,12 +148,22 @@ class _EntryBuilder:
         if council is None:
             return _Source(None)
         id = parse_operation_id(row.id)
-        questions = self._questions.get(council.id, [])
-        ballot = council.box.ballots.get(id) or _find_endorsement(council, row)
+        ballot = council.box.ballots.get(id) or self._find_endorsement(council, row)
         if ballot is not None:
-            return _Source(council, ballot, next((one for one in questions if ballot in one.ballots), None))
-        version = parse_operation_id(row.on) if row.on else None
-        return _Source(council, None, next((one for one in questions if one.id == version or id in one.motions), None))
+            return _Source(council, ballot, self._questions.get((council.id, ballot.id)))
+        if row.sort == "proposal":
+            id = parse_operation_id(row.on) if row.on else b""
+        return _Source(council, None, self._questions.get((council.id, id)))
+
+    def _find_endorsement(self, council: Council, row: DecidedAnswer) -> Ballot | None:
+        """Return the ballot in which the communes answered, for a federation's row that has the id of a proposal."""
+        if row.kind not in ENDORSEMENT_EFFECTS or row.sort != "proposal":
+            return None
+        for ballot in reversed(self._endorsements.get((council.id, parse_operation_id(row.id)), ())):
+            settled = find_epoch_effect(council, ballot)
+            if settled is not None and row.epoch is not None and settled[0] <= row.epoch:
+                return ballot
+        return None
 
     def _may_read(self, council: Council, ballot: Ballot | None) -> bool:
         home = self._home
@@ -142,19 +174,6 @@ class _EntryBuilder:
     def _find_passed_text(self, row: DecidedAnswer) -> str | None:
         passed = find_passed_question(self._service, self._home, parse_operation_id(row.id))
         return None if passed is None or passed.words is None else passed.words.text
-
-
-def _find_endorsement(council: Council, row: DecidedAnswer) -> Ballot | None:
-    """Return the ballot in which the communes answered, for a federation's row that has the id of a proposal."""
-    if row.kind not in ENDORSEMENT_EFFECTS or row.sort != "proposal":
-        return None
-    proposal = parse_operation_id(row.id)
-    for ballot in reversed(council.box.ballots.values()):
-        if council.talk.proposal_of.get(ballot.body.endorses or b"") == proposal:
-            settled = find_epoch_effect(council, ballot)
-            if settled is not None and row.epoch is not None and settled[0] <= row.epoch:
-                return ballot
-    return None
 
 
 def _add_ballot(service: CouncilSource, council: Council, ballot: Ballot, entry: ReportEntry) -> ReportEntry:

@@ -4,7 +4,7 @@ Those for new operations, epochs and ballots are defined in the modules `council
 """
 
 from collections.abc import Mapping
-from typing import Final
+from typing import Final, Literal
 
 import msgspec
 
@@ -59,6 +59,19 @@ class JoiningEvent(Answer, frozen=True):
     """All requests to join that were made on this node, with their present state."""
 
 
+class AboveEvent(Answer, frozen=True):
+    """Event `above`: a federation above the stream's council has a new question, or a new or changed outcome."""
+
+    council: str
+    """The id of the stream's council."""
+    what: Literal["asked", "decided"]
+    """`asked`: a vote or a proposal is open there. `decided`: the route `decisions` has something new from there."""
+    id: str
+    """The id of the ballot, proposal or motion."""
+    title: str | None
+    """What it is about; null if that is not known here."""
+
+
 class MissedEvent(Answer, frozen=True):
     """Event `missed`: this client may have missed events, because it read too slowly or the log was replaced.
 
@@ -79,6 +92,7 @@ EVENTS: Final[Mapping[str, type[Answer]]] = {
     "erased": ErasedEvent,
     "forgotten": ForgottenEvent,
     "joining": JoiningEvent,
+    "above": AboveEvent,
     "missed": MissedEvent,
 }
 """Name of an event -> the type of its data."""

@@ -309,7 +309,7 @@ async def fetch_asked_lines(service: CouncilSource, ask: AskTeller | None, home:
     parents = [path[0] for path in list_readable_paths(service, home)]
     is_here = all(_has_log(service, id) for one in (home, *parents) for id in one.head.parents)
     report = None if is_here else await _fetch_report(ask, home, None, list[AskedLine])
-    lines = (*_list_outcome_lines(service, home), *(report[1] if report else ()), *_list_lines(service, home))
+    lines = (*_list_outcome_lines(service, home), *(report[1] if report else ()), *list_logged_lines(service, home))
     return list({line.id: line for line in lines}.values())
 
 
@@ -317,7 +317,7 @@ async def build_report(service: VisitorView, home: Council, id: bytes | None) ->
     """Return the JSON that a member's node gets for the item `id`, or for the list. None if there is no such item."""
     answer: list[AskedLine] | AskedItem | None
     if id is None:
-        answer = _list_lines(service, home)
+        answer = list_logged_lines(service, home)
     elif (passed := find_passed_question(service, home, id)) is not None:
         answer = await _build_passed(passed)
     elif (answer := await _build_answer(service, home, id)) is not None:
@@ -396,7 +396,8 @@ async def _fetch_report(
         return None
 
 
-def _list_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
+def list_logged_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
+    """Return `fetch_asked_lines` as far as the logs on this node have them."""
     found = dict[About, tuple[Council, bytes, bool]]()
     routes = list_running_routes(service, home)
     questions = [(one.origin, one.ballot) for one in routes if not one.is_direct]

@@ -8,6 +8,7 @@ from datetime import UTC, timedelta, timezone
 import pytest
 
 from node.cli.actions.proofs.logs import _find_entries
+from node.client.reader import Reader
 from node.formats.documents.report_sheet import format_report_html, list_entry_lines
 from node.formats.i18n.languages import Language
 from node.formats.parsing.dates import today
@@ -138,6 +139,9 @@ def test_the_command_and_the_check_of_the_federations_log_have_the_same_entry(tm
             assert "Buy a ferry?" in text
             assert "No. That vote did not count." in " ".join(text.split())
         assert "members answered" not in checked
+        with Reader(laptop.council, laptop.home.path) as reader:
+            decision = next(one for one in reader.decisions() if one.title == "Buy a ferry?")
+        assert decision.sentence in " ".join(report.split())
         assert "No decisions in this period." in laptop.read("minutes", "--since", "2100-01-01", "-c", laptop.council)
         for wrong in (("--until", "2019-01-01"), ("--until", "9999-12-31"), ("--rules",), ("A ferry",)):
             assert laptop.home.moot("minutes", *since, *wrong).code == 2

@@ -1,0 +1,203 @@
+"""Tell a program which entries of the report on a period are new since its cursor, or have other figures."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from itertools import count
+from typing import Final, NamedTuple
+from weakref import WeakKeyDictionary
+
+import msgspec
+
+from node.engine.councils.passed_questions import read_instruction
+from node.engine.councils.post_elections import read_post_election
+from node.engine.councils.visitor_view import CouncilSource
+from node.engine.federation.head_counts import count_readable_reports
+from node.formats.i18n.english import PRINTED_LANGUAGE
+from node.formats.parsing.opened_ballots import elects_people
+from node.support.white_space import collapse_spaces
+from node.views.messages.federation.binding_decisions import get_decision_outcome, get_outcome_heads
+from node.views.messages.period_report import describe_final_outcome, describe_further_counts, format_decision_title
+from node.views.queries.federation.councils_above import has_current_log, list_paths
+from node.views.queries.federation.departures import list_followed_tiers
+from node.views.queries.federation.head_counts import build_head_line
+from node.views.queries.federation.held_reports import list_held_reports
+from node.views.queries.outcomes.decision_cursors import HeardOutcomes, Mark, compute_mark
+from node.views.queries.period_report import ReportBuilder
+from node.views.schemas.ballots import ResultLine
+from node.views.schemas.decision_stream import Decision, DecisionPage
+from node.views.schemas.head_counts import HeadLine
+from node.views.schemas.news import DecidedAnswer
+from node.views.schemas.period_report import ReportEntry
+from protocol.council.cached_value import CachedValue
+from protocol.council.council import Council
+from protocol.council.voting.ballot import Ballot
+from protocol.ids import format_operation_id
+
+_CATCH_UP_MS: Final = 600_000
+"""For how long a reader that turns pages gets the names and texts with which it began."""
+
+
+class FinalOutcome(NamedTuple):
+    """A row of the report that is no longer on its way, with its `Decision.id`."""
+
+    id: str
+    row: DecidedAnswer
+
+
+@dataclass
+class _Listing:
+    """A council's outcomes in order, as they were worded in the node's state `state_id`, at `time` (ms).
+
+    entries: those that a reader has needed so far. None stands for one that cannot be read.
+    page_ends: the cursors with which readers go on to the next page.
+    """
+
+    state_id: str
+    time: int
+    outcomes: dict[Mark, FinalOutcome]
+    entries: dict[Mark, ReportEntry | None] = field(default_factory=dict)
+    page_ends: set[str] = field(default_factory=set)
+
+
+_LISTINGS: Final = WeakKeyDictionary[Council, CachedValue[_Listing]]()
+
+
+def build_decision_page(service: CouncilSource, home: Council, cursor: str, most: int) -> DecisionPage:
+    """Return the first `most` outcomes that are new or have changed. Raise what `HeardOutcomes` raises."""
+    listing = _get_listing(service, home)
+    heard = HeardOutcomes(home.id, cursor, list(listing.outcomes))
+    is_next_page = cursor in listing.page_ends and service.clock() - listing.time < _CATCH_UP_MS
+    if heard.due and listing.state_id != service.state_id and not is_next_page:
+        del _LISTINGS[home]  # A name may have changed, or a text have been erased.
+        return build_decision_page(service, home, cursor, most)
+    _add_entries(service, home, listing, heard.due)
+    decisions = list[Decision]()
+    for mark in heard.due:
+        if len(decisions) >= most:
+            listing.page_ends.add(heard.format_cursor())
+            break
+        if (entry := listing.entries[mark]) is not None:
+            is_change = heard.add(mark)
+            id = listing.outcomes[mark].id
+            decisions.append(_build_decision(home, id, entry, heard.format_cursor(), is_change=is_change))
+    return DecisionPage(decisions, heard.format_cursor())
+
+
+def map_final_outcomes(service: CouncilSource, home: Council) -> dict[Mark, FinalOutcome]:
+    """Map marks to the outcomes of a council and of those above it, the oldest first. Their words may be outdated."""
+    return _get_listing(service, home).outcomes
+
+
+def list_deciding_councils(service: CouncilSource, home: Council) -> list[Council]:
+    """List `home` and the present and former councils above it whose logs are here."""
+    followed = (tier.council for tier in list_followed_tiers(service, home))
+    return list(dict.fromkeys([home, *followed, *(path[-1] for path in list_paths(service, home))]))
+
+
+def _get_listing(service: CouncilSource, home: Council) -> _Listing:
+    """Return the cached outcomes, unless an epoch, a result, a head count or a report has arrived."""
+    parts = list[object]()
+    for council in list_deciding_councils(service, home):
+        parts += council.head, council.box.results, count_readable_reports(service, council)
+        parts.append(has_current_log(service, council.id))
+    now = service.clock()
+    for held in list_held_reports(service, home):
+        parts += held.report, sum(one.time > now for one in held.report.results.values())
+    cached = _LISTINGS.setdefault(home, CachedValue())
+    return cached.of((len(parts), *parts), lambda: _Listing(service.state_id, now, _mark_outcomes(service, home)))
+
+
+def _mark_outcomes(service: CouncilSource, home: Council) -> dict[Mark, FinalOutcome]:
+    builder = ReportBuilder(service, home)
+    outcomes = dict[Mark, FinalOutcome]()
+    keys = set[int]()
+    for row in builder.list_rows():
+        with service.faults.isolate("features", "a decision"):
+            ballot = builder.find_ballot(row)
+            if not _is_final(service, row, ballot):
+                continue
+            figures = msgspec.json.encode(_list_figures(service, row, ballot), order="sorted")
+            name = row.on if row.sort == "proposal" and row.on else row.id
+            # A text can be decided again, and one motion can have several effects.
+            for number in count(1):
+                id = name if number == 1 else f"{name}-{number}"
+                mark = compute_mark(row.time, id, figures)
+                if mark.key not in keys:
+                    break
+            keys.add(mark.key)
+            outcomes[mark] = FinalOutcome(id, row)
+    return dict(sorted(outcomes.items()))
+
+
+def _is_final(service: CouncilSource, row: DecidedAnswer, ballot: Ballot | None) -> bool:
+    """Return whether a row is no step towards an outcome, which may come under another id."""
+    if (outcome := get_decision_outcome(row)) is not None:
+        return outcome.state not in ("soon", "answered")
+    if row.kind in ("instruct", "endorsed") or (ballot is not None and read_instruction(ballot) is not None):
+        return False
+    if row.waits or (row.brief is not None and row.brief.waits):
+        return row.ended is not None
+    if row.brief is None or row.brief.final:
+        return True
+    # An old log may never get the epoch that confirms its last count.
+    is_old = row.is_from_above and ballot is not None and not has_current_log(service, ballot.council)
+    return is_old and row.reported_by is None
+
+
+def _list_figures(service: CouncilSource, row: DecidedAnswer, ballot: Ballot | None) -> list[object]:
+    """List what makes an outcome news again. It has no names or sentences, and is equal in a log and in a report.
+
+    Stored cursors have a hash of it, so that any change here announces decisions again.
+    """
+    heads: HeadLine | None = None
+    figures: list[object]
+    if (outcome := get_decision_outcome(row)) is not None:
+        figures = ["holds" if outcome.state == "replaced" else outcome.state]
+        heads = outcome.heads if row.above is None or row.outcome else get_outcome_heads(row.above)
+    elif (result := row.brief) is not None:
+        winners = len(result.elected) if _has_names(service, result, ballot) else result.elected
+        figures = [result.outcome, result.adopted, result.is_void, result.answers, result.voted, winners]
+        heads = result.heads or None
+    else:
+        figures = [row.kind, row.agreed]
+        if ballot is not None:
+            heads = build_head_line(service, service.councils[ballot.council], ballot)
+    if heads is not None:
+        figures += heads.councils, heads.opposed, heads.by_delegates, heads.behind, heads.unknown
+    return figures
+
+
+def _has_names(service: CouncilSource, result: ResultLine, ballot: Ballot | None) -> bool:
+    """Return whether the winners are shown by names that can change."""
+    if ballot is None:
+        return result.persons
+    return elects_people(ballot.body) or read_post_election(service, ballot) is not None
+
+
+def _add_entries(service: CouncilSource, home: Council, listing: _Listing, marks: Sequence[Mark]) -> None:
+    """Build the entries of all coming pages at once, since each builder first reads the whole history."""
+    missing = [mark for mark in marks if mark not in listing.entries]
+    if not missing:
+        return
+    builder = ReportBuilder(service, home)
+    for mark in missing:
+        listing.entries[mark] = None
+        with service.faults.isolate("features", "an entry of a report"):
+            listing.entries[mark] = builder.build(listing.outcomes[mark].row)
+
+
+def _build_decision(home: Council, id: str, entry: ReportEntry, cursor: str, *, is_change: bool) -> Decision:
+    row = entry.decision
+    sentence = describe_final_outcome(row, PRINTED_LANGUAGE)
+    return Decision(
+        id=id,
+        changed=is_change,
+        council=row.council or format_operation_id(home.id),
+        council_name=row.council_name or collapse_spaces(home.charter.name),
+        time=row.time,
+        title=format_decision_title(row, PRINTED_LANGUAGE),
+        sentence=sentence,
+        counts=describe_further_counts(entry, sentence, PRINTED_LANGUAGE),
+        entry=entry,
+        cursor=cursor,
+    )
