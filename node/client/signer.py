@@ -5,7 +5,6 @@ this process.
 """
 
 import secrets
-import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, get_type_hints
@@ -296,7 +295,7 @@ class MemberSigner:
             author=key.public,
             depth=header.depth,
             deps=tuple(parse_operation(dep) for dep in header.deps),
-            time=time.time_ns() // 1_000_000,
+            time=self.client.read_clock(),
             kind=kind,
             body=(body(header) if callable(body) else body).data(),
             contents=contents,

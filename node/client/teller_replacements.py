@@ -1,6 +1,5 @@
 """Replace lost tellers with the signatures of the council's members."""
 
-import time
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
@@ -56,7 +55,7 @@ def submit_replacement(signer: MemberSigner, replacement: ReplacementAnswer) -> 
         author=signer.device_key.public,
         depth=replacement.depth,
         deps=tuple(record["basis"]),
-        time=time.time_ns() // 1_000_000,
+        time=signer.client.read_clock(),
         kind="council.epoch",
         body=EpochBody(record["number"], 0, 1).data(),
         contents=contents,

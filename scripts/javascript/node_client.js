@@ -1,6 +1,6 @@
 // The local API of the running node, for programs on the same computer (docs/reference/api.md).
 import { setMaxListeners } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -103,6 +103,14 @@ export class NodeClient {
 
   close() {
     this.#lifetime.abort(new Refused("program-closed", "This program was closed. What it has already sent still stands."));
+  }
+
+  // Return the time to sign with, in ms since 1970: this computer's, unless a test has moved its node's clock.
+  readClock() {
+    const file = join(this.#home, "test-clock");
+    if (!existsSync(file)) return Date.now();
+    const [ahead] = new BigInt64Array(Uint8Array.from(readFileSync(file)).buffer);  // ns
+    return Date.now() + Number(ahead / 1_000_000n);
   }
 
   // Throw if this client is closed, or `signal` is aborted.

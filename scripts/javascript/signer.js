@@ -88,7 +88,7 @@ export class Signer {
     const header = await this.post("/draft", { needs });
     const { depth, deps } = header;
     if (typeof body === "function") body = body(header);
-    const operation = await envelope({ council: parseOperation(this.council), author: this.#key, depth, deps: deps.map(parseOperation), kind, body, ...contents });
+    const operation = await envelope({ council: parseOperation(this.council), author: this.#key, depth, deps: deps.map(parseOperation), kind, body, time: this.client.readClock(), ...contents });
     return { bytes: operation.bytes, later: operation.later.map(([index, content]) => [index, encode(content)]) };
   }
 

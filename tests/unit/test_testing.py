@@ -9,8 +9,11 @@ from urllib.parse import urlsplit
 
 import pytest
 
+from node.errors import Refused
 from node.runtime.demo.village import _reserve_ports, interrupt_on_termination
-from node.testing import hall_at
+from node.support.system import read_wall_clock
+from node.testing import federation, hall_at
+from protocol.time_units import DAY_MS
 
 
 @pytest.mark.long
@@ -28,9 +31,37 @@ def test_an_app_gets_a_hall_with_two_members_in_a_few_lines(tmp_path: Path) -> N
         assert (status, [one["name"] for one in json.loads(roll)]) == (200, ["ana", "ben"])
         assert fetch(hall.pages, "/", {})[0] == 403  # for members
         assert hall.by("ben", "propose", "A bench", "--text", "Of larch.")["proposal"]
+        with pytest.raises(Refused, match="Nothing") as refused:
+            hall.by("ben", "ballot", "cast", "Nothing", "yes")
+        assert refused.value.rule == "id-unknown"
         assert len(hall.secrets("ana").device_seed) == 32
     with pytest.raises(ConnectionRefusedError):
         fetch(hall.api, "/health", {})
+
+
+@pytest.mark.long
+def test_a_moved_clock_stops_at_the_closing_time_and_signers_follow_it() -> None:
+    """Answers from the lowest tier count only if they are recorded and carried up before the deadline."""
+    with federation("Region", {"Valley": {"Mill": ["ana", "ben"]}}) as region:
+        region.clock.advance("30d")
+        start = region.clock.now
+        assert start > read_wall_clock() + 29 * DAY_MS
+        delegate = region.at("ana")
+        ballot = delegate.open_ballot("Which wood?", lasts="7d", options=["Oak", "Ash"], rule="approval")
+        delegate.vote(ballot, "Oak")
+        for name in "ana", "ben":
+            region.at(name, "Mill").instruct(ballot, "Ash")
+        comment = region.by("ana", "comment", ballot, "--text", "Either will do.", "-c", "Region")["comment"]
+        for id in ballot, comment:
+            assert start - 1 <= delegate.get(f"/operations/{id}")["time"] <= region.clock.now
+        region.clock.advance("8d")
+        assert delegate.get(f"/ballots/{ballot}")["result"]["elected"] == ["Ash"]
+
+
+@pytest.mark.parametrize("members", [{}, {"Mill": "ana"}, {"Mill": ["ana"], "Barn": ["ana"]}, {"Valley": ["ana"]}])
+def test_a_federation_needs_members_with_names_of_their_own(members) -> None:
+    with pytest.raises(Refused, match=r"needs a list|is repeated"), federation("Valley", members):
+        pass
 
 
 def test_the_types_that_the_helpers_return_can_be_imported() -> None:

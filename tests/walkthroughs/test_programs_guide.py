@@ -184,6 +184,13 @@ def test_recipe_for_testing_a_program_works(tmp_path: Path) -> None:
     recipe["test_bot"](tmp_path)
 
 
+@pytest.mark.long
+def test_recipe_for_testing_a_federation_works() -> None:
+    recipe: dict[str, Any] = {}
+    exec(read_python("test_ferry.py"), recipe)
+    recipe["test_ferry"]()
+
+
 @pytest.mark.slow
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the programs are for it")
 def test_programs_of_the_guide_run(terminal: Terminal, tmp_path: Path) -> None:

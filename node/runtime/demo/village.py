@@ -19,6 +19,8 @@ from itertools import permutations, product
 from pathlib import Path
 from typing import Any
 
+import msgspec
+
 from node.client import Client, process_of
 from node.client.person import Person
 from node.engine.home.config import Config, load_config
@@ -98,6 +100,19 @@ def _reserve_ports() -> Iterator[int]:
         yield from _DEMO_PORTS[::2]
 
 
+class IdleReport(msgspec.Struct, frozen=True):
+    """What a node with a moved clock says once it has nothing to do.
+
+    steps: a number that grows whenever the node does anything.
+    operations: how many it has, in all councils.
+    wakes: the next times at which its teller has work, in ms since 1970.
+    """
+
+    steps: int
+    operations: int
+    wakes: list[int]
+
+
 @dataclass(slots=True)
 class Home:
     """A node in a demonstration: its data folder, and its process while that is running.
@@ -139,12 +154,27 @@ class Home:
         }
 
     def _build_command(self, *args: str) -> list[str]:
-        return [sys.executable, "-P", "-m", "cli", *args]  # -P ignores a `cli` module in the current folder.
+        module = "node.cli.commands._moved_clock" if self._has_moved_clock() else "cli"
+        return [sys.executable, "-P", "-m", module, *args]  # -P ignores a `cli` module in the current folder.
 
     def _build_node_command(self) -> list[str]:
         if self.wifi_ip:
             return [sys.executable, "-P", "-m", "node.cli.commands._wifi_demo_node", self.wifi_ip]
-        return self._build_command("node", "run")
+        return self._build_command() if self._has_moved_clock() else self._build_command("node", "run")
+
+    def _has_moved_clock(self) -> bool:
+        return Config(self.folder).moved_clock_path.exists()
+
+    def wait_until_idle(self) -> IdleReport:
+        """Wait until a running node with a moved clock has nothing to do. Raise `Refused` if it has ended."""
+        assert self.process is not None
+        assert self.process.stdin is not None
+        assert self.process.stdout is not None
+        with contextlib.suppress(BrokenPipeError):  # There is no answer then.
+            os.write(self.process.stdin.fileno(), b"\n")
+        if not (answer := self.process.stdout.readline()):
+            raise Refused("demo-node", f"The node of {self.name} has ended: {self.get_last_error()}")
+        return msgspec.json.decode(answer, type=IdleReport)
 
     def start(self) -> None:
         """Start the node's process; `wait_until_ready` waits until it answers."""
@@ -152,6 +182,7 @@ class Home:
             self.process = subprocess.Popen(
                 self._build_node_command(),
                 env=self._build_environment(),
+                stdin=subprocess.PIPE if self._has_moved_clock() else None,
                 stdout=subprocess.PIPE,
                 stderr=stderr_file,
                 encoding="utf-8",
@@ -202,6 +233,8 @@ class Home:
                 process.wait()
             assert process.stdout is not None
             process.stdout.close()
+            if process.stdin is not None:
+                process.stdin.close()
 
     def moot(self, *args: str) -> Any:
         """Run `moot ARGS --json` for this node, and return its answer. Raise `Refused` with its reason if it fails."""
@@ -230,14 +263,15 @@ class Home:
     def _run_text(self, args: Sequence[str], *, signers: int) -> str:
         result = subprocess.run(
             self._build_command(*args, *(["--passphrase-fd", "0"] if signers else [])),
-            env=self._build_environment(),
+            env={**self._build_environment(), "MOOT_JSON_ERRORS": "1"},
             input=f"{PASSPHRASE}\n" * signers,
             capture_output=True,
             encoding="utf-8",
             check=False,
         )
         if result.returncode:
-            raise Refused("demo-command", f"{self.name}: moot {' '.join(args[:3])}: {result.stderr.strip()}")
+            rule, message = _read_refusal(result.stderr.strip())
+            raise Refused(rule, f"{self.name}: moot {' '.join(args[:3])}: {message}")
         return result.stdout
 
     @staticmethod
@@ -255,6 +289,16 @@ class Home:
         council: its id.
         """
         return self.client().get(f"/v1/councils/{council}", CouncilAnswer)
+
+
+def _read_refusal(stderr: str) -> tuple[str, str]:
+    """Return the rule of a failed command, and its warnings and its message. After a crash, they are its traceback."""
+    warnings, _, last_line = stderr.rpartition("\n")
+    try:
+        error = msgspec.json.decode(last_line, type=dict[str, str])
+    except msgspec.DecodeError:
+        return "demo-command", stderr
+    return error["rule"], f"{warnings}\n{error['message']}".lstrip()
 
 
 @dataclass(slots=True)
@@ -279,10 +323,18 @@ class DemoNetwork:
 
         wifi_ips: the `Home.wifi_ip` of the nodes that have one, by name.
         """
+        self.prepare(names, wifi_ips)
+        self.start()
+
+    def prepare(self, names: Sequence[str], wifi_ips: Mapping[str, str] | None = None) -> None:
+        """Create the data folders, as `build` does."""
         wifi_ips = wifi_ips or {}
         for name, port in zip(names, free_ports(len(names)), strict=True):
             self.homes[name] = Home(name, self.folder / name.lower(), wifi_ip=wifi_ips.get(name, ""))
             self.homes[name].prepare(port)
+
+    def start(self) -> None:
+        """Start all nodes, and wait until they answer."""
         for home in self.homes.values():
             home.start()
         for home in self.homes.values():
