@@ -4,6 +4,7 @@ No command or setting does this, so a real node never follows such a clock. For 
 an `IdleReport` once it has nothing more to do.
 """
 
+import runpy
 import signal
 import sys
 import threading
@@ -15,7 +16,6 @@ import msgspec
 import trio
 import trio.testing
 
-import cli
 from node.cli.terminal.formatting import print_lines
 from node.engine.home.config import load_config
 from node.errors import Refused
@@ -74,14 +74,14 @@ def _run_node() -> None:
         sys.exit(refused.message)
 
 
-def _main(words: list[str]) -> None:
+def _main() -> None:
     clock = MovedClock(load_config().moved_clock_path)
     with follow_clock(clock), mock.patch("trio.run", partial(trio.run, clock=clock)):
-        if words:
-            cli.main(words)
+        if sys.argv[1:]:
+            runpy.run_module("cli", run_name="__main__")
         else:
             _run_node()
 
 
 if __name__ == "__main__":
-    _main(sys.argv[1:])
+    _main()

@@ -3,7 +3,6 @@
 import os
 from collections.abc import Iterator
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 from msgspec.structs import replace
@@ -109,9 +108,7 @@ def test_a_vote_on_a_proposal_that_arrived_late_waits_for_its_discussion(
 ) -> None:
     ana, ben = places
     with monkeypatch.context() as earlier:
-        earlier.setattr(
-            "node.client.signer.time", SimpleNamespace(time_ns=lambda: (now_ms() - 10 * 86_400_000) * 1_000_000)
-        )
+        earlier.setattr("node.client.connection.read_wall_clock", lambda: now_ms() - 10 * 86_400_000)
         ben.sign("propose", "A ladder", "--text", "For the apples.")
     assert ben.moot("show", "A ladder", "--json").json["ripe"]["sure"] is False
     vote = ("ballot", "open", "A ladder?", "--proposal", "A ladder")
