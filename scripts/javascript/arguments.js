@@ -30,6 +30,13 @@ export function readBytes(text, name) {
   throw new Refused("field", `${JSON.stringify(text)} is not a valid key, which \`${name}\` needs.`);
 }
 
+// Return a text if UTF-8 can hold it. Encoders would silently replace a lone surrogate with U+FFFD.
+export function readText(text, name) {
+  if (typeof text !== "string") throw new Refused("field", `\`${name}\` has to be a text.`);
+  if (!text.isWellFormed()) throw new Refused("text", `\`${name}\` contains half of a character, such as an emoji that was cut in two. Remove it, or call toWellFormed() on the text.`);
+  return text;
+}
+
 // Return the seconds in a text such as "1d12h".
 export function readDuration(text, name) {
   if (typeof text !== "string" || !/^(0|(\d{1,6}[smhdw] ?)+)$/.test(text)) throw new Refused("duration", `\`${name}\` has to be a text such as "90s" or "3d", not ${inspect(text)}.`);
@@ -51,7 +58,7 @@ export function readCopiedText(letter, prefix, description) {
 
 // Return the name that was passed as `once`. Most objects have the same text, and would stand for each other.
 export function readOnce(once) {
-  if (typeof once === "string" || (once.toString && !String(once).includes("[object "))) return String(once);
+  if (typeof once === "string" || (once.toString && !String(once).includes("[object "))) return readText(String(once), "once");
   throw new Refused("field", `\`once\` has to be a text, such as an id, not ${inspect(once, { depth: 0 })}.`);
 }
 

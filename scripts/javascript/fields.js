@@ -1,7 +1,7 @@
 // Convert the fields of an operation from the forms that the API gives, and check them against their types.
 import { inspect } from "node:util";
 
-import { readBytes } from "./arguments.js";
+import { readBytes, readText } from "./arguments.js";
 import { encode, Malformed } from "./codec.js";
 import { stripLocation } from "./file_locations.js";
 import { operationText } from "./ids.js";
@@ -14,7 +14,7 @@ export function readBody(kind, fields) {
   const [values, contents, named] = [{ ...fields }, [], new Set()];
   const attach = (value, name) => {
     if (Array.isArray(value)) return value.map((item) => attach(item, name));
-    const bytes = typeof value === "string" ? new TextEncoder().encode(value) : value;
+    const bytes = typeof value === "string" ? new TextEncoder().encode(readText(value, name)) : value;
     if (!(bytes instanceof Uint8Array)) throw misfit(name, "text or bytes", value);
     if (bytes.length > MAX_ATTACHMENT) throw new Refused("attachment-size", `\`${name}\` is too large. The limit is ${MAX_ATTACHMENT >> 20} MiB.`);
     return contents.push(bytes) - 1;
@@ -63,6 +63,7 @@ function convert(shape, value, path, named) {
     value = readBytes(value, path);
     if (value.length === 32) named.add(operationText(value));
   }
+  if (type === "string") readText(value, path);
   checkSize(expected, value, path);
   if (values && !values.includes(type === "integer" ? Number(value) : value)) throw misfit(path, `one of ${JSON.stringify(values)}`, value);
   if (pattern && !new RegExp(pattern).test(value)) throw misfit(path, `a text that matches ${pattern}`, value);

@@ -66,6 +66,7 @@ export interface Envelope {
   later: [number, [Uint8Array, Uint8Array]][];
 }
 
+/** Sign an operation. Throws `Malformed` if its body or a text has no encoding, such as half of an emoji. */
 export function envelope(said: Said): Promise<Envelope>;
 
 /** Prove that a person's key and a device belong together, in a context: the membership, or the invitation with which someone asks to join. */

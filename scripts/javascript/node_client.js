@@ -150,9 +150,10 @@ export class NodeClient {
     return new Uint8Array(await this.#repeat(() => this.#exchange("GET", path, undefined, "arrayBuffer", [])));
   }
 
-  // Yield a council's events as {name, data, cursor}, without `alive`. Each new connection begins with `ready`.
+  // Yield a council's events as {name, data, cursor}. Each new connection begins with `ready`.
   // cursor: where to begin, or undefined for the brief stream.
-  async *follow(council, cursor, signal) {
+  // alive: whether to yield the `alive` events of quiet periods too.
+  async *follow(council, cursor, signal, { alive = false } = {}) {
     this.#openStreams++;
     try {
       for (;;) {
@@ -163,7 +164,7 @@ export class NodeClient {
           for await (const { name, data, id } of readEvents(response)) {
             this.checkRunning(signal);
             cursor = id || cursor;
-            if (name !== "alive") yield { name, data, cursor };
+            if (alive || name !== "alive") yield { name, data, cursor };
           }
         } finally {
           link.end();
@@ -174,6 +175,24 @@ export class NodeClient {
       }
     } finally {
       this.#openStreams--;
+    }
+  }
+
+  // Yield the items of the generator function `readNew`: at once, and again after each change, until this client is closed.
+  // It also runs in quiet periods, since something can fall due without a change.
+  async *watch(council, readNew, signal) {
+    const changes = this.follow(council, undefined, signal, { alive: true });
+    try {
+      while (!(await changes.next()).done) {
+        for await (const item of readNew()) {
+          this.checkRunning(signal);
+          yield item;
+        }
+      }
+    } catch (error) {
+      if (error?.rule !== "program-closed") throw error;
+    } finally {
+      await changes.return();
     }
   }
 

@@ -73,6 +73,27 @@ export class Reader {
     }
   }
 
+  async *decisions({ cursor = "start", cursorFile, signal, ...others } = {}) {
+    refuseOthers(others);
+    const file = new CursorFile(cursorFile);
+    cursor = await file.load(cursor);
+    const { council } = this;
+    const client = this.#client;
+    async function* readNew() {
+      let page;
+      do {
+        page = await client.get(council, "/decisions", { cursor }, signal);
+        for (const decision of page.decisions) {
+          yield decision;
+          await file.save(decision.cursor);
+        }
+        cursor = page.cursor;
+        await file.save(cursor);
+      } while (page.decisions.length);
+    }
+    yield* client.watch(council, readNew, signal);
+  }
+
   async waitFor(ids, { timeout = 60, signal, ...others } = {}) {
     refuseOthers(others);
     if (timeout !== null && !(timeout >= 0)) throw new Refused("duration", "`timeout` has to be a number of seconds, or null.");

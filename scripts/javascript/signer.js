@@ -1,5 +1,5 @@
 // Sign operations with a program's key, and submit them to one council.
-import { readOnce } from "./arguments.js";
+import { readOnce, readText } from "./arguments.js";
 import { encode } from "./codec.js";
 import { readBody } from "./fields.js";
 import { parseOperation } from "./ids.js";
@@ -13,6 +13,13 @@ const ABOUT_OTHER_COUNCILS = ["talk.about", "talk.pass"];  // Their fields name 
 const NOT_IN_LOG = /^(unknown-(operation|ballot|endorsement|motion|proposal)|text-missing)$/;  // It may be on its way from another node.
 
 const isOwnKind = (kind) => OWN_KIND.test(kind) && !Object.keys(KINDS).some((known) => known.split(".")[0] === kind.split(".")[0]);
+
+// Refuse the texts that cannot be encoded, at any depth. name: of the field that holds the value.
+function checkTexts(value, name) {
+  if (typeof value === "string") readText(value, name);
+  else if (Array.isArray(value)) value.forEach((item) => checkTexts(item, name));
+  else if (value?.constructor === Object) Object.entries(value).forEach(([key, item]) => checkTexts(item, key));
+}
 
 export class Signer {
   #key;
@@ -70,6 +77,7 @@ export class Signer {
   }
 
   #buildOwn(kind, fields) {
+    checkTexts(fields);
     try {
       const { body, texts, needs } = encodeOwnFields(fields);
       return this.buildSigned(kind, body, needs, { texts });
@@ -79,6 +87,7 @@ export class Signer {
   }
 
   post(path, body) {
+    checkTexts(body);
     return this.client.ask("POST", `/v1/councils/${this.council}${path}`, JSON.stringify(body));
   }
 

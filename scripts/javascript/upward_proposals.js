@@ -1,5 +1,5 @@
 // Propose a council's text to its common council: a member asks, and the delegate takes it up.
-import { readId } from "./arguments.js";
+import { readId, readText } from "./arguments.js";
 import { Refused } from "./node_client.js";
 import { checkTerms } from "./terms.js";
 
@@ -9,6 +9,7 @@ const isSame = (first, second) => first.length === second.length && first.every(
 // Sign what is missing, and return the text's id in the signer's council.
 export async function proposeUp(signer, version, parent, matter, attached) {
   readId(version, "version");
+  readText(matter ?? "", "matter");
   const plan = await signer.get(`/upward-proposals/${version}`, { member: signer.me.membership, parent, matter }), { status } = plan;
   if (status.parent === signer.council) return takeUp(signer, plan, plan.matter || matter, attached);
   if (!status.by) await signer.sign("talk.about", { council: status.amends || status.destination || status.parent, on: version }, { needs: [version] });

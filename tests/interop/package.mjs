@@ -46,6 +46,8 @@ for (const vector of read("operations.json").accepted) {
   equal(moot.decode(builtHeader).toSpliced(2, 1), moot.decode(header).toSpliced(2, 1));
 }
 
+await rejects(moot.envelope({ council: new Uint8Array(), author: key, depth: 0, deps: [], kind: "comment.write", body: {}, texts: ["Lovely \ud83d"] }), moot.Malformed);
+
 const seed = moot.unhex("07".repeat(32));
 const words = await moot.wordsOf(seed);
 equal(words.split(" ").length, 24);

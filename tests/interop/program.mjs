@@ -39,16 +39,38 @@ for await (const { name, data } of bot.events()) {
 }
 const election = await clerk.openBallot("Who?", { lasts: "1h", elect: "Treasurer", options: ["ana", clerk.me.person] });
 await refused(clerk.openBallot("Why?", { lasts: "1h", secret: true }), /secret vote/);
+const half = "Lovely \ud83d";
+const spoiled = [
+  () => clerk.comment(election, half),
+  () => clerk.comment(election, "Lovely", { once: half }),
+  () => clerk.vote(election, ["ana"], { reason: half }),
+  () => clerk.openBallot("Which?", { lasts: "1h", options: ["Oak", half] }),
+  () => clerk.sign("org.example.seeds.offer", { varieties: [half] }),
+  () => clerk.sign("motion.move", { effect: { kind: "adopt", proposal: election, version: election, matter: half } }),
+];
+for (const call of spoiled) await refused(call(), /half of a character/);
 await refused(Reader.open("Mill"), /exact name/);
 const [reader, patient] = [await Reader.open("Mill Street"), await Program.open(key, { patience: 600 })];
 equal((await reader.get(`/operations/${election}`)).fields.effect.office, "Treasurer");
+const questions = clerk.questions();
+const findQuestion = async (id) => {
+  const seen = [];
+  while (seen.at(-1)?.id !== id) seen.push((await questions.next()).value);
+  return seen;
+};
+const question = (await findQuestion(election)).at(-1);
+const lamp = await clerk.openBallot("A lamp?", { lasts: "1h" });
+equal((await findQuestion(lamp)).some(({ key }) => key === question.key), false);
+await questions.return();
+await refused(bot.answer(question, ["ana"]), /another member/);
+for await (const one of bot.questions({ wait: false })) if (one.id === lamp) await refused(bot.answer(one, "yes"), /--may everything/);
 const drain = async (items) => {
   while (!(await items.next()).done);
 };
 const signal = AbortSignal.timeout(500);
-const loops = [drain(reader.events()), drain(reader.operations())];
+const loops = [drain(reader.events()), drain(reader.operations()), drain(reader.decisions()), drain(patient.questions())];
 const waits = [reader.waitFor(election, { timeout: null }), patient.comment(`bafyrei${"a".repeat(52)}`, "Agreed.")].map((wait) => refused(wait, /was closed/));
-const aborted = [drain(reader.events({ signal })), drain(reader.operations({ signal })), reader.waitFor(election, { signal }), Reader.open("Mill", { home: "/nowhere", wait: true, signal })];
+const aborted = [drain(reader.events({ signal })), drain(reader.operations({ signal })), drain(reader.decisions({ signal })), drain(bot.questions({ signal })), reader.waitFor(election, { signal }), Reader.open("Mill", { home: "/nowhere", wait: true, signal })];
 await Promise.all(aborted.map((call) => rejects(call, (error) => error === signal.reason)));
 reader.close();
 patient.close();

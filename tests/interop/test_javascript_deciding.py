@@ -24,8 +24,13 @@ CALLS = """
 import { createInterface } from "node:readline";
 import { Program } from "./folkmoot/program.js";
 const send = fetch;
+async function take(items, count) {
+  const taken = [];
+  for await (const item of items) if (taken.push(item) === count) break;
+  return taken;
+}
 for await (const line of createInterface({ input: process.stdin })) {
-  const [method, values] = JSON.parse(line);
+  const [method, values, count] = JSON.parse(line);
   globalThis.fetch = send;
   const program = await Program.open(process.argv[1]);
   const sent = [];
@@ -33,7 +38,8 @@ for await (const line of createInterface({ input: process.stdin })) {
     if (typeof request.body === "string") sent.push(...Object.keys(JSON.parse(request.body)));
     return send(url, request);
   };
-  const outcome = await program[method](...values).then(
+  const called = program[method](...values);
+  const outcome = await (Symbol.asyncIterator in called ? take(called, count) : called).then(
     (result) => ({ result: result instanceof Uint8Array ? [...result] : (result ?? null) }),
     (error) => ({ error: `${error.rule ?? error.name}: ${error.message}` }),
   );
@@ -69,8 +75,9 @@ class Script:
     council: str
     process: Popen
 
-    def run(self, method, values, options):
-        print(json.dumps([method, [*values, options]]), file=self.process.stdin, flush=True)
+    def run(self, method, values, options, count=None):
+        """count: after how many items to leave a loop."""
+        print(json.dumps([method, [*values, options], count]), file=self.process.stdin, flush=True)
         line = self.process.stdout.readline()
         assert line, "the script has failed"
         return json.loads(line)
@@ -79,6 +86,10 @@ class Script:
         outcome = self.run(method, values, options)
         assert "error" not in outcome, outcome["error"]
         return outcome["result"]
+
+    def find_question(self, id):
+        (question,) = (one for one in self("questions", wait=False) if one["id"] == id)
+        return question
 
     def list_signed(self):
         operations = self.person.at(self.council).get("/operations", cursor="start", limit=1000)

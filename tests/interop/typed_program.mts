@@ -59,7 +59,23 @@ await bot.openBallot("Which wood?", { lasts: 3 });
 // @ts-expect-error
 await bot.waitFor(id, ballot);
 
+for await (const question of bot.questions({ wait: false })) {
+  const deadline: number | null = question.deadline;
+  await bot.waitFor(await bot.answer(question, question.answers[0] ?? question.options, { attached: question.attached, once: question.key }));
+  // @ts-expect-error
+  await bot.answer(question.id, "yes");
+  // @ts-expect-error
+  question.kind === "ballot";
+}
+
 const reader = await Reader.open("Valley", { wait: true, signal: AbortSignal.timeout(1000) });
 (await reader.get("/ballots"))[0].ballot.length;
 // @ts-expect-error
 await reader.vote(ballot, "yes");
+// @ts-expect-error
+reader.questions();
+for await (const decision of reader.decisions({ cursorFile: "bot.cursor" })) {
+  const line: [string, boolean] = [decision.sentence, decision.changed];
+  // @ts-expect-error
+  decision.sentense;
+}
