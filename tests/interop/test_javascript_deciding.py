@@ -92,7 +92,7 @@ class Script:
         return question
 
     def list_signed(self):
-        operations = self.person.at(self.council).get("/operations", cursor="start", limit=1000)
+        operations = self.person.at(self.council).get("/operations", cursor="start", most=1000)
         return [
             one["id"]
             for one in operations

@@ -40,7 +40,7 @@ def test_both_libraries_sign_the_same_answers_and_share_a_cursor(open_script, tm
 
         first = ana.propose("A bench", "Of larch.")
         read = script.find_question(first)
-        second = ana.sign("proposal.amend", replaces=first, text="Of gold.")
+        second = ana.sign("proposal.amend", proposal=first, replaces=first, text="Of gold.")
         script.refuses("choice:", "answer", read, "no")
         assert python.get(f"/motions/{script('answer', read, 'yes')}")["effect"]["version"] != second
         assert [len(one["agree"]) for one in python.get(f"/proposals/{first}")["versions"]] == [1, 0]
@@ -57,7 +57,7 @@ def test_both_libraries_sign_the_same_answers_and_share_a_cursor(open_script, tm
         approval = delegate.ask_councils(statutes, lasts="7d")
         stale = script.find_question(approval)
         assert len(set(answer_in_both(python, script, approval, "no"))) == 1
-        newer = delegate.sign("proposal.amend", replaces=statutes, text="We lend.")
+        newer = delegate.sign("proposal.amend", proposal=statutes, replaces=statutes, text="We lend.")
         for name in ("ana", "eva"):
             valley.at(name).assent(newer)
         delegate.ask_councils(newer, lasts="7d")

@@ -84,3 +84,26 @@ def test_texts_go_up_and_votes_are_answered(open_script, real_time_moot):
             side = delegate.get(f"/ballots/{ballot}")["effect"]["split"][0][2]
             assert [one["words"] for one in member.get(f"/said/{ballot}")] == [side]
         assert [one["words"] for one in member.get(f"/said/{bridge}")] == ["yes"]
+
+        earlier = [one["ballot"] for one in delegate.get("/ballots")]
+        tunnel = ana.at(region).open_ballot("A tunnel?", lasts="7d")
+        Home("hall", ana.home).moot_unsigned("ballot", "show", tunnel, "-c", region, "--wait", "accepted")
+        listed = script.find_question(tunnel)
+        (asked,) = (one for one in delegate.questions(wait=False) if one.id == tunnel)
+        assert script("answer", listed, "no") == script("answer", listed, "no") == delegate.answer(asked, "no")
+        at_home = open_script(ana, mill)
+        (asked,) = (one for one in member.questions(wait=False) if one.id == tunnel)
+        motion = at_home("answer", at_home.find_question(tunnel), "yes")
+        moved = {one["motion"] for one in member.get("/motions")}
+        assert member.answer(asked, "yes") == motion
+        assert {one["motion"] for one in member.get("/motions")} == moved
+        opened = [
+            delegate.get(f"/ballots/{one['ballot']}")
+            for one in delegate.get("/ballots")
+            if one["ballot"] not in earlier
+        ]
+        votes = {
+            one["effect"]["split"][0][2]: [row["cast"]["choice"] for row in one["votes"] if row["cast"]]
+            for one in opened
+        }
+        assert votes == {"yes": ["no"], "no": ["yes"]}
