@@ -1,7 +1,10 @@
 """At a terminal and by the library, a member answers the top of four tiers with one instruction."""
 
+import json
+import shutil
 from contextlib import closing
 
+import msgspec
 import pytest
 import trio
 from folkmoot import Refused
@@ -12,13 +15,32 @@ from node.engine.home.keystore import Keystore, NodeKeys, Secrets
 from node.engine.storage.store import Store
 from node.runtime.run import read_clock
 from protocol.ids import format_operation_id
+from scripts.npm import assemble
 from tests.support.councils.small_councils import seed, wire
 from tests.support.federations.answering_towers import FERRY, TEXT, AnsweringTower
+from tests.support.nodes.example_programs import run_program
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home, run_in_thread
 from tests.support.nodes.node_processes import NodeProcess
 from tests.walkthroughs.terminal import Step, Terminal
 
 pytestmark = pytest.mark.long
+
+PROGRAM = """
+import { Program } from "./folkmoot/program.js";
+const program = await Program.open("key.json");
+console.log(await program.answer(JSON.parse(process.argv[1]), process.argv[2]));
+"""
+
+
+def answer_in_javascript(folder, home, device_seed, question, choice):
+    """Return the id that `answer` returns."""
+    assemble(folder / "folkmoot")
+    key = {"format": "folkmoot program key", "council": question.council, "seed": device_seed.hex()}
+    (folder / "key.json").write_text(json.dumps(key))
+    words = ("--input-type=module", "-e", PROGRAM, msgspec.json.encode(question).decode(), choice)
+    done = run_program("node", *words, folder=folder, home=home)
+    assert done.returncode == 0, done.stderr
+    return done.stdout.strip()
 
 
 def build_laptop(folder, logs, *, is_delegate=False):
@@ -84,6 +106,9 @@ def test_each_way_of_answering_signs_one_instruction_that_names_the_vote(tmp_pat
         assert list_answers() == ["no"]
         with pytest.raises(Refused):
             program.instruct(vote, "block")
+        if shutil.which("node") is not None:
+            answer_in_javascript(tmp_path, folder, tower.home.people[1].device_seed(), question, "abstain")
+            assert list_answers() == ["abstain"]
 
 
 def test_a_delegate_is_shown_her_communes_advice_and_answers_by_her_votes(tmp_path, monkeypatch):
@@ -103,3 +128,7 @@ def test_a_delegate_is_shown_her_communes_advice_and_answers_by_her_votes(tmp_pa
         assert program.get(f"/operations/{vote}")["kind"] == "ballot.cast"
         assert program.answer(question, "yes") == vote
         assert program.get(f"/asked/{question.id}")["passed"]["tiers"][0]["choice"] == "yes"
+        if shutil.which("node") is not None:
+            vote = answer_in_javascript(tmp_path, folder, tower.home.people[0].device_seed(5), question, "no")
+            assert program.answer(question, "no") == vote
+            assert program.get(f"/asked/{question.id}")["passed"]["tiers"][0]["choice"] == "no"
