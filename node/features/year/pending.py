@@ -97,7 +97,7 @@ FEATURE: Final = hooks.pending_items.provide(
             "twice": ItemKind(6, DUPLICATES_WARNING, ("look",), "year", "moot year undo --twice"),
             "counted": ItemKind(
                 6,
-                gettext_noop("A count of the cash did not have this entry: %(words)s. Say which came first."),
+                gettext_noop("This entry was not known when the cash was counted: %(words)s. Say which came first."),
                 ("look",),
                 "year#counted",
                 "moot till yes {id}",

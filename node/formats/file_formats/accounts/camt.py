@@ -97,7 +97,10 @@ def _list_payments(entry: Element) -> Iterator[Payment]:
         _raise_damaged()
     if total_element is None or not _read_text(entry, "Amt"):
         raise_file_error(
-            0, "bank.no-amount", f"a payment of {day} has no amount. Download the file from your bank again.", str(day)
+            0,
+            "bank.no-amount",
+            f"a payment dated {day} has no amount. Download the file from your bank again.",
+            str(day),
         )
     is_incoming = _read_text(entry, "CdtDbtInd") == "CRDT"
     details = entry.findall("NtryDtls/TxDtls")

@@ -39,7 +39,7 @@ ERROR_TEXTS: Final = {
         "There is no column for the dates, or none for the amounts. Download the payments from your bank again, as CSV or CAMT.053."
     ),
     "bank.mt940": _DAMAGED,
-    "bank.no-amount": gettext_noop("A payment of %(cell)s has no amount. Download the file from your bank again."),
+    "bank.no-amount": gettext_noop("A payment dated %(cell)s has no amount. Download the file from your bank again."),
     "bank.name": gettext_noop("This name stands for money on its way. Give the account another name."),
     "bank.pdf": gettext_noop(
         "A PDF cannot be read here. Download the same payments from your bank as CSV, CAMT.053 or OFX."
