@@ -139,7 +139,7 @@ const OTHER_HEADINGS = {
   "docs/guides/plugins.md#write-a-plug-in": "extend Folkmoot, add my own feature",
   "docs/guides/programs.md#write-a-program": "get started as a developer, use Folkmoot from code, Python example",
   "docs/guides/programs.md#a-federation-in-ten-lines": "create a council or vote from code, sandbox",
-  "docs/guides/programs.md#write-a-bot": "post comments automatically",
+  "docs/guides/programs.md#write-a-bot": "post decisions automatically",
   "docs/guides/programs.md#create-a-key-for-the-program": "API key or token, permissions of a bot",
   "docs/guides/publish.md#let-everyone-read-what-you-decide":
     "make our decisions public, show decisions to people outside",

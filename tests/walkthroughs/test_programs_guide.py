@@ -16,7 +16,7 @@ from node.client import Client
 from node.client.program import Program
 from node.engine.home.config import load_config
 from node.engine.home.recovery_words import seed_to_words
-from node.testing import hall_at, people
+from node.testing import Clock, hall_at, people
 from protocol.council.voting.certificate import WHOSE_TELLERS
 from protocol.ids import format_operation_id
 from scripts.npm import assemble
@@ -49,28 +49,26 @@ def terminal(tmp_path: Path, warm_moot: PreloadedMoot) -> Iterator[Terminal]:
     terminal.close()
 
 
-def test_the_guide_begins_with_the_readmes_program_and_shows_the_examples_as_they_are() -> None:
+def test_the_guide_has_the_readmes_program_and_shows_the_examples_as_they_are() -> None:
     blocks = re.findall(r"(?ms)^```\w*\n(.*?)^```$", read_guides())
     examples = PAGE.parents[1] / "examples"
-    ours, readmes = (
-        page.read_text().split("```python\n")[1].split("```")[0] for page in (PAGE, PAGE.parents[2] / "README.md")
-    )
-    assert ours == readmes
+    assert (PAGE.parents[2] / "README.md").read_text().split("```python\n")[1].split("```")[0] in blocks
+    assert (bot := (examples / "noticeboard.py").read_text()) in blocks
+    assert len(bot.splitlines()) <= 20
     assert (examples / "ferry.py").read_text() in blocks
     assert (examples / "delegate.py").read_text() in blocks
     assert (examples / "delegate.mjs").read_text() in blocks
 
 
 @pytest.mark.long
-@pytest.mark.usefixtures("preloaded_commands")
 def test_recipe_for_verifying_accepts_only_the_known_tellers_and_ids(capsys: pytest.CaptureFixture[str]) -> None:
     recipe: dict[str, Any] = {}
     exec(read_python("verify.py"), recipe)
-    with people("ana", "ben") as (ana, ben):
-        app = ana.at(ana.found("Mill", ben, durations={"notice": 0, "grace": 1}))
-        # No one votes in a draw, so no vote can miss the deadline.
-        ballot = app.open_ballot("Which tree?", options=["Oak", "Ash"], rule="sortition", lasts="10s")
-        app.wait_for(ballot)
+    clock = Clock()
+    with people("ana", "ben", clock=clock) as (ana, ben):
+        app = ana.at(ana.found("Mill", ben))
+        ballot = app.open_ballot("Which tree?", options=["Oak", "Ash"], rule="sortition", lasts="2d")
+        clock.advance("3d")
         proof, tellers = app.certificate(ballot), [one["key"] for one in app.get(f"/ballots/{ballot}")["tellers"]]
     recipe["verify"](proof, app.council, ballot, tellers)
     assert WHOSE_TELLERS not in capsys.readouterr().out
@@ -95,64 +93,28 @@ def test_the_enrol_script_accepts_recovery_words_as_printed(tmp_path: Path) -> N
     assert "mootdevice1" in done.stdout, done.stderr
 
 
-_READY = {
-    "py": """
-from node.client.program import Program
-events = Program.events
-def announce(bot):
-    for event in events(bot):
-        if event.name == "ready": print("ready", flush=True)
-        yield event
-Program.events = announce
-""",
-    "mjs": """
-import { Program } from "folkmoot/program";
-const { events } = Program.prototype;
-Program.prototype.events = async function* () {
-  for await (const event of events.call(this)) {
-    if (event.name === "ready") console.log("ready");
-    yield event;
-  }
-};
-""",
-}
-"""Code that makes a bot print `ready` once it is subscribed to events."""
-
-
 @pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the programs are for it")
 @pytest.mark.long
 @pytest.mark.usefixtures("preloaded_commands")
-def test_bots_of_the_guide_comment_on_a_new_vote_and_greet_a_new_member(tmp_path: Path) -> None:
-    text = read_guides()
-    (tmp_path / "reminder.py").write_text(_READY["py"] + read_python("reminder.py"))
+def test_bots_of_the_guide_announce_and_greet_a_new_member(tmp_path: Path) -> None:
     (tmp_path / "greeter.py").write_text(read_python("greeter.py"))
     (tmp_path / "greeter.cursor").write_text("start")
-    (tmp_path / "ready.mjs").write_text(_READY["mjs"])
-    (tmp_path / "reminder.mjs").write_text(dict(_PROGRAM.findall(text))["reminder.mjs"])
+    (tmp_path / "noticeboard.mjs").write_text(dict(_PROGRAM.findall(read_guides()))["noticeboard.mjs"])
     assemble(tmp_path / "node_modules" / "folkmoot")
     with hall_at(tmp_path / "hall", "ana", "ben") as hall, contextlib.ExitStack() as stack:
-        words: tuple[str, ...] = (
-            "Reminder bot",
-            "--may",
-            "comment",
-            "--key",
-            str(tmp_path / "Reminder bot.key"),
-            "--wait",
-        )
-        hall.by("ana", "device", "program", *words)
+        words: tuple[str, ...] = ("Noticeboard", "--may", "comment", "--key", str(tmp_path / "Noticeboard.key"))
+        hall.by("ana", "device", "program", *words, "--wait")
         environment = {**os.environ, "MOOT_HOME": str(hall.home), "PYTHONPATH": str(PAGE.parents[2])}
-        for command in ([sys.executable, "reminder.py"], ["node", "--import", "./ready.mjs", "reminder.mjs"]):
-            bot = stack.enter_context(
-                subprocess.Popen(command, cwd=tmp_path, env=environment, stdout=subprocess.PIPE, text=True)
-            )
-            stack.callback(bot.kill)
-            assert bot.stdout is not None
-            assert bot.stdout.readline() == "ready\n"
+        command = ["node", "noticeboard.mjs"]
+        bot = stack.enter_context(
+            subprocess.Popen(command, cwd=tmp_path, env=environment, stdout=subprocess.PIPE, text=True)
+        )
+        stack.callback(bot.kill)
+        assert bot.stdout is not None
+        assert re.match("Decided: .*ben", bot.stdout.readline())
         events = stack.enter_context(contextlib.closing(Client(load_config(hall.home)).events(hall.council, 120)))
         assert next(events).name == "ready"
-        hall.by("ben", "ballot", "open", "A bench?", "--in", "2d")
         comments = (event for event in events if event.data.get("kind") == "comment.write")
-        assert [next(comments).data["without_effect"] for _ in range(2)] == [None, None]
         words = ("Greeter", "--may", "comment", "--may", "talk.open", "--key", str(tmp_path / "Greeter.key"))
         hall.by("ana", "device", "program", *words, "--wait")
         greeter = stack.enter_context(subprocess.Popen([sys.executable, "greeter.py"], cwd=tmp_path, env=environment))

@@ -1,17 +1,23 @@
 """Found communes and the federations above them, for a test."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import partial
+from operator import methodcaller
 from typing import Final, NamedTuple, TypeAlias
 
-from node.client.charters import CharterChanges
+from node.client.charters import CharterChanges, build_new_charter
 from node.client.person import Person
+from node.client.program import Program
 from node.errors import Refused
+from node.views.schemas import MotionAnswer
 
 Tiers: TypeAlias = Mapping[str, "Sequence[str] | Tiers"]
 """Councils by name: the names of a commune's members, or the councils of a federation."""
 
 DEFAULT_MEMBERS: Final[Tiers] = {"Mill": ["ana", "ben", "cleo"], "Barn": ["dan", "eva", "finn"]}
+LAST_WORD: Final = {"threshold": ["at_least", 2, 3]}
+"""The endorsement that `moot federation found` chooses."""
 _ANY_SIZE: Final = {"min": 1, "reason": "a test"}
 
 
@@ -45,37 +51,60 @@ class _Founded(NamedTuple):
 class TierFounding:
     """Founds councils from the lowest tier upwards.
 
-    charter: the changes for each federation.
     councils: the ids of those that are founded, by name.
     """
 
     people: Mapping[str, Person]
-    charter: CharterChanges
     councils: dict[str, str] = field(default_factory=dict)
 
-    def found(self, name: str, members: Sequence[str] | Tiers) -> _Founded:
-        """Found a council and all below it, and return once everyone who decides in it can do so."""
+    def found(self, name: str, members: Sequence[str] | Tiers, charter: CharterChanges) -> _Founded:
+        """Found a council and all below it, and return once everyone who decides in it can do so.
+
+        charter: the changes for this council alone, if it is a federation.
+        """
         if isinstance(members, Mapping):
-            founded = self._found_federation(name, [self.found(*council) for council in members.items()])
+            founded = self._found_federation(name, members, charter)
         else:
             founder, *others = (self.people[person] for person in members)
             founded = _Founded(founder.found(name, *others, size=_ANY_SIZE), [founder, *others])
         self.councils[name] = founded.council
         return founded
 
-    def _found_federation(self, name: str, members: list[_Founded]) -> _Founded:
-        delegates = [member.voices[0] for member in members]
+    def _found_federation(self, name: str, tiers: Tiers, changes: CharterChanges) -> _Founded:
+        members = {below: self.found(below, tiers[below], {}) for below in tiers}
+        delegates = [member.voices[0] for member in members.values()]
         founder = delegates[0]
-        charter: CharterChanges = {"size": _ANY_SIZE, **self.charter}
+        charter: CharterChanges = {"size": _ANY_SIZE, **changes}
         council = founder.found(name, template="federation", **charter)
         host = founder.at(council)
         invitation = host.invite_councils()
-        for member in members:
+        for below, member in members.items():
             offer = member.voices[0].stand(member.council, invitation)
-            majority = [voice.at(member.council) for voice in member.voices[: len(member.voices) // 2 + 1]]
-            majority[0].wait_for(*[program.federate(invitation) for program in majority])
-            majority[0].wait_for(*[program.mandate(offer) for program in majority])
-        host.wait_for(founder.hand_over(council, *(member.council for member in members)))
+            programs = [voice.at(member.council) for voice in member.voices]
+            _decide(programs, methodcaller("federate", invitation))
+            _decide(programs, methodcaller("mandate", offer))
+            if isinstance(tiers[below], Mapping):  # Any earlier, each of these decisions would need its communes' vote.
+                _decide(programs, partial(_agree_to_endorsement, name=below))
+        host.wait_for(founder.hand_over(council, *(member.council for member in members.values())))
         for delegate in delegates:
             delegate.at(council, share=True)
         return _Founded(council, delegates)
+
+
+def _agree_to_endorsement(delegate: Program, name: str) -> str:
+    """Agree that the councils of a middle tier get the last word. Only then does it pass questions on to them."""
+    from protocol.council.operations.kinds import CharterChange
+
+    old = build_new_charter("federation", name, "", {"size": _ANY_SIZE})
+    new = build_new_charter("federation", name, "", {"size": _ANY_SIZE, "endorsement": LAST_WORD})
+    return delegate._support("charter", partial(CharterChange, new.data(), old.digest()), None, None)
+
+
+def _decide(programs: list[Program], agree: Callable[[Program], str]) -> None:
+    """Let members agree to a motion in turn until they are enough, and wait until it is in force on their nodes."""
+    for program in programs:
+        id = agree(program)
+        if program.get(f"/motions/{id}", MotionAnswer).met:
+            break
+    for program in programs:
+        program.wait_for(id)
