@@ -49,6 +49,7 @@ _LIMIT_QUERIES: Final = {
     "/v1/councils/{council}": "digest=false",
     "/v1/councils/{council}/ballots": "since={week}",
     "/v1/councils/{council}/decided": "most=20",
+    "/v1/councils/{council}/decisions": "cursor=now",
     "/v1/councils/{council}/epochs": "since={epoch}",
     "/v1/councils/{council}/hours/{membership}": "most=20",
     "/v1/councils/{council}/money/{membership}": "most=20",

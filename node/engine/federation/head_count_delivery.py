@@ -13,6 +13,7 @@ from node.engine.councils.foreign_subjects import can_pass
 from node.engine.councils.history_index import get_epoch_time
 from node.engine.councils.submission_result import Accepted
 from node.engine.federation.head_counts import (
+    MAX_REPORTS,
     HeadCount,
     compute_report_subject,
     count_seat_people,
@@ -44,8 +45,6 @@ START_FACT: Final = "head counts since"
 """When this node first ran a release that tells members about head counts, in ms as decimal digits."""
 _REPORTING_MS: Final = 30 * DAY_MS
 """For how long after a result a missing head count is still written."""
-_MAX_REPORTS: Final = 3
-"""How often a middle tier's teller reports on one ballot, as figures from below arrive. A commune's does so once."""
 
 MapAnswers = Callable[[Council, bytes, int], Mapping[bytes, Any]]
 """Given a council, a question above and a time in ms, returns each member's last answer until then."""
@@ -122,7 +121,7 @@ class HeadCountCarrier(TellerTask[_Report]):
             return None
         service = self._service
         own = [count for node, count in list_reports(service, parent, ballot, point.seat) if node == service.node]
-        if len(own) >= (_MAX_REPORTS if council.head.seats else 1):
+        if len(own) >= (MAX_REPORTS if council.head.seats else 1):
             return None
         count = self._count_heads(council, ballot, point)
         # It also repeats another teller's figure, which that one could otherwise raise once the reporting has ended.

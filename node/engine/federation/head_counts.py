@@ -4,6 +4,7 @@ A *head count* is a `talk.pass` of a member council's teller, on a subject that 
 own claim. No count, epoch or digest reads it.
 """
 
+from collections import Counter
 from functools import lru_cache
 from typing import Annotated, Final, NamedTuple
 from weakref import WeakKeyDictionary
@@ -22,6 +23,9 @@ from protocol.council.voting.decision_record import read_decision
 from protocol.ids import Membership, digest
 from protocol.light_client.instruction import compute_standpoint_id
 from protocol.tellers.ballot_close import CastVote
+
+MAX_REPORTS: Final = 3
+"""How often a middle tier's teller reports on one ballot, as figures from below arrive. A commune's does so once."""
 
 
 class HeadCount(msgspec.Struct, frozen=True):
@@ -135,9 +139,13 @@ def read_head_count(service: CouncilSource, council: Council, ballot: Ballot, se
     """Return the lowest of the latest head counts of a seat's tellers, so that an honest one prevents inflation.
 
     None if there is none, or if one of them is unreadable, has more people than the seat, or has all of them behind.
+    None too if a teller has signed more than `MAX_REPORTS`, since each would be news for programs.
     """
     people = count_seat_people(ballot, seat)
-    latest = dict(list_reports(service, council, ballot, seat))
+    reports = list_reports(service, council, ballot, seat)
+    if any(count > MAX_REPORTS for count in Counter(one.node for one in reports).values()):
+        return None
+    latest = dict(reports)
     valid = [one for one in latest.values() if one is not None and one.behind + max(one.unknown, 1) <= people]
     if len(valid) < len(latest):
         return None

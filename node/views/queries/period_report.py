@@ -68,8 +68,9 @@ class ReportBuilder:
         self._service = service
         self._home = home
         self._parents = [service.councils[id] for id in sorted(list_all_parents(home)) if id in service.councils]
-        higher = {one: child for one, child in list_tiers_above(service, home) if one is not home}
-        self._above = higher | dict.fromkeys(self._parents, home)
+        # A former parent can still be above a present one.
+        present = {one: child for one, child in reversed(list_tiers_above(service, home)) if one is not home}
+        self._above = dict.fromkeys(self._parents, home) | present
         questions = {one.id: list_federation_questions(service, one, child) for one, child in self._above.items()}
         has_seats = any(member.seat is not None for member in home.branch.people.values())
         questions[home.id] = list_federation_questions(service, home, None) if has_seats else []
@@ -91,7 +92,9 @@ class ReportBuilder:
         # The `until` of `list_decisions` would not apply to the councils above.
         rows = [*list_decisions(self._service, self._home, since, above=True), *self._list_agreed_above(since)]
         listed = {row.id for row in rows}
-        rows += [row for row in list_seat_changes(self._service, self._home, since) if row.id not in listed]
+        further = (row for row in list_seat_changes(self._service, self._home, since) if row.id not in listed)
+        # Several ways can lead to one council above.
+        rows += {(row.id, row.epoch, row.words): row for row in further}.values()
         return sorted((row for row in rows if end is None or row.time < end), key=lambda row: (row.time, row.id))
 
     def _list_agreed_above(self, since: int) -> Iterator[DecidedAnswer]:
@@ -99,7 +102,7 @@ class ReportBuilder:
         for above in self._above:
             for row in list_decisions(self._service, above, since, with_ballots=False):
                 question = None if row.agreed is None else self._find_source(row, above).question
-                if question is not None and question.stage in ("decided", "replaced") and question.subject is None:
+                if question is not None and question.is_decided_alone:
                     name = collapse_spaces(above.charter.name)
                     yield replace(row, council=format_operation_id(above.id), council_name=name, deed=None)
 

@@ -71,6 +71,11 @@ class FederationQuestion(QuestionOutcome):
         """Whether a ballot about it takes votes or answers now."""
         return self.standing is not None and self.standing.takes_votes
 
+    @property
+    def is_decided_alone(self) -> bool:
+        """Whether the delegates have decided it, and it needed no endorsement."""
+        return self.stage in ("decided", "replaced") and self.subject is None
+
 
 class DelegateAssent(NamedTuple):
     """Who agreed to a question for a commune, and when (ms). person: their public key."""

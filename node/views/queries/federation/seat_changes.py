@@ -1,4 +1,4 @@
-"""List how a federation's member councils changed, for the report on a period."""
+"""List how a federation's member councils changed, and what a commune keeps after leaving, for the report."""
 
 from collections.abc import Iterator
 
@@ -9,6 +9,7 @@ from node.engine.councils.visitor_view import CouncilSource
 from node.support.white_space import collapse_spaces
 from node.views.messages.people import PeopleNames
 from node.views.queries.federation.departures import FollowedTier, date_epoch, is_before_departure, list_followed_tiers
+from node.views.queries.federation.federation_questions import list_federation_questions
 from node.views.queries.motions.decisions import list_decisions
 from node.views.schemas.news import DecidedAnswer
 from protocol.council.council import Council
@@ -19,7 +20,8 @@ def list_seat_changes(service: CouncilSource, home: Council, since: int) -> Iter
     """Yield the changes after `since` (ms) that `list_decisions` lacks, because `home` had no part in them.
 
     These are the departures from `home` and from the councils above it, and the seats that delegates above granted,
-    suspended or removed without a ballot. Of a council above, only the time of the membership is covered.
+    suspended or removed without a ballot. Of a council that `home` has left, they are also all else that its delegates
+    agreed alone. Of a council above, only the time of the membership is covered.
     """
     yield from _list_departures(service, home, since)
     for tier in list_followed_tiers(service, home):
@@ -64,7 +66,7 @@ def _list_departures(
 
 
 def _list_agreed(service: CouncilSource, tier: FollowedTier, since: int) -> Iterator[DecidedAnswer]:
-    """Yield the decisions about seats that a council above made by motion."""
+    """Yield the decisions by motion about seats and, after a departure, all that delegates made alone."""
     above = tier.council
     seats = {seat for seat, member in above.branch.people.items() if member.seat is not None}
     entries = (entry for kind in ("seat", "suspend", "remove") for _, entry in list_entries(above, kind))
@@ -73,7 +75,10 @@ def _list_agreed(service: CouncilSource, tier: FollowedTier, since: int) -> Iter
         for entry in entries
         if "assents" in entry and (entry["kind"] != "remove" or entry["membership"] in seats)
     }
+    for question in () if tier.until is None else list_federation_questions(service, above, None):
+        if question.is_decided_alone:
+            ids.update(map(format_operation_id, (question.id, *question.motions)))
     for row in list_decisions(service, above, since, with_ballots=False) if ids else ():
-        if row.id in ids:
+        if row.agreed is not None and (row.on or row.id) in ids:
             # A council that has left learns nothing of what happened later.
-            yield row if tier.until is None else replace(row, ended=None)
+            yield row if tier.until is None else replace(row, ended=None, deed=None)

@@ -28,6 +28,8 @@ _ROWS: Final = 4
 _COLUMNS: Final = 32
 _CELLS: Final = _ROWS * _COLUMNS
 """Enough to find about 80 differences."""
+_MAX_LISTED: Final = 2 * LISTED + _CELLS
+"""Changed outcomes stay in the list until they are announced."""
 _Rank = tuple[int, int]
 _FIRST: Final = (-1, 0)
 
@@ -60,7 +62,7 @@ class _Fields(msgspec.Struct, array_like=True):
     """
 
     council: bytes
-    listed: Annotated[bytes, msgspec.Meta(max_length=(2 * LISTED + _CELLS) * _MARK_BYTES)] = b""
+    listed: Annotated[bytes, msgspec.Meta(max_length=_MAX_LISTED * _MARK_BYTES)] = b""
     table: Annotated[bytes, msgspec.Meta(max_length=_CELLS * _CELL_BYTES)] = b""
     horizon: _Rank = _FIRST
     repeated: _Rank = _FIRST
@@ -114,7 +116,7 @@ class HeardOutcomes:
         """Return the marks that are both in the table and here. Move those that are only there to the list."""
         older = {one.value for one in marks if one.rank <= self._horizon and one.key not in self._listed}
         differences = _find_differences(self._table, older)
-        if differences is None:
+        if differences is None or len(self._listed) + len(differences - older) > _MAX_LISTED:
             self._repeated = max(self._repeated, self._horizon)
             self._horizon = _FIRST
             self._table = [0] * _CELLS

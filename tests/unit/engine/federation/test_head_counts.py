@@ -319,6 +319,8 @@ async def test_communes_own_vote_is_reported_without_its_noes_unless_it_is_secre
     ("texts", "figure"),
     [
         (['{"behind":7,"unknown":0}', '{"behind":2,"unknown":0}'], HeadCount(2, 0)),
+        (['{"behind":7,"unknown":0}'] * 3, HeadCount(7, 0)),
+        (['{"behind":7,"unknown":0}', '{"behind":2,"unknown":0}'] * 2, None),
         (['{"behind":10,"unknown":0}'], None),
         (['{"behind":5,"unknown":6}'], None),
         (['{"behind":-1,"unknown":0}'], None),

@@ -71,3 +71,16 @@ def test_other_texts_are_refused():
             hear(text, YEARS)
     with pytest.raises(Refused, match="another council"):
         HeardOutcomes(bytes([1] * 32), cursor, [])
+
+
+def test_a_cursor_stays_valid_if_old_outcomes_change_faster_than_they_are_read():
+    outcomes = {str(number): (number, b"") for number in range(4 * LISTED)}
+    cursor = hear("now", outcomes)[1]
+    changed = [str(number) for number in range(2 * LISTED)]
+    for start in range(0, len(changed), 20):
+        outcomes |= {id: (int(id), b"later") for id in changed[start : start + 20]}
+        marks = sorted(compute_mark(time, id, figures) for id, (time, figures) in outcomes.items())
+        heard = HeardOutcomes(COUNCIL, cursor, marks)
+        heard.add(heard.due[0])
+        cursor = heard.format_cursor()
+    assert changed[-1] in dict(hear(cursor, outcomes)[0])

@@ -15,7 +15,7 @@ from node.views.queries.federation.held_reports import save_report
 from node.views.queries.federation.report_exchange import write_report
 from node.views.queries.outcomes.decision_stream import build_decision_page, map_final_outcomes
 from protocol.ids import format_operation_id
-from tests.support.councils.real_charters import PLAIN
+from tests.support.councils.real_charters import HOUR, PLAIN
 from tests.support.councils.small_councils import World, wire
 from tests.support.federations.counted_federations import (
     count_votes,
@@ -23,6 +23,7 @@ from tests.support.federations.counted_federations import (
     hand_over,
     list_tiers,
     open_vote,
+    set_clocks,
     write_reports,
 )
 from tests.support.federations.endorsing_federations import TieredWorld, found_federation, found_named_commune
@@ -203,3 +204,37 @@ async def test_a_communes_events_announce_what_its_federation_asks_and_decides(l
         assert await read_after_news_from_above() == {**event, "what": "asked"}
         valley.hear(ballot)
         assert await read_after_news_from_above() == {**event, "what": "decided"}
+
+
+async def test_a_program_that_was_off_hears_what_was_agreed_until_its_commune_left(listen):
+    mill = found_commune("Mill", 3)
+    valley = federate(mill, found_commune("Barn", 3), name="Valley", endorsement=None)
+    listener = listen(mill)
+    await listener.hear(mill, valley)
+    proposal, version = valley.adopt()
+    set_clocks(list_tiers(valley))
+    mill.decide({"kind": "part", "parent": valley.id})
+    valley.world.clock = mill.world.clock + HOUR
+    valley.adopt(proposal)
+    text, departure = await listener.hear(mill, valley)
+    assert (text.id, departure.entry.decision.kind) == (format_operation_id(version), "part")
+    assert text.entry.decision.ended is None, "it was replaced after they left"
+
+
+async def test_a_commune_with_two_ways_to_a_region_hears_each_outcome_once(listen):
+    mill = found_commune("Mill", 3)
+    barn = found_commune("Barn", 3)
+    valley = federate(mill, name="Valley", endorsement=None)
+    region = federate(valley, mill, barn, name="Region", endorsement=None)
+    tiers = [mill, barn, valley, region]
+    listener = listen(mill)
+    await listener.hear(*tiers)
+    barn.decide({"kind": "part", "parent": region.id})
+    region.bring(2)
+    assert [one.title for one in await listener.hear(*tiers)] == ["Barn left Region"]
+    set_clocks(tiers)
+    mill.decide({"kind": "part", "parent": region.id})
+    await listener.hear(*tiers)
+    set_clocks(tiers)
+    region.adopt()
+    assert [one.council_name for one in await listener.hear(*tiers)] == ["Region"], "Mill is still in Valley"
