@@ -2,6 +2,7 @@
 
 import json
 from contextlib import ExitStack, aclosing, closing
+from functools import partial
 
 import pytest
 import trio
@@ -214,7 +215,7 @@ async def test_a_program_that_was_off_hears_what_was_agreed_until_its_commune_le
     proposal, version = valley.adopt()
     set_clocks(list_tiers(valley))
     mill.decide({"kind": "part", "parent": valley.id})
-    valley.world.clock = mill.world.clock + HOUR
+    valley.world.epoch = partial(World.epoch, valley.world, mill.world.clock + HOUR)  # Otherwise it has no date.
     valley.adopt(proposal)
     text, departure = await listener.hear(mill, valley)
     assert (text.id, departure.entry.decision.kind) == (format_operation_id(version), "part")
