@@ -1,7 +1,7 @@
-"""Check a program's answer to a question, and sign those answers that go through a middle tier's ballots."""
+"""Check a program's answer to a question, and sign the answers for which `Program` has no other method."""
 
 from node.client.answer_votes import build_tier_instructions, fetch_tier_votes, vote_for_answer
-from node.client.motions import check_unattended, plan_motion, sign_plans, support
+from node.client.motions import check_unattended, plan_assent, plan_motion, sign_plans, support
 from node.client.signer import MemberSigner
 from node.client.terms import check_terms, fetch_effect_terms
 from node.errors import Refused
@@ -9,6 +9,7 @@ from node.formats.parsing.choice import normalize_choice, read_choice
 from node.formats.parsing.pledges import restore_question
 from node.views.messages.json_data import effect_data
 from node.views.schemas.questions import Question
+from protocol.council.operations.kinds import CharterChange
 from protocol.council.operations.seats import Instruct
 from protocol.ids import parse_operation_id
 
@@ -16,7 +17,10 @@ from protocol.ids import parse_operation_id
 def check_answer(signer: MemberSigner, question: object, choice: object) -> None:
     """Raise `Refused` unless `question` was put to the signer, and for anything but a yes where only that counts."""
     if not isinstance(question, Question):
-        raise Refused("question", "Pass a question from questions(). An id or a title does not say what was read.")
+        raise Refused(
+            "question",
+            "Pass a question from questions(). An id or a title does not say what was read. To load a stored one: msgspec.json.decode(data, type=Question)",
+        )
     if (question.council, question.membership) != (signer.council.council, signer.me.membership):
         raise Refused(
             "question-role",
@@ -29,7 +33,21 @@ def check_answer(signer: MemberSigner, question: object, choice: object) -> None
         )
 
 
-def answer_through_tier(
+def sign_answer(
+    signer: MemberSigner, question: Question, choice: object, reason: str | None, attached: str | None
+) -> str:
+    """Sign the answer to a question with the method `assent`, `move` or a `tier` one. Return an id for `wait_for`."""
+    if question.method == "assent":
+        plan = plan_assent(signer, question.id, holds=question.holds, matter=question.matter)
+    elif question.effect is not None:
+        change = CharterChange(question.effect["charter"], bytes.fromhex(question.effect["replaces"]))
+        plan = plan_motion(signer, change)
+    else:
+        return _answer_through_tier(signer, question, choice, reason, attached)
+    return support(signer, [plan], reason, attached)[0]
+
+
+def _answer_through_tier(
     signer: MemberSigner, question: Question, choice: object, reason: str | None, attached: str | None
 ) -> str:
     """Sign the answer to a question with one of the `tier` methods. Return the id of her vote, or of her motion."""

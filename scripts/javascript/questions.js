@@ -1,6 +1,6 @@
 // Follow what a member is asked, and check and sign her answers. The node says how each question is answered.
 import { fetchTierVotes, signTierVotes } from "./ballots.js";
-import { buildAnswer, checkAnswer, planMotion, support } from "./motions.js";
+import { assent, buildAnswer, checkAnswer, planMotion, support } from "./motions.js";
 import { Refused } from "./node_client.js";
 
 // Yield each question once while it stays open. wait: whether to go on after those that are open now.
@@ -27,8 +27,17 @@ export function checkQuestion({ council, me }, question, choice) {
   }
 }
 
+// Sign the answer to a question with the method `assent`, `move` or a `tier` one. Return an id for `waitFor`.
+export function signAnswer(signer, question, choice, reason, attached) {
+  const { id, method, effect } = question;
+  if (method === "assent") return assent(signer, id, reason, attached, question);
+  if (method === "move") return support(signer, effect, reason);
+  if (method === "seat") throw new Refused("answer-seat", `This library cannot enter an application. To agree: moot seat grant ${id}`);
+  return answerThroughTier(signer, question, choice, reason, attached);
+}
+
 // Sign the answer to a question with one of the `tier` methods. Return the id of her vote, or of her motion.
-export async function answerThroughTier(signer, { id, method, parent, rule }, choice, reason, attached) {
+async function answerThroughTier(signer, { id, method, parent, rule }, choice, reason, attached) {
   const answer = await checkAnswer(signer, buildAnswer(parent, id, rule, choice), attached);
   const [[, , data]] = answer.split;
   if (method === "tier instructions") {

@@ -45,6 +45,15 @@ def test_both_libraries_sign_the_same_answers_and_share_a_cursor(open_script, tm
         assert python.get(f"/motions/{script('answer', read, 'yes')}")["effect"]["version"] != second
         assert [len(one["agree"]) for one in python.get(f"/proposals/{first}")["versions"]] == [1, 0]
         assert len(set(answer_in_both(python, script, second, "yes"))) == 1
+        ana.wait_for(ana.assent(second))
+        script.refuses("motion-version:", "answer", read, "yes")
+
+        valley.by("ben", "motion", "charter", "--purpose", "Bread", "-c", "Mill")
+        (overtaken,) = (one["motion"] for one in python.get("/motions") if one["kind"] == "charter")
+        other = valley.by("ana", "motion", "charter", "--notice", "2d", "-c", "Mill")["motion"]
+        python.wait_for(python.assent(other), valley.at("dan", "Mill").assent(other))
+        again = script("answer", script.find_question(overtaken), "yes")
+        assert python.get(f"/motions/{again}")["effect"] == python.get(f"/motions/{overtaken}")["carried_over"]
 
         ferry = delegate.open_ballot("A ferry?", lasts="7d")
         assert len(set(answer_in_both(python, script, ferry, "no"))) == 1

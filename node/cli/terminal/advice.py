@@ -50,8 +50,9 @@ def make_pasteable(hint: str) -> str:
 
 
 def quote_words(text: str) -> str:
-    """Return a member's words as one shell argument."""
-    return quote_argument(clean_text(text))
+    """Return a member's words as one shell argument. A space before a leading `-` keeps it from being an option."""
+    words = clean_text(text)
+    return quote_argument(f" {words}" if words.startswith("-") else words)
 
 
 def remember_council(council: str) -> None:

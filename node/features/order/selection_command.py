@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 
 from node.cli.actions.signing import Signer, unlock_signer
+from node.cli.terminal.advice import quote_words
 from node.cli.terminal.context import CommandContext
 from node.cli.terminal.formatting import clean_text, one_line, print_lines
 from node.cli.terminal.full_names import check_named_in_full
@@ -12,7 +13,6 @@ from node.client import Client
 from node.errors import Refused
 from node.features.order import messages
 from node.features.order.schemas import ArticleAnswer, OrderAnswer
-from node.support.system.shell import quote_argument
 from node.support.white_space import collapse_spaces
 from node.views.schemas import MemberAnswer
 
@@ -59,7 +59,7 @@ def pick_own_order(
     if sent and not order.sent:
         raise Refused(
             "order-open",
-            f"You have not placed this order yet. Once you have: moot order sent {quote_argument(clean_text(order.title or query))}",
+            f"You have not placed this order yet. Once you have: moot order sent {quote_words(order.title or query)}",
         )
     return signer, order
 

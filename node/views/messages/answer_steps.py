@@ -24,6 +24,10 @@ Step = Literal[
 `take up`: a text that a member asks her delegate to bring to the federation.
 """
 
+IMPLIED_ANSWER: Final = (
+    "Your yes also makes the proposed answer your own answer to that vote, in place of any earlier one."
+)
+
 _STEPS: Final[dict[str, Step]] = {
     r"ballot cast bafy\w+( .*)?": "vote",
     r"assent bafy\w+": "agreement",

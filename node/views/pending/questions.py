@@ -2,32 +2,45 @@
 
 from collections.abc import Sequence
 from hashlib import sha256
+from typing import Final
 
 import msgspec
 from msgspec.structs import replace
 
 from node.engine.councils.visitor_view import CouncilSource
-from node.views.messages.answer_steps import Step, find_step
+from node.views.messages.answer_steps import IMPLIED_ANSWER, Step, find_step
 from node.views.messages.ballots.shown_question import build_shown_question
 from node.views.messages.discussion.attachments import proposal_title
 from node.views.messages.effect_lines import list_marked_lines
+from node.views.messages.json_data import effect_data
 from node.views.messages.motions.effect_wording import word_effect
 from node.views.messages.motions.motion_details import list_motion_consequences
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer, build_question
 from node.views.queries.councils import list_join_requests
+from node.views.queries.discussion.proposal_status import find_proposed_matter
+from node.views.queries.federation.answer_ballots import list_answer_ballots, needs_answer_ballot
 from node.views.queries.federation.asked import AskTeller, fetch_asked
+from node.views.queries.federation.federation_start import can_start
+from node.views.queries.federation.implied_answers import find_implied_answer
 from node.views.queries.federation.wordings import read_version_text
 from node.views.queries.motions.assent_history import get_effect
+from node.views.queries.motions.assent_operations import list_replaced_assents
+from node.views.queries.motions.overtaken_rules import find_overtaken_change
 from node.views.queries.motions.yes_terms import build_terms
 from node.views.schemas.asked import AskedItem
 from node.views.schemas.ballots import QuestionAnswer
 from node.views.schemas.pending import TurnAnswer
 from node.views.schemas.questions import Question
 from protocol.council.council import Council
-from protocol.council.operations.kinds import Admit
+from protocol.council.operations.kinds import Admit, Effect
 from protocol.ids import format_operation_id, parse_operation_id
 from protocol.tellers.question_fields import BallotQuestion
+
+_REPLACES_TEXT: Final = "This would replace the version that is adopted now."
+_REPLACES_YES: Final = "Your yes replaces your agreement to the earlier text."
+_ALSO_VOTES: Final = "Your yes or no is also a vote on whether your council says yes, and starts that vote if needed."
+_TIER_VOTES: Final = "Your answer is a vote among the delegates, and starts that vote if needed."
 
 
 async def fetch_questions(
@@ -60,33 +73,61 @@ async def _fetch_question(
         method="assent",
     )
     if turn.version is not None and turn.section == "waiting":
-        return _describe_version(service, home, replace(question, id=turn.version))
+        return _describe_version(service, home, me, replace(question, id=turn.version))
     if step in ("agreement", "requests") or turn.kind == "agree-again":
         return _describe_motion(service, home, question)
+    if step == "again":
+        return _describe_overtaken(service, home, question)
+    if step == "seat" and not can_start(service, home):  # Granting one seat would rule out the start.
+        return replace(question, title=f"Let {turn.words} join {turn.council_name}", method="seat")
     if step == "vote":
         return _describe_vote(service, home, question)
     if step not in ("approval", "instruction", "tier vote"):
         return None
     item = await fetch_asked(service, ask, home, parse_operation_id(turn.id))
-    return None if item is None or item.id != turn.id else _describe_above(service, question, item, step)
+    return None if item is None or item.id != turn.id else _describe_above(service, home, question, item, step)
 
 
-def _describe_version(service: CouncilSource, home: Council, question: Question) -> Question:
+def _describe_version(service: CouncilSource, home: Council, me: bytes, question: Question) -> Question:
     id = parse_operation_id(question.id)
     proposal = home.talk.proposals[home.talk.proposal_of[id]]
     title = proposal_title(service, home, proposal, proposal.versions[id])
-    return replace(question, title=title, text=read_version_text(service, home, id))
+    adopted = home.head.adopted.get(proposal.id)
+    holds = "" if adopted is None else format_operation_id(adopted.version)
+    matter = find_proposed_matter(home, proposal, id)
+    details = [_REPLACES_TEXT] if holds else []
+    if matter:
+        details.append(f"Subject: {matter}")
+    if list_replaced_assents(service, home, proposal, id, me):
+        details.append(_REPLACES_YES)
+    text = read_version_text(service, home, id)
+    return replace(question, title=title, text=text, details=details, holds=holds, matter=matter)
 
 
 def _describe_motion(service: CouncilSource, home: Council, question: Question) -> Question:
     """Complete the question on a motion or a request to join."""
     id = parse_operation_id(question.id)
-    names = PeopleNames(service, home)
     if id in home.pending().requests:
+        names = PeopleNames(service, home)
         letter = next((one.letter for one in list_join_requests(service, home) if one.request == question.id), None)
         return replace(question, title=word_effect(service, home, names, Admit(id)).title, text=letter)
-    effect = get_effect(home, id)
-    wording = word_effect(service, home, names, effect, id)
+    return _describe_effect(service, home, question, get_effect(home, id), id)
+
+
+def _describe_overtaken(service: CouncilSource, home: Council, question: Question) -> Question | None:
+    """Complete the question whether she still agrees to a rule change that another one has overtaken."""
+    change = find_overtaken_change(home, parse_operation_id(question.id))
+    if change is None or change.merged is None:
+        return None
+    question = replace(question, method="move", effect=effect_data(change.merged.data()))
+    return _describe_effect(service, home, question, change.merged, None)
+
+
+def _describe_effect(
+    service: CouncilSource, home: Council, question: Question, effect: Effect, motion: bytes | None
+) -> Question:
+    names = PeopleNames(service, home)
+    wording = word_effect(service, home, names, effect, motion)
     rows = map("".join, list_marked_lines(wording.rows))
     consequences = list_motion_consequences(home, names, effect, names.language)
     return replace(question, title=wording.title, details=[*rows, *consequences])
@@ -108,7 +149,7 @@ def _describe_vote(service: CouncilSource, home: Council, question: Question) ->
     return _add_rule(question, ballot.question)
 
 
-def _describe_above(service: CouncilSource, question: Question, item: AskedItem, step: Step) -> Question:
+def _describe_above(service: CouncilSource, home: Council, question: Question, item: AskedItem, step: Step) -> Question:
     question = replace(
         question,
         title=item.title or question.title,
@@ -118,7 +159,8 @@ def _describe_above(service: CouncilSource, question: Question, item: AskedItem,
         missing=item.missing,
     )
     if step == "approval":
-        return replace(question, kind="approval", method="endorse", answers=question.how.split(" | "))
+        details = [*question.details, *_list_further_signatures(service, home, parse_operation_id(item.id))]
+        return replace(question, kind="approval", method="endorse", answers=question.how.split(" | "), details=details)
     question = replace(question, kind="instruction", method="instruct")
     if item.passed is not None:
         rule = build_question(BallotQuestion(item.passed.rule), 0)
@@ -132,16 +174,31 @@ def _describe_above(service: CouncilSource, question: Question, item: AskedItem,
         rule = build_question(build_shown_question(PeopleNames(service, origin), ballot), len(ballot.roll))
         parent = item.through or format_operation_id(origin.id)
     if step == "tier vote":
-        question = replace(question, method="tier votes", parent=parent)
+        question = replace(question, method="tier votes", parent=parent, details=[*question.details, _TIER_VOTES])
     elif item.through is not None:
         question = replace(question, method="tier instructions", parent=parent)
     return _add_rule(question, rule)
 
 
+def _list_further_signatures(service: CouncilSource, home: Council, approval: bytes) -> list[str]:
+    """Say what is signed together with an answer to the ballot `approval`."""
+    above = next(one.box.ballots[approval] for one in service.councils.values() if approval in one.box.ballots)
+    running = list_answer_ballots(service, home, above)
+    lines = [_ALSO_VOTES] if running or needs_answer_ballot(service, home, above, running) else []
+    return lines if find_implied_answer(service, above) is None else [*lines, IMPLIED_ANSWER]
+
+
 def _add_rule(question: Question, rule: QuestionAnswer) -> Question:
     possible = question.how.split(" | ")  # A yes that would be refused is left out there.
     answers = [one for one in rule.answers if one in possible]
-    return replace(question, rule=rule, options=rule.options, answers=answers)
+    details = list(question.details)
+    if "costs" in rule.settings:
+        details += [
+            f"{option} costs {cost}." for option, cost in zip(rule.options, rule.settings["costs"], strict=True)
+        ]
+    if rule.round:  # Its options only name the three amounts.
+        return replace(question, rule=rule, details=[*details, f"How it is counted: {'; '.join(rule.terms)}."])
+    return replace(question, rule=rule, options=rule.options, answers=answers, details=details)
 
 
 def _add_terms(service: CouncilSource, home: Council, question: Question) -> Question:
@@ -156,5 +213,6 @@ def _add_terms(service: CouncilSource, home: Council, question: Question) -> Que
 def _add_key(question: Question, turn: TurnAnswer) -> Question:
     is_again = turn.kind.endswith("-again")
     state = (question.membership, question.attached, is_again, question.title is None, question.text is None)
-    digest = sha256(msgspec.json.encode([*state, question.missing is None])).hexdigest()
+    terms = (question.holds, question.matter, question.effect, question.missing is None)
+    digest = sha256(msgspec.json.encode([*state, *terms], order="sorted")).hexdigest()
     return replace(question, key=f"{question.id}-{digest[:12]}")

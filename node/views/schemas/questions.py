@@ -1,6 +1,6 @@
 """A question that waits for one member's answer, from her own council or from any tier above it."""
 
-from typing import Literal
+from typing import Any, Literal
 
 import msgspec
 
@@ -12,11 +12,11 @@ class Question(Answer, frozen=True, kw_only=True):
     """Something that a member is asked and has yet to answer, with all that `Program.answer` needs to sign it."""
 
     key: str = ""
-    """A name for this asking. It changes if she is asked again, if words arrive late, or if `attached` changes."""
+    """A name for this asking. It changes if she is asked again, if words arrive late, or if a yes would cover more."""
     id: str
-    """The id of the ballot, the motion, the request to join, or the exact version of a text."""
+    """The id of the ballot, the motion, the request to join, the council that applies, or the version of a text."""
     kind: Literal["vote", "agreement", "approval", "instruction"]
-    """`vote`: in a ballot of her council. `agreement`: to a text, a motion or a request to join; only a yes counts.
+    """`vote`: in a ballot of her council. `agreement`: to a text, a motion or an application; only a yes counts.
 
     `approval`: of a decision from above. `instruction`: her answer to a vote above, from which her council's follows.
     """
@@ -39,7 +39,7 @@ class Question(Answer, frozen=True, kw_only=True):
     how: str = ""
     """The format of an answer that is given as text."""
     deadline: int | None = None
-    """Until when she can answer, which can be days before the vote above ends; null if there is no limit."""
+    """Until when she can answer (ms since 1970), which can be days before the vote above ends; null for no limit."""
     privacy: Literal["open", "hidden", "secret"] = "open"
     """`open`: all who can read her council see her answer. `hidden`: they do after the end. `secret`: they do not."""
     attached: str = ""
@@ -48,10 +48,17 @@ class Question(Answer, frozen=True, kw_only=True):
     """Why a yes is refused for now, and left out of `answers`: the words are not on this node. Otherwise null."""
     rule: QuestionAnswer | None = None
     """How the answers are counted; null for an agreement or an approval."""
-    method: Literal["vote", "assent", "endorse", "instruct", "tier votes", "tier instructions"]
+    method: Literal["vote", "assent", "endorse", "instruct", "seat", "move", "tier votes", "tier instructions"]
     """How a client signs the answer: with the library's method of that name, or as `POST .../said/{id}/votes` plans.
 
     `tier votes`: a delegate casts the planned votes. `tier instructions`: a member moves them, and then her answer.
+    `move`: she proposes `effect`, or agrees to it.
     """
     parent: str | None = None
     """For the two `tier` methods, the council that the answer names together with `id`; otherwise null."""
+    holds: str | None = None
+    """For a text, the id of the adopted version that it would replace, or empty. Null for anything else."""
+    matter: str | None = None
+    """For a text, the subject under which it would be adopted, or empty. Null for anything else."""
+    effect: dict[str, Any] | None = None
+    """For the method `move`, the change of the rules, as in `MotionAnswer.carried_over`; otherwise null."""

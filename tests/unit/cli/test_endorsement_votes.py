@@ -40,12 +40,13 @@ def test_an_answer_is_a_vote_only_on_request(tmp_path, real_time_moot):
         (warning,) = answer("ana", "yes").err.splitlines()
         assert warning.startswith("Warning: this computer is offline.")
         assert not ballots
+        program = Person("ben", home.path, passphrase=PASSPHRASE).at("Cedar")
+        (question,) = program.questions(wait=False)
+        assert "starts that vote" in " ".join(question.details)
         assert answer("ana", "yes", "--vote", "--json").json["yes"] == 1
         (ballot,) = ballots.values()
         assert ballot.body.deadline == asked.start + (169 - 36) * HOUR
         assert f"moot ballot cast {format_operation_id(ballot.id)[:10]}" in answer("ben", "no").err
-        program = Person("ben", home.path, passphrase=PASSPHRASE).at("Cedar")
-        (question,) = program.questions(wait=False)
         program.endorse(asked.id, "no")
         assert len(ballot.casts) == 1
         program.answer(question, "no")

@@ -78,17 +78,13 @@ def test_the_printed_commands_answer_every_kind_of_question(tmp_path):
         "Spend it": (*projects, "--rule", "equal-shares-cost-add1-utilitarian"),
     }
     with start_two_computers(tmp_path) as valley:
-        valley.mandate("ben")
         for title, words in questions.items():
             valley.asks(title, *words, runs="3d")
-        reminders = valley.look("remind")
-        printed = [
-            ("cleo", valley.look("--as", "cleo"), "mandate instruct"),
-            ("ana", reminders, "mandate instruct"),
-            ("vera", valley.look("--as", "vera", at=valley.above), "ballot cast"),
-        ]
-        for who, output, start in printed:
-            commands = list_pasted(output, start)
+        answers = list_pasted(valley.look("--as", "cleo"), "mandate instruct")
+        reminded = list_pasted(valley.look("remind"), "mandate instruct")
+        assert sorted(words[3] for words in reminded) == sorted(words[3] for words in answers)
+        votes = list_pasted(valley.look("--as", "vera", at=valley.above), "ballot cast")
+        for who, commands in (("cleo", [*answers[1:], reminded[0]]), ("vera", votes)):
             assert len(commands) == len(questions)
             for words in commands:
                 valley.sign(who, *words)
@@ -108,14 +104,16 @@ def test_hints_quote_hostile_names_and_titles(tmp_path):
         assert f"moot hours yes --of {quoted}\n" in home.moot(*ana, "hours", "list").out
 
         home.sign(*ana, "ideas", "ask", "Noise?")
-        home.sign(*ana, "ideas", "add", "Noise", HOSTILE)
-        twice = home.moot(*ana, "ideas", "add", "Noise", HOSTILE, passphrase=PASSPHRASE).err
+        title = f"-{HOSTILE}"
+        home.sign(*ana, "ideas", "add", "Noise", f" {title}")
+        twice = home.moot(*ana, "ideas", "add", "Noise", f" {title}", passphrase=PASSPHRASE).err
         (mark,) = list_pasted(twice, "ideas mark")
         home.sign("--as", "ben", *mark)
-        assert f"moot propose {quoted}\n" in home.sign(*ana, "ideas", "end", "Noise").out
+        (propose,) = list_pasted(home.sign(*ana, "ideas", "end", "Noise").out, "propose")
+        assert home.sign(*ana, *propose, "--text", "Hush.", "--json").json["title"].strip() == title
 
-        opened = home.sign(*ana, "order", "open", HOSTILE, "--article", f"{HOSTILE}=9").out
+        opened = home.sign(*ana, "order", "open", f" {title}", "--article", f"{title}=9").out
         (say,) = list_pasted(opened, "order say")
         home.sign("--as", "ben", *say)
-        order = say[2]
-        assert f"moot order sent {quoted}\n" in home.moot(*ana, "order", "bill", order, passphrase=PASSPHRASE).err
+        (sent,) = list_pasted(home.moot(*ana, "order", "bill", say[2], passphrase=PASSPHRASE).err, "order sent")
+        home.sign(*ana, *sent)

@@ -5,8 +5,10 @@ import json
 import runpy
 from contextlib import closing
 
+import msgspec
 import pytest
-from folkmoot import Person, Program, Refused
+from folkmoot import Person, Program, Question, Refused
+from folkmoot.testing import federation
 
 from tests.support.councils.real_charters import HOUR
 from tests.support.federations.lead_laptops import ask, open_laptop
@@ -56,9 +58,63 @@ def test_a_loop_yields_each_version_once_and_a_yes_is_for_the_one_that_was_read(
     ben.answer(read, "yes")
     versions = ben.get(f"/proposals/{first}")["versions"]
     assert [one["agree"] for one in versions] == [[ben.me.membership], []]
+    assert "replaces your agreement" in " ".join(find(ben, second).details)
     ben.answer(changed, "yes")
+    assert [one["agree"] for one in ben.get(f"/proposals/{first}")["versions"]] == [[], [ben.me.membership]]
     assert find(ben, second) is None
     cleo.wait_for(cleo.answer(find(cleo, second), "yes"))
+
+
+def test_a_late_yes_does_not_move_to_undo_what_was_adopted_meanwhile(members):
+    ana, ben, cleo = members
+    first = ana.propose("A gate", "Red.")
+    stored = msgspec.json.encode(find(cleo, first))
+    second = ana.sign("proposal.amend", proposal=first, replaces=first, text="Blue.")
+    ana.assent(second)
+    ben.wait_for(ben.assent(second))
+    read = msgspec.json.decode(stored, type=Question)
+    assert get_rule(cleo.answer, read, "yes") == "motion-version"
+    ana.assent(first)
+    again = find(cleo, first)
+    assert (again.key != read.key, again.details) == (True, ["This would replace the version that is adopted now."])
+    cleo.wait_for(cleo.answer(again, "yes"))
+
+
+def test_the_supporter_of_an_overtaken_rule_change_is_asked_again(hall, members):
+    ana, ben, cleo = members
+    overtaken = hall.sign("ana", "motion", "charter", "--purpose", "Bread", "--json").json["motion"]
+    other = hall.sign("ben", "motion", "charter", "--threshold", "admission=at_least:2/3", "--json").json["motion"]
+    cleo.wait_for(cleo.assent(other))
+    question = msgspec.json.decode(msgspec.json.encode(find(ana, overtaken)), type=Question)
+    assert "Bread" in " ".join([question.title, *question.details])
+    ben.wait_for(ben.answer(find(ben, ana.answer(question, "yes")), "yes"))
+    charter = ana.get("/charter")["charter"]
+    assert (charter["purpose"], charter["thresholds"]["admission"]) == ("Bread", ["at_least", 2, 3])
+
+
+def test_a_budget_shows_its_costs_and_a_pledge_its_need(hall, members):
+    ana, ben, _ = members
+    terms = {"options": ["Van=40", "Oven=30"], "settings": {"budget": 60}}
+    budget = find(ben, ana.open_ballot("Spend", lasts="3d", rule="equal-shares-cost-add1-utilitarian", **terms))
+    assert {"Van costs 40.", "Oven costs 30."} <= set(budget.details)
+    pledge = find(ben, hall.open("ana", "A roof", "--need", "600 EUR", "--in", "3d"))
+    assert (pledge.options, "600" in " ".join(pledge.details)) == ([], True)
+
+
+def test_a_delegate_is_asked_about_a_communes_application():
+    with federation(members={"Mill": ["ana"], "Barn": ["dan", "eva"]}) as valley:
+        ana = valley.at("ana")
+        eva = valley.people["eva"]
+        fir = eva.found("Fir", size={"min": 1, "reason": "new"})
+        invitation = ana.invite_councils()
+        eva.at(fir).federate(invitation)
+        eva.at(fir).mandate(eva.stand(fir, invitation))
+        with closing(ana.questions()) as questions:
+            question = next(questions)
+        assert (question.kind, question.title) == ("agreement", "Let Fir join Valley")
+        dan = valley.at("dan")
+        motion = dan.answer(find(dan, ana.answer(question, "yes")), "yes")
+        assert [dan.get(f"/motions/{motion}")[name] for name in ("kind", "yes")] == ["seat", 2]
 
 
 def test_a_closing_is_shown_and_has_to_be_named(members):

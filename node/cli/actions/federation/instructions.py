@@ -28,6 +28,7 @@ from node.client import Client
 from node.client.motions import MotionPlan, plan_motion
 from node.errors import Refused
 from node.formats.parsing.pledges import restore_question
+from node.views.messages.answer_steps import IMPLIED_ANSWER
 from node.views.messages.federation.head_counts import HEAD_NOTICE
 from node.views.schemas import MotionAnswer
 from node.views.schemas.ballots import BallotAnswer
@@ -38,7 +39,6 @@ if TYPE_CHECKING:
     from protocol.council.operations.seats import Instruct
 
 _MAX_DENOMINATOR = 1_000_000
-IMPLIED_ANSWER = "Your yes also makes the proposed answer your own answer to that vote, in place of any earlier one."
 REPLACES_TALLY = "This is not one answer among others. It needs a decision of your council, and then takes the place of the members' answers."
 _SECOND_SEAT = "Your council also has a seat of its own in that vote. You give the same answer for both."
 

@@ -259,3 +259,18 @@ def is_same_wording(service: CouncilSource, council: Council, one: bytes, other:
 def carries_data(service: CouncilSource, council: Council, version: bytes) -> bool:
     """Return whether adopting a version puts more than its words into effect, such as a rota or an app."""
     return bool(hooks.find_carried_data.find(service.faults, service, council, version))
+
+
+def list_replaced_versions(
+    versions: ProposalVersions, proposal: Proposal, shown: Version, wording: Wording, me: bytes
+) -> list[Version]:
+    """List the versions to which `me` agrees, and which their author has replaced with `shown`, the latest first."""
+    earlier = [one.version for one in versions.earlier] if wording is versions.text else []
+    earlier += [version for version in list_bases(proposal, shown) if version.author == shown.author]
+    agreed = {
+        version.id: version
+        for version in earlier
+        if version.id in versions.support and me in versions.support[version.id].yes
+    }
+    keeps = {*wording.ids, versions.current.version.id}
+    return sorted((one for one in agreed.values() if one.id not in keeps), key=lambda version: -version.depth)

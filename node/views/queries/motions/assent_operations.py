@@ -13,7 +13,10 @@ from node.views.messages.discussion.attachments import proposal_title
 from node.views.messages.discussion.current_text import is_version_erased
 from node.views.messages.failure_reasons import describe_failure
 from node.views.messages.json_data import effect_data
+from node.views.messages.people import PeopleNames
+from node.views.queries.discussion.alternatives import list_replaced_versions
 from node.views.queries.discussion.proposal_status import (
+    ProposalStatuses,
     find_proposed_matter,
     get_adoption,
     group_adoption_motions,
@@ -128,6 +131,21 @@ def build_version_plan(
         riders=compute_riders_key(riders),
         riders_to_read=has_riders_to_read(riders, me),
     )
+
+
+def list_replaced_assents(
+    service: CouncilSource, council: Council, proposal: Proposal, version: bytes, me: bytes
+) -> list[str]:
+    """List the member's agreements to the texts that their author has replaced with `version`."""
+    others = list(_list_other_assents(council, proposal, version, me))
+    if not others:
+        return []
+    versions = ProposalStatuses(service, council, PeopleNames(service, council)).arrange(proposal)
+    if (wording := versions.find(version)) is None:
+        return []
+    replaced = list_replaced_versions(versions, proposal, proposal.versions[version], wording, me)
+    kept = set(others).intersection(*(_list_other_assents(council, proposal, one.id, me) for one in replaced))
+    return [id for id in others if id not in kept]
 
 
 def _build_text_plan(

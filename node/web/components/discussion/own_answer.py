@@ -6,7 +6,7 @@ from typing import Literal, NamedTuple
 from node.views.messages.discussion.current_text import find_base_version
 from node.views.messages.motions.objections import list_objections
 from node.views.queries.ballots.text_votes import find_overruling_warning
-from node.views.queries.discussion.alternatives import Wording, list_bases
+from node.views.queries.discussion.alternatives import Wording, list_replaced_versions
 from node.views.queries.discussion.proposal_status import ProposalStatuses, find_proposed_matter
 from node.views.schemas import StandingAnswer
 from node.web.components.pending_items import describe_silent_members
@@ -73,7 +73,7 @@ def build_own_answer(
         not council.charter.behaviour.decisions_in_sequence
     ):  # An agreement replaces the one to another version, so only one can be signed.
         signs = [max(supported, key=lambda id: len(support[id].yes), default=shown.id)]
-    replaced = list_replaced(visit, statuses, proposal, shown, wording)
+    replaced = list_replaced_versions(statuses.arrange(proposal), proposal, shown, wording, visit.me)
     standing = statuses.build_standing(proposal, wording)
     language = get_reader(visit).language
     warnings = list[str]()
@@ -115,24 +115,6 @@ def build_own_answer(
         warnings,
         council.head.refers,
     )
-
-
-def list_replaced(
-    visit: Visit, statuses: ProposalStatuses, proposal: Proposal, shown: Version, wording: Wording
-) -> list[Version]:
-    """List the versions to which the reader agrees, and which their author has replaced with `shown`,
-    the latest first.
-    """
-    versions = statuses.arrange(proposal)
-    earlier = [one.version for one in versions.earlier] if wording is versions.text else []
-    earlier += [version for version in list_bases(proposal, shown) if version.author == shown.author]
-    agreed = {
-        version.id: version
-        for version in earlier
-        if version.id in versions.support and visit.me in versions.support[version.id].yes
-    }
-    keeps = {*wording.ids, versions.current.version.id}
-    return sorted((one for one in agreed.values() if one.id not in keeps), key=lambda version: -version.depth)
 
 
 def get_shown_text(visit: Visit, proposal: Proposal, version: Version) -> ShownText:
