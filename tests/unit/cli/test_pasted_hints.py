@@ -78,6 +78,7 @@ def test_the_printed_commands_answer_every_kind_of_question(tmp_path):
         "Spend it": (*projects, "--rule", "equal-shares-cost-add1-utilitarian"),
     }
     with start_two_computers(tmp_path) as valley:
+        valley.mandate("ben")
         for title, words in questions.items():
             valley.asks(title, *words, runs="3d")
         answers = list_pasted(valley.look("--as", "cleo"), "mandate instruct")
