@@ -1,6 +1,7 @@
 """Turn changes in this node's councils into the API's stream of server-sent events."""
 
-from collections.abc import AsyncGenerator, Awaitable, Callable, Iterator
+from collections.abc import AsyncGenerator, Callable, Iterator
+from contextlib import aclosing
 
 import msgspec
 import trio
@@ -40,14 +41,15 @@ _KEEPALIVE_INTERVAL = 10.0
 async def stream_changes(
     service: CouncilSource,
     subscription: Subscription,
-    wait_for_turn: Callable[[], Awaitable[None]] = trio.lowlevel.checkpoint,
+    wait_for_turn: Callable[[], AsyncGenerator[ServerSentEventMessage, None]] | None = None,
 ) -> AsyncGenerator[ServerSentEventMessage, None]:
     """Yield a `changed` event without details whenever anything changes, at most about 20 times a second.
 
     This is for clients that reload the state after each event. The first event, `ready`, carries the id of the initial
     state, and each `changed` the id of the new one. A client that has already seen that state need not reload it.
 
-    wait_for_turn: delays each `changed`, which then also stands for the changes in the meantime.
+    wait_for_turn: delays each `changed`, which then also stands for the changes in the meantime. What it yields while
+        it waits is sent at once.
     """
     with subscription:
         changed = service.changed
@@ -60,7 +62,10 @@ async def stream_changes(
             if event is None:
                 yield _build_message("alive", MomentEvent())
                 continue
-            await wait_for_turn()
+            if wait_for_turn is not None:
+                async with aclosing(wait_for_turn()) as messages:
+                    async for message in messages:
+                        yield message
             changed = service.changed
             # Receiving a log causes thousands of events. Merge them, since one reload afterwards covers them all.
             subscription.drain()

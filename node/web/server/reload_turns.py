@@ -1,5 +1,9 @@
 """Tell open pages about a change one after the other, so that their reloads leave time for people's presses."""
 
+from bisect import insort
+from dataclasses import dataclass, field
+from math import inf
+from operator import attrgetter
 from time import perf_counter
 from typing import Any, Final
 
@@ -18,6 +22,12 @@ all updates.
 """
 
 
+@dataclass(eq=False)
+class _Place:
+    since: float
+    is_first: trio.Event = field(default_factory=trio.Event)
+
+
 class ReloadTurns:
     """The queue of a node's open pages that show an older state.
 
@@ -27,7 +37,7 @@ class ReloadTurns:
     """
 
     def __init__(self) -> None:
-        self._queue = trio.Lock()
+        self._queue: list[_Place] = []
         self._cost = 0.02
         """The moving average of the time that a page takes, in seconds."""
         self._busy_until = float("-inf")
@@ -35,15 +45,36 @@ class ReloadTurns:
         self._resting_until = float("-inf")
         """Until when the node is kept free after the latest page or press, on Trio's clock."""
 
-    async def wait(self) -> None:
-        """Return when it is this page's turn to reload. Pages get their turns in the order in which they ask."""
-        async with self._queue:
-            length = _TURN_FACTOR * self._cost
-            await trio.sleep_until(self._busy_until - _FREE_TURNS * length)
-            with trio.move_on_after(_MAX_YIELDED_TURNS * length):
-                while trio.current_time() < self._resting_until:  # noqa: ASYNC110  # The end can move.
-                    await trio.sleep_until(self._resting_until)
-            self._busy_until = max(self._busy_until, trio.current_time()) + length
+    def __len__(self) -> int:
+        return len(self._queue)
+
+    async def wait(self, since: float | None = None, patience: float = inf) -> bool:
+        """Return True when it is this page's turn to reload, or False if others are still ahead after `patience`.
+
+        since: when the page first asked, on Trio's clock. It gets its place back, but holds up no one while it is away.
+        """
+        place = _Place(trio.current_time() if since is None else since)
+        insort(self._queue, place, lo=min(1, len(self._queue)), key=attrgetter("since"))
+        try:
+            if self._queue[0] is not place:
+                with trio.move_on_after(patience):
+                    await place.is_first.wait()
+            if self._queue[0] is not place:
+                return False
+            await self._keep_pace()
+            return True
+        finally:
+            self._queue.remove(place)
+            if self._queue:
+                self._queue[0].is_first.set()
+
+    async def _keep_pace(self) -> None:
+        length = _TURN_FACTOR * self._cost
+        await trio.sleep_until(self._busy_until - _FREE_TURNS * length)
+        with trio.move_on_after(_MAX_YIELDED_TURNS * length):
+            while trio.current_time() < self._resting_until:  # noqa: ASYNC110  # The end can move.
+                await trio.sleep_until(self._resting_until)
+        self._busy_until = max(self._busy_until, trio.current_time()) + length
 
     def record_cost(self, seconds: float) -> None:
         """Take into account that a page took this long."""

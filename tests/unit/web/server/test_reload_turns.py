@@ -1,6 +1,6 @@
 """Tests that open pages learn of a change one after the other, at a pace that follows the cost of a page."""
 
-from contextlib import AsyncExitStack
+from contextlib import AsyncExitStack, asynccontextmanager
 
 import pytest
 import trio
@@ -32,6 +32,18 @@ async def take_turns(turns, pages):
         for _ in range(pages):
             nursery.start_soon(reload)
     return delays
+
+
+@asynccontextmanager
+async def hold_queue(turns):
+    """Let a page be first in the queue until the block ends."""
+    turns._busy_until = float("inf")
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(turns.wait)
+        await wait_all_tasks_blocked()
+        yield
+        turns._busy_until = float("-inf")
+        nursery.cancel_scope.cancel()
 
 
 @pytest.mark.parametrize(("cost", "turn"), [(0.02, 0.05), (0.1, 0.25), (30, 0.625)])
@@ -94,7 +106,7 @@ async def test_all_pages_share_one_queue_which_the_wall_and_the_chair_skip(tmp_p
         async def listen(name):
             told[name] = await anext(responses[name].iterator)
 
-        async with trio.open_nursery() as nursery, hall.storage.reload_turns._queue:
+        async with trio.open_nursery() as nursery, hold_queue(hall.storage.reload_turns):
             for name in responses:
                 nursery.start_soon(listen, name)
             if not behind:
