@@ -25,7 +25,7 @@ from node.errors import Refused
 from node.support.size_limits import reword_excess
 from node.views.queries import operations
 from node.views.queries.ballots.withdrawals import find_shown_refusal
-from node.views.queries.event_stream import LIVE_EVENTS, EventPosition, stream_changes, stream_events
+from node.views.queries.event_stream import LIVE_EVENTS, ChangeSource, EventPosition, stream_changes, stream_events
 from node.views.queries.ineffective_operations import find_ignored_reason
 from node.views.queries.motions.redundant_actions import find_redundant_reason, predict_redundant_reason
 from node.views.queries.progress import build_progress
@@ -316,7 +316,7 @@ def events(
     council_id = None if council is None else local.get_council(council).id
     if brief:
         subscription = service.subscribe(council_id)
-        return build_event_stream(stream_changes(service, subscription), subscription)
+        return build_event_stream(stream_changes(ChangeSource(service), subscription), subscription)
     position = EventPosition(service, council_id, last_event_id or cursor)
     subscription = service.subscribe(council_id, LIVE_EVENTS)
     return build_event_stream(stream_events(service, subscription, position), subscription)

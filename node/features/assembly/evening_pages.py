@@ -26,6 +26,7 @@ from node.views.queries.ballots.vote_fate import (
     list_proxy_votes,
     list_settling_needs,
 )
+from node.views.queries.ballots.votes import list_answered
 from node.views.queries.motions.redundant_actions import list_absent_members
 from node.views.schemas.ballots import PinnedText
 from node.views.schemas.people import PersonAnswer
@@ -78,6 +79,7 @@ class OpenVote(NamedTuple):
     """An open vote on an agenda item, as the page shows it.
 
     ballots: the ids of all open ballots on the item, which one press answers together.
+    counted: the id of the one whose voters `answered` counts.
     ends: the deadline, in ms.
     needed: how many people have to take part.
     shares: that quorum in words if shares are counted, otherwise empty.
@@ -94,6 +96,7 @@ class OpenVote(NamedTuple):
 
     status: ItemStatus
     ballots: list[str]
+    counted: str
     ends: int
     answered: int
     people: int
@@ -136,7 +139,7 @@ def list_open_votes(visit: Visit, assembly: Assembly, items: Sequence[ItemStatus
 def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballots: list[ItemBallot]) -> OpenVote:
     council = visit.council
     ballot = ballots[0]
-    answered = queries.list_answered(council, ballot)
+    answered = list_answered(council, ballot)
     line = build_ballot_line(visit.service, council, visit.names, ballot)
     ends = line.end
     language = visit.names.language
@@ -173,6 +176,7 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
     return OpenVote(
         status=status,
         ballots=[format_operation_id(other.id) for other in reversed(ballots)],
+        counted=format_operation_id(ballot.id),
         ends=ends,
         answered=len(answered),
         people=len(ballot.roll),

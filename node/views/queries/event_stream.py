@@ -1,7 +1,7 @@
 """Turn changes in this node's councils into the API's stream of server-sent events."""
 
-from collections.abc import AsyncGenerator, Callable, Iterator
-from contextlib import aclosing
+from collections.abc import AsyncGenerator, Iterator
+from contextlib import AbstractContextManager, aclosing, nullcontext
 
 import msgspec
 import trio
@@ -38,38 +38,64 @@ _BATCH_DELAY = 0.05  # seconds
 _KEEPALIVE_INTERVAL = 10.0
 
 
+class ChangeSource:
+    """What a stream of changes follows besides its subscription, and when its client hears of a change."""
+
+    def __init__(self, service: CouncilSource) -> None:
+        self._service = service
+
+    @property
+    def changed(self) -> trio.Event:
+        """The event that the next change sets."""
+        return self._service.changed
+
+    @property
+    def moment(self) -> str:
+        """The id of the current state."""
+        return self._service.state_id
+
+    def open(self) -> AbstractContextManager[None]:
+        """Return a context that lasts as long as the stream."""
+        return nullcontext()
+
+    def refresh(self) -> float | None:
+        """Apply the changes that time alone causes. Return the seconds until the next one, or None if none is due."""
+        return None
+
+    async def wait_for_turn(self) -> AsyncGenerator[ServerSentEventMessage, None]:
+        """Delay `changed`, which then also stands for the changes in the meantime. Yield what to send until then."""
+        for message in list[ServerSentEventMessage]():
+            yield message
+
+
 async def stream_changes(
-    service: CouncilSource,
-    subscription: Subscription,
-    wait_for_turn: Callable[[], AsyncGenerator[ServerSentEventMessage, None]] | None = None,
+    source: ChangeSource, subscription: Subscription
 ) -> AsyncGenerator[ServerSentEventMessage, None]:
     """Yield a `changed` event without details whenever anything changes, at most about 20 times a second.
 
     This is for clients that reload the state after each event. The first event, `ready`, carries the id of the initial
     state, and each `changed` the id of the new one. A client that has already seen that state need not reload it.
-
-    wait_for_turn: delays each `changed`, which then also stands for the changes in the meantime. What it yields while
-        it waits is sent at once.
     """
-    with subscription:
-        changed = service.changed
-        yield _build_message("ready", MomentEvent(moment=service.state_id))
+    with subscription, source.open():
+        changed = source.changed
+        seen = source.moment
+        yield _build_message("ready", MomentEvent(moment=seen))
         while True:
             try:
-                event = await wait_for_event(subscription, changed)
+                event = await wait_for_event(subscription, changed, source.refresh())
             except StopAsyncIteration:
                 return
-            if event is None:
+            if event is None and seen == source.moment:
                 yield _build_message("alive", MomentEvent())
                 continue
-            if wait_for_turn is not None:
-                async with aclosing(wait_for_turn()) as messages:
-                    async for message in messages:
-                        yield message
-            changed = service.changed
+            async with aclosing(source.wait_for_turn()) as messages:
+                async for message in messages:
+                    yield message
+            changed = source.changed
+            seen = source.moment
             # Receiving a log causes thousands of events. Merge them, since one reload afterwards covers them all.
             subscription.drain()
-            yield _build_message("changed", MomentEvent(moment=service.state_id))
+            yield _build_message("changed", MomentEvent(moment=seen))
             await trio.sleep(_BATCH_DELAY)
 
 

@@ -147,14 +147,20 @@ def find_vote_reason(service: CouncilSource, council: Council, cast: bytes) -> s
 def count_voters(council: Council, ballot: Ballot) -> int:
     """Return how many of those who are asked have voted. Member councils that have decided how to vote count too."""
     compliance = ballot.obedience()
+    instructed = sum(compliance[seat].counted is not None for seat in compliance.keys() & ballot.roll.keys())
+    return len(list_answered(council, ballot).difference(compliance)) + instructed
+
+
+def list_answered(council: Council, ballot: Ballot) -> set[Membership]:
+    """Return those who are asked and have voted, in person or through their proxy."""
     roll = ballot.roll.keys()
     revoked = list_revoked_devices(council, ballot)
     signers = {Membership(cast.voter) for cast in ballot.casts.values() if (cast.voter, cast.device) not in revoked}
     former = signers.difference(council.head.members)
-    voters = (signers - former | set(map(ballot.now, former))) & roll - compliance.keys()
+    voters = (signers - former | set(map(ballot.now, former))) & roll
     if isinstance(ballot, ItemBallot):
         voters |= {ballot.now(id) for id in list_represented_voters(council, ballot)} & roll
-    return len(voters) + sum(compliance[seat].counted is not None for seat in compliance.keys() & roll)
+    return voters
 
 
 def _describe_uncounted_vote(facts: BallotFacts, cast: CastVote, last: LastAnswer | None) -> str:
