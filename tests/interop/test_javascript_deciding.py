@@ -8,7 +8,7 @@ from subprocess import PIPE, Popen
 
 import pytest
 from folkmoot import Person
-from folkmoot.testing import people
+from folkmoot.testing import Clock, people
 
 from node.runtime.demo.village import Home
 from scripts.npm import assemble
@@ -183,7 +183,8 @@ def test_a_council_federates_instructs_endorses_and_recalls(open_script):
 
 
 def test_fields_and_hidden_choices_are_converted_and_checked_before_signing(open_script):
-    with people("ana", "ben") as (ana, ben):
+    clock = Clock()
+    with people("ana", "ben", clock=clock) as (ana, ben):
         mill = ana.found("Mill", **QUICK)
         python, script = ana.at(mill), open_script(ana, mill)
         text = python.propose("A bench", "Of larch.")
@@ -206,7 +207,12 @@ def test_fields_and_hidden_choices_are_converted_and_checked_before_signing(open
         assert voted["sent"] == ["membership", "needs"]
         script("waitFor", voted["result"])
 
-        script.refuses("no-quorum:", "waitFor", ballot := script("openBallot", "A lamp?", lasts="10s"))
+        clock.advance("1h")
+        start = clock.now
+        ballot = script("openBallot", "A lamp?", lasts="1h")
+        assert start - 1 <= python.get(f"/operations/{ballot}")["time"] <= clock.now
+        clock.advance("2h")
+        script.refuses("no-quorum:", "waitFor", ballot)
         assert bytes(script("certificate", ballot)) == python.certificate(ballot)
         with_casts = python.certificate(ballot, with_casts=True)
         assert bytes(script("certificate", ballot, withCasts=True)) == with_casts != python.certificate(ballot)

@@ -111,9 +111,13 @@ def test_bots_of_the_guide_announce_and_greet_a_new_member(tmp_path: Path) -> No
         )
         stack.callback(bot.kill)
         assert bot.stdout is not None
-        assert re.match("Decided: .*ben", bot.stdout.readline())
+        bench = hall.by("ben", "propose", "A bench", "--text", "Of larch.")["proposal"]
+        for name in "ana", "ben":
+            hall.by(name, "assent", bench)
+        assert bot.stdout.readline().startswith("Decided: A bench ")
         events = stack.enter_context(contextlib.closing(Client(load_config(hall.home)).events(hall.council, 120)))
         assert next(events).name == "ready"
+        hall.by("ben", "ballot", "open", "A table?", "--in", "2d")
         comments = (event for event in events if event.data.get("kind") == "comment.write")
         words = ("Greeter", "--may", "comment", "--may", "talk.open", "--key", str(tmp_path / "Greeter.key"))
         hall.by("ana", "device", "program", *words, "--wait")
