@@ -194,4 +194,10 @@ def _get_comment_path(visit: Visit, id: bytes) -> str:
     return get_comment_path(visit, id)
 
 
-ROUTES = [mute_member, show_comment, show_paragraph, show_suggestion]
+@get("/c/{council:str}/mentions", sync_to_thread=False)
+def list_mentions(visit: VisitDependency) -> Response[str]:
+    """Send the names that a field offers after `@`. In a large council they would be more than half of each page."""
+    return render_page(visit, "mentions.html")
+
+
+ROUTES = [list_mentions, mute_member, show_comment, show_paragraph, show_suggestion]

@@ -5,6 +5,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from typing import Final, NamedTuple
 from unicodedata import category, east_asian_width
+from weakref import WeakKeyDictionary
 
 from node.support.spellings import simplify_spelling
 from node.support.unicode_forms import normalize
@@ -64,9 +65,16 @@ class MentionFinder:
         return any(member in mention.members for mention in self.find_all(_QUOTATION.sub("", text or "")))
 
 
+_FINDERS: "WeakKeyDictionary[Council, MentionFinder]" = WeakKeyDictionary()
+
+
 def build_mention_finder(council: Council, names: PeopleNames) -> MentionFinder:
     """Return the finder for the names that a council's present members chose themselves."""
-    return MentionFinder({member: name for member in council.head.members if (name := names.own_name(member))})
+    present = {member: name for member in council.head.members if (name := names.own_name(member))}
+    finder = _FINDERS.get(council)
+    if finder is None or finder.names != present:
+        finder = _FINDERS[council] = MentionFinder(present)
+    return finder
 
 
 def has_mention_sign(text: str) -> bool:
