@@ -1,6 +1,7 @@
 """An assembly in session: the open votes on members' phones, and the chair's buttons for opening more."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from functools import partial
 from typing import Final, NamedTuple
 
 from litestar import post
@@ -15,6 +16,7 @@ from node.views.messages.ballots.ballot_status import describe_extension
 from node.views.messages.ballots.door_needs import count_effective_turnout, describe_effective_turnout
 from node.views.messages.ballots.fate_lines import FateSetting
 from node.views.messages.ballots.shown_question import build_shown_question
+from node.views.messages.people import PeopleNames
 from node.views.queries.ballots import proxies
 from node.views.queries.ballots.ballot_texts import build_pinned_text
 from node.views.queries.ballots.ballots import build_ballot_line, build_vote_draft
@@ -27,6 +29,7 @@ from node.views.queries.ballots.vote_fate import (
     list_settling_needs,
 )
 from node.views.queries.ballots.votes import list_answered
+from node.views.queries.cache import share_among_visitors
 from node.views.queries.motions.redundant_actions import list_absent_members
 from node.views.schemas.ballots import PinnedText
 from node.views.schemas.people import PersonAnswer
@@ -136,10 +139,33 @@ def list_open_votes(visit: Visit, assembly: Assembly, items: Sequence[ItemStatus
     return sorted(votes, key=lambda vote: (vote.ends, vote.status.place))
 
 
+class _Turnout(NamedTuple):
+    """Who has voted on an agenda item, which is the same for all readers. `OpenVote` explains the fields."""
+
+    answered: int
+    needed: int
+    shares: str
+    is_quorate: bool
+    missing: list[str]
+
+
+def _count_turnout(names: PeopleNames, council: Council, ballot: ItemBallot) -> _Turnout:
+    answered = list_answered(council, ballot)
+    shares = count_share_turnout(ballot, answered)
+    return _Turnout(
+        answered=len(answered),
+        needed=count_effective_turnout(council, ballot, count_needed_voters(ballot, len(ballot.roll))),
+        shares="" if shares is None else describe_needed_shares(shares, names.language),
+        is_quorate=is_quorate(ballot, answered),
+        missing=_name_non_voters(names, council, queries.list_asked(council, ballot) - answered),
+    )
+
+
 def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballots: list[ItemBallot]) -> OpenVote:
     council = visit.council
     ballot = ballots[0]
-    answered = list_answered(council, ballot)
+    count = partial(_count_turnout, visit.names, council, ballot)
+    turnout = share_among_visitors(visit.service, (_Turnout, ballot.id), count)
     line = build_ballot_line(visit.service, council, visit.names, ballot)
     ends = line.end
     language = visit.names.language
@@ -170,43 +196,40 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
     answerers = [represent(member) for member in (visit.me, *owners)]
     voted_for = {ballot.now(vote.owner) for vote in ballot.proxy_votes.values() if vote.voter == visit.me}
     former = map(represent, sorted(voted_for - set(owners)))
-    shares = count_share_turnout(ballot, answered)
-    needed = count_effective_turnout(council, ballot, count_needed_voters(ballot, len(ballot.roll)))
-    turnout = describe_effective_turnout(needed, language)
+    effective_turnout = describe_effective_turnout(turnout.needed, language)
     return OpenVote(
         status=status,
         ballots=[format_operation_id(other.id) for other in reversed(ballots)],
         counted=format_operation_id(ballot.id),
         ends=ends,
-        answered=len(answered),
+        answered=turnout.answered,
         people=len(ballot.roll),
-        needed=needed,
-        shares="" if shares is None else describe_needed_shares(shares, language),
-        is_quorate=is_quorate(ballot, answered),
+        needed=turnout.needed,
+        shares=turnout.shares,
+        is_quorate=turnout.is_quorate,
         answerers=answerers if visit.me in ballot.roll else answerers[1:],
         is_simple=answerers[0].form.shape in _SIMPLE_SHAPES,
         is_secret=ballot.secret,
         secrecy=describe_ballot_secrecy(visit, ballot),
-        missing=_list_non_voters(visit, ballot),
+        missing=turnout.missing,
         text=None if ballot.adopts is None else build_pinned_text(visit.service, council, visit.names, ballot.adopts),
         extension=describe_extension(line, get_reader(visit)),
         is_overtime=line.overtime,
-        notes=[note for note in list_ballot_notes(visit, ballot) if note != turnout],
-        effective_turnout=turnout,
+        notes=[note for note in list_ballot_notes(visit, ballot) if note != effective_turnout],
+        effective_turnout=effective_turnout,
         replaced=[(one.who.name, one.line) for one in former if one.who and one.line],
         cancel=build_cancellation(visit, ballot),
     )
 
 
-def _list_non_voters(visit: Visit, ballot: ItemBallot) -> list[str]:
+def _name_non_voters(names: PeopleNames, council: Council, members: Iterable[bytes]) -> list[str]:
     """List the names of the members who have not voted on an agenda item, with "(away)" after absent ones."""
-    language = get_reader(visit).language
-    away = list_absent_members(visit.council)
-    names = []
-    for member in queries.list_unanswered(visit.council, ballot):
-        name = visit.names.person(member).name
-        names.append(language.gettext("%(name)s (away)", name=name) if member in away else name)
-    return sorted(names, key=str.casefold)
+    away = list_absent_members(council)
+    listed = []
+    for member in members:
+        name = names.person(member).name
+        listed.append(names.language.gettext("%(name)s (away)", name=name) if member in away else name)
+    return sorted(listed, key=str.casefold)
 
 
 class ProxyDraft(Struct, frozen=True):

@@ -115,7 +115,7 @@ async def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Resp
         minutes=list_vote_minutes(rules),
         usual=USUAL_MINUTES,
         labels={answer: ANSWER_LABELS[answer] for answer in VOTE_LABELS},
-        members=visit.people,
+        members=visit.people if is_chair else [],
         secret=visit.council.charter.secret,
     )
 

@@ -4,6 +4,7 @@ from bisect import bisect_right
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import tzinfo
+from functools import partial
 from typing import Final, Literal, NamedTuple, cast
 
 from node.engine.councils.visitor_view import CouncilSource
@@ -17,7 +18,7 @@ from node.views.messages.motions.effect_wording import word_line
 from node.views.messages.people import PeopleNames
 from node.views.queries import hooks
 from node.views.queries.ballots.ballots import find_ballot_title
-from node.views.queries.cache import cached_by_subject
+from node.views.queries.cache import cached_by_subject, share_among_visitors
 from node.views.queries.discussion.proposal_status import ProposalStatuses
 from node.views.queries.motions.redundant_actions import list_absent_members
 from node.views.queries.news_times import NewsTimes
@@ -199,6 +200,11 @@ def build_replies(
 
     zone: the time zone in which days begin.
     """
+    build = partial(_build_replies, service, council, meeting, zone)
+    return share_among_visitors(service, (RepliesAnswer, meeting.id, zone), build)
+
+
+def _build_replies(service: CouncilSource, council: Council, meeting: Meeting, zone: tzinfo | None) -> RepliesAnswer:
     names = PeopleNames(service, council)
     yes, from_home, no, missing = (
         sorted(map(names.person, members), key=lambda person: person.name.casefold())

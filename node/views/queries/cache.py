@@ -3,11 +3,12 @@
 They are computed once for everyone, until something changes.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Hashable, Iterator
 from functools import wraps
-from typing import Any, Final, Protocol, TypeVar
+from typing import Any, Final, Protocol, TypeVar, cast
 from weakref import WeakKeyDictionary
 
+from node.engine.councils.visitor_view import CouncilSource, VisitorView
 from node.views.queries import hooks
 from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
@@ -21,6 +22,27 @@ class _Changing(Protocol):
 
 _CACHED_FUNCTIONS: Final = list[Callable[[Council], Any]]()
 _VALUES: "WeakKeyDictionary[Council, dict[Callable[[Council], Any], CachedValue[Any]]]" = WeakKeyDictionary()
+_SHARED: "WeakKeyDictionary[object, CachedValue[dict[Hashable, Any]]]" = WeakKeyDictionary()
+"""The service's `changed` event -> the values of the current second, by their key and audience."""
+
+
+def share_among_visitors(service: CouncilSource, key: Hashable, compute: Callable[[], T]) -> T:
+    """Compute a value once for all visitors who have the same language and may see the same councils.
+
+    It is kept until the node's data changes, and at most until the next second. Do not change it.
+
+    key: names the value, and has all else that it depends on.
+    compute: must not depend on who the visitor is.
+    """
+    if not isinstance(service, VisitorView):
+        return compute()
+    values = _SHARED.setdefault(service.changed, CachedValue()).of((service.clock() // 1000,), dict)
+    # A council grows while operations are saved, before the service announces the change.
+    sizes = frozenset((id, len(council)) for id, council in service.councils.items())
+    entry = (key, service.language, service.host, service.home, sizes)
+    if entry not in values:
+        values[entry] = compute()
+    return cast("T", values[entry])
 
 
 def cached_by_epochs(compute: Callable[[Council], T]) -> Callable[[Council], T]:

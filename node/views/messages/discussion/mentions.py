@@ -73,7 +73,8 @@ def build_mention_finder(council: Council, names: PeopleNames) -> MentionFinder:
     present = {member: name for member in council.head.members if (name := names.own_name(member))}
     finder = _FINDERS.get(council)
     if finder is None or finder.names != present:
-        finder = _FINDERS[council] = MentionFinder(present)
+        finder = MentionFinder(present)
+        _FINDERS[council] = finder
     return finder
 
 

@@ -1,6 +1,7 @@
 """What voters have to know about a ballot whatever its title says, such as the office that an election fills."""
 
 from collections.abc import Iterator
+from functools import partial
 from typing import NamedTuple
 
 from node.formats.parsing.opened_ballots import elects_people, list_no_one_options, opens_election
@@ -13,6 +14,7 @@ from node.views.messages.people import PeopleNames
 from node.views.messages.phrases import format_task
 from node.views.queries.ballots.ballot_consequences import list_ballot_consequences
 from node.views.queries.ballots.ballot_warnings import list_ballot_warnings
+from node.views.queries.cache import share_among_visitors
 from node.views.queries.discussion.text_changes import list_text_warnings
 from node.views.queries.federation.deciding_delegates import name_voting_federation
 from node.web.visits import Visit
@@ -52,18 +54,15 @@ def build_ranking_help(names: PeopleNames, ballot: Ballot) -> RankingHelp | None
 
 def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
     """List the sentences that go with the form of a running ballot."""
+    adapted = adapt_language(visit.names.language, name_voting_federation(visit.council, ballot))
+    list_needs = partial(list_ballot_needs, visit.council, ballot, adapted)
+    needs = share_among_visitors(visit.service, (list_ballot_needs, ballot.id), list_needs)
     notes = [
         *list_ballot_warnings(visit.service, visit.council, ballot, visit.names.language),
         *list_ballot_consequences(visit.service, visit.council, visit.names, ballot),
         *_describe_voters(visit, ballot),
         *describe_counting_choices(visit.names, ballot),
-        *(
-            needs := list_ballot_needs(
-                visit.council,
-                ballot,
-                adapt_language(visit.names.language, name_voting_federation(visit.council, ballot)),
-            )
-        ),
+        *needs,
     ]
     effect = read_effect(ballot.body.effect)
     language = visit.names.language

@@ -1,9 +1,13 @@
 """The other members of a council do not see a group, or even its name (guides/smaller-groups.md)."""
 
+from functools import partial
+
 import pytest
 
 from node.engine.councils.visitor_view import VisitorView
 from node.engine.serialization.phone_code import format_phone_code
+from node.formats.i18n.english import Language
+from node.views.queries.cache import share_among_visitors
 from protocol.ids import format_did_key
 from tests.support.pages.group_scenes import ADA, BEN, CYD, DOV, EVE, open_street, path, text
 
@@ -56,3 +60,14 @@ async def test_only_members_and_invited_people_see_a_group(tmp_path):
         assert [group.id in view.councils for view in views] == [True, True, False]
         assert [len(view.councils) for view in views] == [2, 2, 1]
         assert group.id not in views[0].with_home(scene.street.id).councils, "all members share what this view reads"
+
+
+async def test_visitors_share_a_value_only_if_they_see_the_same_groups(tmp_path):
+    async with open_street(tmp_path) as scene:
+        await scene.start_group("Mediation", ADA, BEN)
+        language = Language()
+        shared = []
+        for who in ADA, EVE, BEN, DOV:
+            view = VisitorView(scene.service, language, home=scene.street.id, reader=who.key)
+            shared.append(share_among_visitors(view, "first reader", partial(str, who.name)))
+        assert shared == [ADA.name, EVE.name, ADA.name, EVE.name]
