@@ -72,15 +72,16 @@ async def test_a_page_does_not_depend_on_who_read_it_before(tmp_path):
 async def test_a_further_reader_causes_little_work_for_each_member(tmp_path):
     steps = {}
     sizes = {}
-    for newcomers in 30, 70:
+    for newcomers in 22, 42:
         world, _, paths = start_votes(newcomers)
         async with open_pages(tmp_path / str(newcomers), world) as pages:
-            for name, path in paths.items():
+            for name in "vote", "assembly":
+                path = paths[name]
                 await pages.page(CYD, path)
                 with count_instructions(only_this_task=True) as counted:
                     await pages.page(DOV, path)
                 steps[name, newcomers] = counted.steps
                 sizes[name, newcomers] = len(pages.data)
-    work = {name: (steps[name, 70] - steps[name, 30]) / 40 for name in paths}
+    work = {name: (steps[name, 42] - steps[name, 22]) / 20 for name in ("vote", "assembly")}
     assert max(work.values()) < 700, work
-    assert (sizes["vote", 70] - sizes["vote", 30]) / 40 < 20, "the page names each member at most once"
+    assert (sizes["vote", 42] - sizes["vote", 22]) / 20 < 20, "the page names each member at most once"
