@@ -8,8 +8,6 @@ from typing import Any, Final, TypeVar
 
 from node.errors import Refused
 
-__all__ = ["refuse_invalid_text"]
-
 _C = TypeVar("_C", bound=type)
 _PATHS: Final = ("home", "key", "once_folder", "cursor_file")
 """The arguments that name files. A file's name may have bytes that are not UTF-8."""
