@@ -62,6 +62,8 @@ class MemberTexts(NamedTuple):
     is_shown: says whether pages still show these texts.
     list_choices: returns more texts that are in the body itself, such as the articles of an order.
     name: stands in for the title of all these operations, marked with `gettext_noop`. Empty if they have titles.
+    find_list: returns the path of a list that has all that the page of a single entry says, relative to the council's
+        address. The download saves that list instead. None if there is no such list.
     """
 
     find_record: Callable[[Council, bytes], Any]
@@ -69,6 +71,7 @@ class MemberTexts(NamedTuple):
     is_shown: Callable[[Council, bytes], bool] = lambda _council, _id: True
     list_choices: Callable[[Body], Sequence[str]] = lambda _body: ()
     name: str = ""
+    find_list: Callable[[Council, bytes], str | None] = lambda _council, _id: None
 
 
 member_texts: Final = ValueHook[MemberTexts]("texts", "TEXTS")

@@ -14,7 +14,7 @@ from random import Random
 
 import pytest
 
-from node.engine.serialization.log_export import LogHead, pack_content, pack_log
+from node.engine.serialization.log_export import LogHead, pack_content
 from protocol.council.council import Council
 from protocol.council.rules import RULES_BY_VERSION
 from protocol.log.operation import Envelope, decode_envelope, select_inline_contents
@@ -32,6 +32,7 @@ from tests.support.councils.operation_delivery import build_replica
 from tests.support.councils.small_councils import World
 from tests.support.harness.case_selection import select_cases
 from tests.support.harness.repetitions import covered_by, repetitions
+from tests.support.replication.log_files import pack_log
 from tests.unit.council.assembly.test_random_evenings import random_events
 from tests.vectors.annotations import annotations_history
 from tests.vectors.chosen_people import group_history

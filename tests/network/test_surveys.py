@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 import trio
 
-from node.engine.serialization.log_export import LogHead, pack_log
+from node.engine.serialization.log_export import LogHead
 from node.features.survey.queries import build_proof, build_survey, get_survey, read_statements
 from node.runtime.run import Node, read_clock
 from node.testing import settled
@@ -24,6 +24,7 @@ from tests.support.federations.endorsing_federations import TieredWorld, found_c
 from tests.support.federations.federations import VALLEY, found_parent
 from tests.support.harness.clocks import HASTE, Clock
 from tests.support.harness.repetitions import repetitions
+from tests.support.replication.log_files import pack_log
 
 from .councils import GUARD, council_at, write_operation
 from .federations import OPEN_FOR, run_federation_nodes

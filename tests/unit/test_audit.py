@@ -7,13 +7,14 @@ from typing import Any
 
 import pytest
 
-from node.engine.serialization.log_export import LogHead, pack_log
+from node.engine.serialization.log_export import LogHead
 from protocol.log.operation import decode_envelope
 from protocol.tellers.teller_profiles import TELLER_PROFILES
 from scripts.audit_reference import AUDIT, CHECKS, audit_reference, list_loaded_files, list_named_files
 from scripts.links import ROOT
 from tests.support.assemblies.assembly_evidence import build_file
 from tests.support.assemblies.convened_evenings import ConvenedEvening
+from tests.support.replication.log_files import pack_log
 from tests.unit.council.assembly.test_convened_files import ROUNDS
 
 _PASSES = {

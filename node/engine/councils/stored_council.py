@@ -80,6 +80,11 @@ def _find_contents(raw: bytes) -> int:
     return 69 + raw[2] if raw[1] == 0x58 else 70 + int.from_bytes(raw[2:4], "big")
 
 
+def may_lack_contents(envelope: bytes) -> bool:
+    """Return False if a valid encoded envelope certainly has all its contents, without decoding it."""
+    return envelope.find(_CBOR_NULL, _find_contents(envelope)) >= 0
+
+
 class StoredCouncil:
     """A council, together with the rows of its operations in the store.
 

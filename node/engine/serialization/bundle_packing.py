@@ -4,15 +4,22 @@ Anyone who gets a bundle can read its content, so a node only writes one for its
 it.
 """
 
-from collections.abc import Container, Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator, Sequence
 from heapq import heappop, heappush
+from typing import Final
 
 from node.engine.councils.attachment_items import pack_large_attachments
 from node.engine.councils.council_service import CouncilService
+from node.engine.councils.stored_council import may_lack_contents
 from node.errors import Refused
+from protocol.codec import encode
 from protocol.council.council import Council
 from protocol.log.bundle import BundleHeader, pack_envelope, pack_header
 from protocol.log.dag import NOT_ABSORBED
+from protocol.log.operation import decode_envelope
+
+_BATCH_SIZE: Final = 64
+"""How many operations are read from the database at once."""
 
 
 def list_missing(council: Council, have: Iterable[bytes]) -> list[bytes]:
@@ -78,10 +85,24 @@ def pack_bundle(
     attachment_authors: the authors whose large attachments are included; None for all.
     """
     yield pack_header(BundleHeader(council.id, len(operations), tuple(council.heads())))
-    for id in operations:
-        envelope = service.find_envelope(council.id, id) if id in council else None
-        if envelope is None:
-            raise Refused("bundle-changed", "The log changed while the bundle was being written. Write it again.")
-        yield pack_envelope(envelope)
-        if attachment_authors is None or envelope.operation.author in attachment_authors:
-            yield from pack_large_attachments(service, council.id, envelope)
+    yield from pack_operations(service, council, operations, attachment_authors)
+
+
+def pack_operations(
+    service: CouncilService,
+    council: Council,
+    operations: Sequence[bytes],
+    attachment_authors: Container[bytes] | None = None,
+) -> Iterator[bytes]:
+    """Yield the items that follow the header of a bundle or an exported log. Otherwise as `pack_bundle`."""
+    for start in range(0, len(operations), _BATCH_SIZE):
+        ids = operations[start : start + _BATCH_SIZE]
+        envelopes = service.load_envelopes(council.id, [id for id in ids if id in council])
+        if len(envelopes) < len(ids):
+            raise Refused("bundle-changed", "The log changed while the file was being written. Write it again.")
+        for data in envelopes:
+            yield encode(data)
+            if may_lack_contents(data):
+                envelope = decode_envelope(data)
+                if attachment_authors is None or envelope.operation.author in attachment_authors:
+                    yield from pack_large_attachments(service, council.id, envelope)

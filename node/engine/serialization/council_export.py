@@ -1,10 +1,11 @@
 """Export a council's whole log from this node, with its attachments, as a file that can be checked without a node."""
 
 from collections.abc import Iterator
+from itertools import chain
 
-from node.engine.councils.attachment_items import pack_large_attachments
 from node.engine.councils.council_service import CouncilService
-from node.engine.serialization.log_export import LogHead, pack_log
+from node.engine.serialization.bundle_packing import pack_operations
+from node.engine.serialization.log_export import LogHead, pack_head
 from protocol.council.council import Council
 
 
@@ -14,5 +15,5 @@ def pack_council(service: CouncilService, council: Council) -> Iterator[bytes]:
     `node.engine.serialization.log_export` describes the format.
     """
     head = LogHead(council.id, len(council), council.digest())
-    envelopes = service.list_envelopes(council.id)
-    return pack_log(head, ((envelope, pack_large_attachments(service, council.id, envelope)) for envelope in envelopes))
+    ids = [council.dag.ids[row] for row in council.dag.kept_rows()]
+    return chain([pack_head(head)], pack_operations(service, council, ids))

@@ -10,7 +10,7 @@ The file is a CBOR sequence (RFC 8742) of byte strings, each of which holds cano
 Phones do not compute the state, so the digest is empty in the files that they save.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Final, Protocol
 
@@ -368,15 +368,3 @@ def _check_content(item: bytes, last: Envelope | None, absent: dict[bytes, set[i
         return
     absent[id].discard(index)
     result.contents += 1
-
-
-def pack_log(head: LogHead, log: Iterable[tuple[Envelope, Iterable[bytes]]]) -> Iterator[bytes]:
-    """Yield the bytes of a council's exported log, in pieces.
-
-    head: the first item of the file, which describes the log.
-    log: each envelope, with the encoded items of its larger attachments.
-    """
-    yield pack_head(head)
-    for envelope, attachments in log:
-        yield pack_envelope(envelope)
-        yield from attachments

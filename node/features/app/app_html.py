@@ -19,6 +19,8 @@ _HTML_START: Final = re.compile(
     r"\s*(?:<\?xml[^>]{0,200}>\s*)?(?:<!--(?:(?!-->).){0,2000}-->\s*){0,5}(?:(<!doctype\s+html[^>]*>)|<html\b)",
     re.IGNORECASE | re.DOTALL,
 )
+_HTML_TAG: Final = re.compile(rb"<\x00?(?:!\x00?d\x00?o\x00?c|h\x00?t\x00?m\x00?l)", re.IGNORECASE)
+"""What `_HTML_START` needs, in every encoding that is read here. Most files are photos, and need no decoding."""
 _CHARSET: Final = re.compile(
     rb"""<meta[^>]{0,200}charset\s*=\s*["']?(windows-\d+|iso-8859-(?!1\b)\d+|koi8-[ru]|gb\d*|gb18030|big5|euc-[jk][pr]|shift_jis)\b""",
     re.IGNORECASE,
@@ -40,7 +42,7 @@ def decode_app_html(data: bytes) -> str | None:
 
     Only the content counts, since a file's name may change.
     """
-    if len(data) > MAX_APP_BYTES:
+    if len(data) > MAX_APP_BYTES or not _HTML_TAG.search(data):
         return None
     if data.count(b"\n") + data.count(b"\r") - data.count(b"\r\n") > _MAX_LINES:
         return None

@@ -2,7 +2,7 @@
 
 from msgspec.structs import replace
 
-from node.engine.serialization.log_export import LogHead, pack_log
+from node.engine.serialization.log_export import LogHead
 from protocol.council.assembly.assembly_file import build_assembly_file
 from protocol.council.federation.trace_legs import build_first_leg
 from protocol.council.voting.certificate import build_certificate
@@ -11,6 +11,7 @@ from protocol.light_client.trace_leg import TraceLeg
 from protocol.log.operation import Envelope
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import World
+from tests.support.replication.log_files import pack_log
 from tests.vectors.council_histories import cast_in_ballot
 
 __all__ = ["SavingCouncil", "export_log"]

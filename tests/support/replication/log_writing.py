@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from io import BytesIO
 
-from node.engine.serialization.log_export import LogHead, check_log, pack_log
+from node.engine.serialization.log_export import LogHead, check_log
 from protocol.council.council import Council
 from protocol.council.operations.members import revocation_message
 from protocol.keys import REVOCATION_DOMAIN, sign
@@ -17,6 +17,7 @@ from tests.support.councils.small_councils import (
     public_key,
     small_charter,
 )
+from tests.support.replication.log_files import pack_log
 
 ADA = Person("Ada")
 BEN = Person("Ben")

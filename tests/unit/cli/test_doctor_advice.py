@@ -9,7 +9,7 @@ import pytest
 
 from node.engine.home.config import Config
 from node.testing import give_keys
-from node.views.schemas import Outcome
+from node.views.schemas import CouncilLine, Outcome, ProposalAnswer, ProposalLine
 from node.views.schemas.maintenance import BundleTaken
 from protocol.codec import encode
 from protocol.council.epoch.signatures import pack_signatures, sign_replacement
@@ -71,6 +71,12 @@ def test_the_doctor_lists_applicants_and_open_motions(here: RunningNode) -> None
     home.sign("--as", "ana", "assent", "A bell")
     ((message, advice),) = list_findings(home, "motions")
     assert message == "Mill: ben can agree to adopt 'A bell' (1 of the 2 needed have)."
+    client = home.client()
+    (council,) = client.get("/v1/councils", list[CouncilLine])
+    path = f"/v1/councils/{council.council}/proposals"
+    (bell,) = client.get(path, list[ProposalLine])
+    brief = client.get(f"{path}/{bell.proposal}", ProposalAnswer, brief="true")
+    assert (len(brief.get_text().motions), brief.motions, brief.get_text().text) == (1, [], None)
     follow_advice(home, "ben", advice, *WAIT)
     assert list_findings(home, "motions") == []
 

@@ -17,7 +17,7 @@ from node.cli.actions.proofs.files import check_file
 from node.cli.actions.proofs.votes import check_votes
 from node.engine.councils.council_service import CouncilService
 from node.engine.serialization.log_archive import read_archived_log
-from node.engine.serialization.log_export import LogHead, pack_log
+from node.engine.serialization.log_export import LogHead
 from node.engine.storage.store import Store
 from node.errors import Refused
 from node.formats.documents.certificate_file import to_json
@@ -42,6 +42,7 @@ from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Person, Teller, World, small_charter
 from tests.support.nodes.homes import Home, run_in_thread
 from tests.support.pages.proof_checker import check_files
+from tests.support.replication.log_files import pack_log
 from tests.vectors.council_histories import cast_in_ballot
 from tests.vectors.door_certificates import certify_ballot
 from tests.vectors.rule_cases import FOUR_TELLERS, RuleCases

@@ -25,6 +25,7 @@ from node.views.messages.people import PeopleNames
 from protocol.ids import format_operation_id
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.councils.small_councils import Person, World
+from tests.support.harness.step_counter import count_instructions
 from tests.support.pages.page_client import PageClient, open_pages, plain_page_text
 
 PAGE = "<!doctype html><h1>%s</h1>"
@@ -46,6 +47,8 @@ PAGE = "<!doctype html><h1>%s</h1>"
         (b"<!doctype html><meta charset=windows-874>\xa1", True),
         (b"<!doctype html><meta charset=windows-9999>\xa1", True),
         ("<!doctype html><p>Äpfel".encode("utf-16-le"), True),
+        ("<HTML><p>Äpfel".encode("utf-16-be"), True),
+        ("\ufeff <!DocType html>".encode("utf-16-be"), True),
         (b"<p>Hello</p>", False),
         (b"Look: <!doctype html>", False),
         (b"%PDF-1.7 \x00\xff", False),
@@ -57,6 +60,13 @@ def test_a_files_content_decides_whether_it_is_an_app(saved: bytes, is_app: bool
     html = decode_app_html(saved)
     assert (html is not None) == is_app
     assert html is None or "�" not in html
+
+
+def test_a_photo_is_not_decoded() -> None:
+    photo = b"\xff\xd8\xff\xe0" + bytes(range(256)) * 100
+    with count_instructions() as work:
+        assert decode_app_html(photo) is None
+    assert work.steps < 100
 
 
 @pytest.mark.parametrize("name", ["utf-8", "windows-1254", "iso-8859-9"])

@@ -36,6 +36,7 @@ from tests.support.councils.restored_accounts import (
     sign_again,
     write_merges,
 )
+from tests.support.harness.step_counter import count_instructions
 from tests.vectors.council_histories import cast_in_ballot
 
 NEW_YEARS_EVE = "2026-12-31"
@@ -335,3 +336,18 @@ def test_each_report_begins_where_the_last_one_ended_and_never_changes(books, se
         unreported = [(day, part) for day, part in unreported if day > span[1]]
         balance = shown[3]
         first = last + timedelta(days=1)
+
+
+def test_a_draft_that_leaves_nothing_out_does_not_sum_the_book_again():
+    books = Books()
+    for amount in range(1, 31):
+        books.pay_in("2027-01-05", amount)
+    books.pay_in("2027-01-06", 1000)
+    whole = books.read(get_period_sums, "EUR", None)
+    with count_instructions() as shorter_work:
+        shorter = books.read(get_period_sums, "EUR", None, "2027-01-05")
+    with count_instructions() as work:
+        draft = books.read(get_period_sums, "EUR", None, "2027-01-06")
+    assert (summarize(draft), draft.until) == (summarize(whole), "2027-01-06")
+    assert shorter.end == whole.end - 1000
+    assert work.steps < shorter_work.steps / 4

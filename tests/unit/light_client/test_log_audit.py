@@ -7,7 +7,7 @@ import msgspec
 import pytest
 
 import protocol
-from node.engine.serialization.log_export import LogHead, pack_content, pack_log
+from node.engine.serialization.log_export import LogHead, pack_content
 from protocol.codec import encode
 from protocol.council.epoch.signatures import sign_epoch
 from protocol.errors import Malformed
@@ -16,6 +16,7 @@ from protocol.light_client.log_audit import LogAudit
 from protocol.log.operation import Content, Draft, Envelope, decode_envelope
 from protocol.tellers.signatures import pack_signatures
 from tests.support.councils.small_councils import Person, World, attachment, seed
+from tests.support.replication.log_files import pack_log
 from tests.vectors.make import FOLDER
 
 ADA, BEN = Person("Ada"), Person("Ben")

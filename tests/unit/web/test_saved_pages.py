@@ -17,6 +17,7 @@ from protocol.ids import format_operation_id
 from protocol.time_units import DAY_MS
 from tests.pages.counted_ballots import hold_vote
 from tests.support.councils.real_charters import Street, build_setup_charter
+from tests.support.councils.restored_accounts import BANK, FUND, PEOPLE, found_council, lines_of
 from tests.support.councils.small_councils import Person, World
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.pages.page_client import open_pages
@@ -79,7 +80,7 @@ async def test_a_long_discussion_is_saved_once_and_in_full(tmp_path: Path, monke
         files = await download_files(hall)
     pages = {name: data.decode() for name, data in files.items() if re.fullmatch(r"\d+\.html", name)}
     assert not all(comment in live for comment in comments)
-    (full,) = (page for page in pages.values() if "Remark " in page)
+    (full,) = (page for page in pages.values() if "Remark " in page or "Reason " in page)
     assert [text for text in (*comments, *notes) if text not in full] == []
     assert any("We cook in turns." in page and "Remark " not in page for page in pages.values()), "the first version"
     first, second = files["texts-1.html"].decode(), files["texts-2.html"].decode()
@@ -138,6 +139,35 @@ async def test_every_text_is_saved_even_if_there_are_too_many_pages(
     async with open_pages(tmp_path, world) as hall:
         files = await download_files(hall)
     assert [name for name, data in files.items() if b"Of &lt;b&gt;larch" in data] == ["texts-1.html"]
+    assert b"reached its limit of 5 pages" in files["index.html"]
+
+
+async def test_an_entry_has_its_own_page_only_if_no_list_has_all_of_it(tmp_path: Path) -> None:
+    world = found_council()
+    treasurer = PEOPLE[0]
+
+    def pay_in(amount: int, *texts: str, **fields: object) -> bytes:
+        body = {
+            "day": "2027-01-05",
+            "unit": "EUR",
+            "lines": lines_of(world, (FUND, amount), (BANK, -amount)),
+            "text": 0,
+        }
+        return world.say(treasurer, "book.entry", body | fields, texts=texts)
+
+    pay_in(100, "For nails")
+    pay_in(200, "For paint", "%PDF-1.4 A receipt", files=[1])
+    glue = pay_in(300, "For glue")
+    world.say(treasurer, "comment.write", {"on": glue, "text": 0}, (glue,), texts=("So much?",))
+    async with open_pages(tmp_path, world) as hall:
+        files = await download_files(hall, treasurer)
+    single = b"".join(data for data in files.values() if b'id="payment"' in data)
+    assert [words in single for words in (b"For nails", b"For paint", b"So much?")] == [False, True, True]
+    assert b"%PDF-1.4 A receipt" in files.values()
+    (link,) = re.findall(r'<a href="([^"]+)"(?:(?!<a ).)*For nails', files["texts-1.html"].decode(), re.DOTALL)
+    with ZipFile(BytesIO(files[link])) as spreadsheet:
+        assert any(b"For nails" in spreadsheet.read(name) for name in spreadsheet.namelist())
+    assert b"reached its limit" not in files["index.html"]
 
 
 async def test_saved_rules_do_not_say_today(tmp_path: Path) -> None:

@@ -14,7 +14,6 @@ from node.engine.serialization.log_export import (
     pack_envelope,
     pack_head,
     pack_item,
-    pack_log,
 )
 from node.errors import Refused
 from protocol.codec import encode
@@ -23,6 +22,7 @@ from protocol.errors import Malformed
 from protocol.log.operation import Content, Envelope
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.harness.table_tests import for_each_row
+from tests.support.replication.log_files import pack_log
 
 ADA, BEN = Person("Ada"), Person("Ben")
 
