@@ -80,7 +80,8 @@ async def test_a_long_discussion_is_saved_once_and_in_full(tmp_path: Path, monke
         files = await download_files(hall)
     pages = {name: data.decode() for name, data in files.items() if re.fullmatch(r"\d+\.html", name)}
     assert not all(comment in live for comment in comments)
-    (full,) = (page for page in pages.values() if "Remark " in page or "Reason " in page)
+    (full,) = (page for page in pages.values() if "Remark " in page)
+    assert not any("<title>Your suggestion" in page for page in pages.values()), "a page for a single suggestion"
     assert [text for text in (*comments, *notes) if text not in full] == []
     assert any("We cook in turns." in page and "Remark " not in page for page in pages.values()), "the first version"
     first, second = files["texts-1.html"].decode(), files["texts-2.html"].decode()
