@@ -1,86 +1,83 @@
-"""Measure a council whose members keep its pages open: while nothing happens, and while they vote in one room.
+"""Measure a council whose members keep its pages open: while nothing happens, and while they meet in one room.
 
-A real node runs on loopback, and is the council's teller. The phones are simulated. The references, in the same run,
-are the node without open pages, and votes while only the voter's page is open. CPU is the time that the kernel counted
-for the node, as a share of one core.
+A real node runs on loopback, and is the council's teller. The phones are simulated, and a page counts as up to date
+once it shows the number or the words in question. The references, in the same run, are the node without open pages,
+and votes while only the voter's page is open. CPU is the time that the kernel counted for the node.
+
+`python -m bench.phones MEMBERS PAGES` measures one room of any size, also with real pages or through a gate.
 """
 
+import argparse
+import asyncio
+import json
 import os
-import time
 from collections.abc import Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import AbstractContextManager, contextmanager
-from functools import partial
+from dataclasses import replace
 from pathlib import Path
-from random import Random
-from statistics import median
 from tempfile import TemporaryDirectory
-from typing import Any, Final, NamedTuple
+from time import perf_counter
+from typing import Any, Final
+from unittest.mock import patch
 
-from bench._followers import Follower, follow
-from protocol.ids import parse_operation_id
-from protocol.log.operation import Draft
-from tests.pages.halls import ADA, BEN, CLEO, RunningHall, request_to_join, run_hall
-from tests.pages.raw_requests import post_json, send_request, sign_in_headers
-from tests.support.councils.small_councils import Person, World
+from bench.__main__ import merge_runs
+from bench._full_room import fill_room, read_cpu_seconds, run_council
+from bench._room_scenes import SCENES, measure_votes
+from tests.pages.gateways import PROGRAM
+from tests.pages.halls import RunningHall
+from tests.support.harness.clocks import Clock, use_clock
+from tests.warm_moot.launcher import start_preloaded_moot
 
 __all__ = ["measure_room", "run", "table"]
 
 _PHONES: Final = 45
 _CROWD_MEMBERS: Final = 500
 _CROWD_PAGES: Final = 150
-_VOTES: Final = 20
-_VOTES_PER_SECOND: Final = 2
-_RECEIPT_PAUSES: Final = (0.25, 0.5, 1.5)  # As in live_update.js.
-_CONFIRMED: Final = b'data-fate="confirmed"'
-
-
-class _Member(NamedTuple):
-    who: Person
-    headers: dict[str, str]
-
-
-class _Press(NamedTuple):
-    """The course of one vote. The times are those of `time.perf_counter`."""
-
-    pressed: float
-    accepted: float
-    shown: float
-    confirmed: float
 
 
 def run(quick: bool) -> dict[str, Any]:
     """Return `alone` and `cpu`: the node's shares of one core without and with idle `phones`; `seconds`: the duration
-    of each of these measurements; `lone`: a ballot's only vote; `room`: votes while all pages are open; and `crowd`:
-    the same in a council of 500. The last three are as in the function for one room, below.
+    of each of these measurements; `lone`: a ballot's only vote; `scenes`: the waits while all pages are open, of which
+    `room` repeats the votes in a ballot; and `crowd`: the waits in a council of 500. The function for one room, below,
+    describes waits.
 
     quick: use fewer phones, measure for a shorter time, and leave out the crowd.
     """
-    phones = 6 if quick else _PHONES
+    phones = 4 if quick else _PHONES
     seconds = 1 if quick else 60
-    votes = 1 if quick else _VOTES
-    with _run_council(phones, phones) as (hall, members):
-        time.sleep(1 if quick else 5)  # Let the node finish its startup work.
-        alone = _measure_cpu_share(hall, seconds)
-        with _open_pages(hall, members, hall.path):
-            time.sleep(0 if quick else 2)
-            cpu = _measure_cpu_share(hall, seconds)
-        lone = _vote_alone(hall, members[: min(votes, 3)])
-        room = _vote_in_a_room(hall, members, votes)
-    idle = {"phones": phones, "seconds": seconds, "alone": alone, "cpu": cpu}
-    return {**idle, "lone": lone, "room": room, "crowd": None if quick else measure_room(_CROWD_MEMBERS, _CROWD_PAGES)}
+    with run_council(phones) as hall:
+        result = asyncio.run(_measure_references(hall, phones, seconds))
+    scenes = measure_room(phones, phones)
+    crowd = None if quick else measure_room(_CROWD_MEMBERS, _CROWD_PAGES)
+    return {**result, "room": scenes["ballot"]["vote"], "scenes": scenes, "crowd": crowd}
 
 
-def measure_room(size: int, pages: int, votes: int = _VOTES) -> dict[str, float]:
-    """Let members of a council of `size` vote at random times, two a second on average, while `pages` are open.
+def measure_room(
+    size: int, pages: int, scenes: Sequence[str] = tuple(SCENES), *, real_pages: int = 0, has_gate: bool = False
+) -> dict[str, Any]:
+    """Play scenes in a council of `size` while `pages` are open, and return scene -> what is awaited -> its figures.
 
-    Return the median seconds from a press until the vote is `accepted`, until the voter's page has `shown` it, and
-    until that page says that it is `confirmed`. `views` and `most_views` are the median and the largest number of pages
-    that were served before it was accepted. `stale` and `most_stale` are the median and the longest time from then
-    until an open page shows it.
+    `median` and `worst` are the seconds until a page shows it: from the press, from the deadline for a result, and
+    from its acceptance for a vote. `missed` counts the pages that never did. `requests` has the average for one phone.
+    `real` has these four for the pages in Chromium. `failed` counts broken requests, `work` is the node's processor
+    time in seconds, and `load` the machine's load.
+
+    Votes also have the median seconds from the press until it is `accepted`, until the voter's page has `shown` it, and
+    until that says that it is `confirmed`, and the `bytes` of that page.
     """
-    with _run_council(size, pages) as (hall, members):
-        return _vote_in_a_room(hall, members, votes)
+
+    async def play(hall: RunningHall, clock: Clock) -> dict[str, Any]:
+        async with fill_room(hall, size, pages, real_pages) as room:
+            return {name: await SCENES[name](room, clock) for name in scenes}
+
+    # The clock of a preloaded node can skip to the end of a vote.
+    with (
+        TemporaryDirectory() as folder,
+        patch.dict(os.environ, PYTHONPATH=PROGRAM),  # It resolves the gate's name.
+        start_preloaded_moot(Path(folder)) as moot,
+        use_clock(moot.clock),
+        run_council(size, moot, has_gate=has_gate) as hall,
+    ):
+        return asyncio.run(play(hall, moot.clock))
 
 
 def table(result: dict[str, Any]) -> str:
@@ -88,119 +85,79 @@ def table(result: dict[str, Any]) -> str:
     lines = [
         f"{result['phones']} idle phones, {result['seconds']} s: {result['cpu']:.2%} of one core, "
         f"and {result['alone']:.2%} without them",
-        f"{'open pages':>10} {'accepted':>9} {'shown':>9} {'confirmed':>10}  behind views    on other pages",
+        f"one open page: {_describe_press(result['lone'])}",
     ]
-    for pages, row in (1, result["lone"]), (result["phones"], result["room"]), (_CROWD_PAGES, result["crowd"]):
-        if row is None:
-            continue
-        times = f"{row['accepted']:>7.2f} s {row['shown']:>7.2f} s {row['confirmed']:>8.2f} s"
-        views = f"{row['views']:.0f}, at most {row['most_views']}"
-        lines.append(f"{pages:>10} {times}  {views:<15} {row['stale']:.1f} s, at most {row['most_stale']:.1f} s")
+    for pages, scenes in (result["phones"], result["scenes"]), (_CROWD_PAGES, result["crowd"]):
+        if scenes is not None:
+            lines += ["", f"{pages} open pages", *_list_rows(scenes)]
     return "\n".join(lines)
 
 
-@contextmanager
-def _run_council(size: int, phones: int) -> Iterator[tuple[RunningHall, list[_Member]]]:
-    """Run the node of a council of `size`. Yield it, and as many signed-in members as there are `phones`."""
-    newcomers = [Person(f"Member {number}") for number in range(4, size + 1)]
-    people = [ADA, BEN, CLEO, *newcomers]
-    with (
-        TemporaryDirectory() as folder,
-        run_hall(Path(folder) / "home", past=partial(_admit_all, newcomers), max_members=size) as hall,
-    ):
-        yield hall, [_Member(who, sign_in_headers(hall, who)) for who in people[:phones]]
+def _list_rows(scenes: dict[str, Any]) -> Iterator[str]:
+    yield f"{'':17} {'median':>8} {'worst':>8} {'missed':>6} {'failed':>6} {'requests':>8} {'node CPU':>8} {'load':>5}"
+    for scene, waits in scenes.items():
+        for name, wait in waits.items():
+            yield (
+                f"{scene + ' ' + name:17} {_format_wait(wait)} {wait['failed']:>6} "
+                f"{sum(wait['requests'].values()):>8.1f} {wait['work']:>6.1f} s {wait['load']:>5.1f}"
+            )
+            if real := wait["real"]:
+                yield f"{'  in Chromium':17} {_format_wait(real)} {'':6} {sum(real['requests'].values()):>8.1f}"
+            if "confirmed" in wait:
+                yield f"  the voter: {_describe_press(wait)}"
 
 
-def _admit_all(newcomers: Sequence[Person], world: World) -> None:
-    """Let the founder admit everyone alone. By majority, 500 members would take 60,000 assents."""
-    charter = world.council.charter.data()
-    charter["thresholds"] = {**charter["thresholds"], "admission": ["at_least", 1, _CROWD_MEMBERS]}
-    motion = world.move(ADA, {"kind": "charter", "charter": charter, "replaces": world.council.charter.digest()})
-    for who in BEN, CLEO:
-        world.assent(who, motion)
-    world.epoch()
-    for who in newcomers:
-        request = request_to_join(world, who)
-        world.move(ADA, {"kind": "admit", "request": request}, (request,))
-    while world.epoch():
-        pass
-    assert len(world.council.head.members) == 3 + len(newcomers)
+def _format_wait(wait: dict[str, Any]) -> str:
+    return f"{wait['median']:>6.2f} s {wait['worst']:>6.2f} s {wait['missed']:>6}"
 
 
-def _open_pages(hall: RunningHall, members: Sequence[_Member], url: str) -> AbstractContextManager[list[Follower]]:
-    cookies = [member.headers["cookie"] for member in members]
-    return follow(hall, cookies, url.removeprefix(hall.url), f"{hall.path.removeprefix(hall.url)}/events")
+def _describe_press(vote: dict[str, Any]) -> str:
+    times = ", ".join(f"{step} after {vote[step]:.2f} s" for step in ("accepted", "shown", "confirmed"))
+    return f"{times}; her page has {vote['bytes'] / 1000:.0f} kB"
 
 
-def _vote_alone(hall: RunningHall, voters: Sequence[_Member]) -> dict[str, float]:
-    presses = []
-    for voter in voters:
-        url = hall.asks(f"A bench for {voter.who.name}?")
-        with _open_pages(hall, [voter], url) as (phone,):
-            presses.append(_vote(hall, url, voter, phone))
-    return _summarize(presses, [])
+async def _measure_references(hall: RunningHall, phones: int, seconds: int) -> dict[str, Any]:
+    async with fill_room(hall, phones, phones) as room:
+        await asyncio.sleep(min(seconds, 5))  # Let the node finish its startup work.
+        alone = await _measure_cpu_share(hall, seconds)
+        async with room.show(hall.path):
+            cpu = await _measure_cpu_share(hall, seconds)
+        votes = []
+        for phone in room.phones[: min(seconds, 3)]:
+            url = hall.asks(f"A bench for {phone.who.name}?")
+            lone = replace(room, phones=[phone])
+            async with lone.show(url):
+                vote = await measure_votes(lone, url.rpartition("/")[2], [phone], 0)
+            votes.append({key: vote[key] for key in ("accepted", "shown", "confirmed", "bytes")})
+    return {"phones": phones, "seconds": seconds, "alone": alone, "cpu": cpu, "lone": merge_runs(votes)}
 
 
-def _vote_in_a_room(hall: RunningHall, members: Sequence[_Member], votes: int) -> dict[str, float]:
-    url = hall.asks("A stove?")
-    rng = Random("pauses")  # Even pauses could fall in step with the teller's receipts.
-    running = []
-    with _open_pages(hall, members, url) as phones, ThreadPoolExecutor(votes) as voters:
-        for place in rng.sample(range(len(members)), votes):
-            running.append(voters.submit(_vote, hall, url, members[place], phones[place]))
-            time.sleep(rng.expovariate(_VOTES_PER_SECOND))
-        presses = [press.result() for press in running]
-        hall.proposes(ADA, "A kettle", "For the stove.")  # After this, every page loads at least once more.
-        return _summarize(presses, phones)
+async def _measure_cpu_share(hall: RunningHall, seconds: int) -> float:
+    """Return the share of one core that the node uses in the next seconds."""
+    before = read_cpu_seconds(hall.node.pid)
+    start = perf_counter()
+    await asyncio.sleep(seconds)
+    return round((read_cpu_seconds(hall.node.pid) - before) / (perf_counter() - start), 5)
 
 
-def _vote(hall: RunningHall, url: str, voter: _Member, phone: Follower) -> _Press:
-    """Vote yes through the routes of the vote's page, and wait until that page says that it is confirmed."""
-    pressed = time.perf_counter()
-    needs = post_json(hall, f"{url.removeprefix(hall.url)}/draft", {"choice": "yes"}, **voter.headers).json["needs"]
-    draft = post_json(hall, f"{hall.path.removeprefix(hall.url)}/draft", {"needs": needs}, **voter.headers).json
-    deps = tuple(sorted(map(parse_operation_id, draft["deps"])))
-    body = {"ballot": parse_operation_id(url.rpartition("/")[2]), "revision": 0, "choice": "yes"}
-    cast = Draft(hall.world.council.id, voter.who.device(), draft["depth"], deps, draft["now"], "ballot.cast", body, ())
-    envelope = cast.signed(voter.who.device_seed()).encode()
-    outcome = send_request(hall, "POST", "/operations", envelope, **voter.headers, content_type="application/cbor").json
-    assert outcome["state"] == "accepted", outcome
-    accepted = time.perf_counter()
-    shown = phone.fetch_page().ended
-    for pause in _RECEIPT_PAUSES:
-        if _CONFIRMED in phone.views[-1].html:
-            break
-        time.sleep(pause)
-        if _CONFIRMED not in phone.views[-1].html:
-            phone.fetch_page()
-    return _Press(pressed, accepted, shown, phone.wait_for(_CONFIRMED).ended)
+def _main() -> None:
+    parser = argparse.ArgumentParser(prog="python -m bench.phones", description="Measure one full room.")
+    parser.add_argument("members", type=int)
+    parser.add_argument("pages", type=int)
+    parser.add_argument("--scenes", nargs="+", choices=SCENES, default=list(SCENES))
+    parser.add_argument("--chromium", type=int, default=0, metavar="N", help="how many of the pages are real (0)")
+    parser.add_argument("--gate", action="store_true", help="reach the pages through a gate")
+    parser.add_argument("--json", type=Path, metavar="FILE", help="also save all figures, with each kind of request")
+    options = parser.parse_args()
+    if not options.chromium + 3 <= options.pages <= options.members:
+        parser.error("a room needs three simulated pages, and a member for each page")
+    scenes = measure_room(
+        options.members, options.pages, options.scenes, real_pages=options.chromium, has_gate=options.gate
+    )
+    print("\n".join(_list_rows(scenes)))
+    if options.json:
+        options.json.write_text(json.dumps(scenes, indent=1, ensure_ascii=False))
 
 
-def _summarize(presses: Sequence[_Press], phones: Sequence[Follower]) -> dict[str, float]:
-    stale = [phone.wait_until_after(press.accepted).ended - press.accepted for press in presses for phone in phones]
-    served = [view.ended for phone in phones for view in phone.views]
-    views = [sum(press.pressed < at < press.accepted for at in served) for press in presses]
-    return {
-        "accepted": median(press.accepted - press.pressed for press in presses),
-        "shown": median(press.shown - press.pressed for press in presses),
-        "confirmed": median(press.confirmed - press.pressed for press in presses),
-        "views": median(views),
-        "most_views": max(views),
-        "stale": median(stale or [0.0]),
-        "most_stale": max(stale, default=0.0),
-    }
-
-
-def _measure_cpu_share(hall: RunningHall, seconds: int) -> float:
-    """Return the share of one core that the node uses in the next seconds.
-
-    hall: the node and its pages.
-    """
-    before, start = _read_cpu_seconds(hall.node.pid), time.monotonic()
-    time.sleep(seconds)
-    return round((_read_cpu_seconds(hall.node.pid) - before) / (time.monotonic() - start), 5)
-
-
-def _read_cpu_seconds(process: int) -> float:
-    fields = Path(f"/proc/{process}/stat").read_text().rsplit(")", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+if __name__ == "__main__":
+    _main()

@@ -23,11 +23,11 @@ from tests.support.harness.repetitions import covered_by, repetitions
 ROOT = Path(__file__).parents[2]
 TWO_AGES = ("book", "years")
 """Benchmarks that repeat one measurement for one year and for ten."""
-IN_NEW_PROCESS = ("certificate", "federation", "gossip", "homes", "ingest", "rooms", "spread")
+IN_NEW_PROCESS = ("certificate", "federation", "gossip", "homes", "ingest", "phones", "rooms", "spread")
 """Benchmarks that change or multiply their process, or have real deadlines. The rest use what the tests have loaded."""
 WITH_BROWSERS = ("copies", "loading", "meeting")
 """Benchmarks that start Playwright, which may already run in this process."""
-WITH_PRELOADED_NODES = ("commands", "demo", "hall", "heard", "idle", "phones")
+WITH_PRELOADED_NODES = ("commands", "demo", "hall", "heard", "idle")
 IN_CI = ("certificate", "commands", "counting")
 """Benchmarks that run in three different ways. The others repeat steps of the product that have their own tests."""
 USE_PRELOADED_NODES = """
