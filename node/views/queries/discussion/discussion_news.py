@@ -1,7 +1,7 @@
 """Find what a member is told about discussions: mentions, replies, new talks, and what became of their suggestions."""
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Container, Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import cache
 from typing import Final, Literal, NamedTuple, get_args
@@ -100,7 +100,7 @@ def list_discussion_events(
     keep_known: keep what precedes their last comment, which a phone may have sent without showing anything.
     """
     finder = _EventFinder(service, council, names, me, since)
-    recent: Iterable[bytes] = finder.list_recent_operations() if after is None else council.dag.ids[after + 1 :]
+    recent = finder.list_recent_operations() if after is None else finder.list_operations_after(after)
     by_subject = defaultdict[bytes, list[DiscussionEvent]](list)
     for operation in (*also, *recent):
         event = finder.find_event(operation, only_personal=personal)
@@ -137,6 +137,19 @@ class _EventFinder:
         ids += [statement.id for statement in _list_statements(council)]
         ids += [*council.talks.said, *self._blocks]
         return [*council.talk.since(self._since), *(id for id in ids if council.time_of(id) > self._since)]
+
+    def list_operations_after(self, position: int) -> list[bytes]:
+        """List the operations that may be events, after a position in the log. In a large council most are votes."""
+        council = self._council
+        later = council.dag.ids[position + 1 :]
+        sources: tuple[Container[bytes], ...] = (
+            council.talk.remarks,
+            council.beside.said,
+            council.talks.said,
+            self._blocks,
+        )
+        candidates = {id for source in sources for id in filter(source.__contains__, later)}
+        return [id for id in later if id in candidates]
 
     def find_event(self, operation: bytes, *, only_personal: bool) -> DiscussionEvent | None:
         """Return the event for an operation. None if it is not part of a discussion, is hidden, or is by the member."""
