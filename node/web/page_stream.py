@@ -1,7 +1,8 @@
-"""The event stream of an open page: `changed` when it is its turn to reload, and `turnout` while it waits for that."""
+"""The event stream of an open page: `changed` when it is its turn to reload, and `preview` while it waits for that."""
 
-from collections.abc import AsyncGenerator
+from collections.abc import AsyncGenerator, Hashable
 from contextlib import aclosing
+from dataclasses import replace
 from typing import Final
 from weakref import WeakKeyDictionary
 
@@ -11,26 +12,31 @@ from litestar.response import ServerSentEvent, ServerSentEventMessage
 
 from node.api.streaming import build_event_stream
 from node.engine.councils.event_feed import Subscription
-from node.views.queries.ballots.votes import count_voters
 from node.views.queries.event_stream import ChangeSource, stream_changes
+from node.web.previews import Preview, build_public_visit
 from node.web.visits import Visit
-from protocol.ids import format_operation_id
 
 _MIN_PAUSE_SECONDS: Final = 0.25
 _PAUSE_PER_PAGE_SECONDS: Final = 0.002
-"""Keeps the share of a core that `turnout` takes the same, however many pages wait."""
+"""Keeps the share of a core that previews take the same, however many pages wait."""
 _MAX_SILENCE_SECONDS: Final = 10
 """A page replaces a stream that is silent for a minute, and would lose its place in the queue."""
-_TURNOUTS: "WeakKeyDictionary[trio.Event, dict[bytes, str]]" = WeakKeyDictionary()
-"""The service's `changed` event -> a council's id -> the data of the event `turnout`."""
+_PREVIEWS: "WeakKeyDictionary[trio.Event, dict[Hashable, tuple[str, list[Preview]]]]" = WeakKeyDictionary()
+"""The service's `changed` event -> a kind of page, its subject and a language -> a moment and its previews."""
 
 
 class PageStream(ChangeSource):
-    """The changes of a council, for one open page of a member."""
+    """The changes of a council, for one open page of a member.
 
-    def __init__(self, visit: Visit) -> None:
+    subject: the id of what the page is about, if it has previews.
+    """
+
+    def __init__(self, visit: Visit, subject: bytes = b"") -> None:
         super().__init__(visit.service)
         self.visit = visit
+        self.subject = subject
+        self._shown: dict[str, Hashable] = {}
+        """The name of each preview -> the version that the page has."""
 
     def build_response(self, *, behind: bool) -> ServerSentEvent:
         """Return the stream, which ends when `can_read` is false.
@@ -40,28 +46,78 @@ class PageStream(ChangeSource):
         subscription = self.visit.service.subscribe(self.visit.council.id)
         if behind:
             subscription.mark_missed()
+        else:
+            self._note_reload()
         return build_event_stream(self._stream_while_allowed(subscription), subscription)
 
     def can_read(self) -> bool:
         """Return whether the page's reader still has access."""
         return self.visit.hall.find_membership(self.visit.council, self.visit.device) is not None
 
+    def list_previews(self, public: Visit) -> list[Preview]:
+        """List the page's previews in the order in which they are sent. All its readers share them."""
+        return []
+
     async def wait_for_turn(self) -> AsyncGenerator[ServerSentEventMessage, None]:
-        """Wait for the page's turn. Meanwhile, yield `turnout` with the number of voters of each running ballot."""
+        """Wait for the page's turn. In a crowded queue, yield its new previews meanwhile."""
         turns = self.visit.hall.storage.reload_turns
         since = trio.current_time()
-        sent = "{}"
         sent_at = since
         while not await self.wait_in_queue(since, max(_MIN_PAUSE_SECONDS, len(turns) * _PAUSE_PER_PAGE_SECONDS)):
-            turnout = _encode_turnout(self.visit)
-            if turnout != sent or trio.current_time() > sent_at + _MAX_SILENCE_SECONDS:
-                sent = turnout
+            messages = await self._render_new_previews() if turns.is_crowded else []
+            if messages is None:
+                break
+            if not messages and trio.current_time() > sent_at + _MAX_SILENCE_SECONDS:
+                messages = [ServerSentEventMessage(event="alive", data="{}")]
+            for message in messages:
                 sent_at = trio.current_time()
-                yield ServerSentEventMessage(event="turnout", data=turnout)
+                yield message
+        self._note_reload()
 
     async def wait_in_queue(self, since: float, patience: float) -> bool:
         """Return whether the page may reload now, as `ReloadTurns.wait` does."""
         return await self.visit.hall.storage.reload_turns.wait(since, patience)
+
+    def _get_previews(self) -> list[Preview]:
+        if not self.subject:
+            return []
+        service = self.visit.hall.service
+        cached = _PREVIEWS.setdefault(service.changed, {})
+        key = (type(self), self.subject, self.visit.service.language.code)
+        moment, previews = cached.get(key, ("", []))
+        if moment != self.moment:
+            previews = []
+            with service.faults.isolate("features", "a preview"):
+                previews = self.list_previews(build_public_visit(self._renew_visit()))
+            cached[key] = (self.moment, previews)
+        return previews
+
+    def _renew_visit(self) -> Visit:
+        """Return the reader's visit without what it has cached. The council may also have been loaded again."""
+        visit = self.visit
+        return replace(visit, council=visit.hall.service.councils.get(visit.council.id, visit.council))
+
+    def _note_reload(self) -> None:
+        self._shown = {preview.name: preview.version for preview in self._get_previews()}
+
+    async def _render_new_previews(self) -> list[ServerSentEventMessage] | None:
+        """Return an event for each preview that the page lacks, or None if its reader needs the whole page at once."""
+        service = self.visit.hall.service
+        now = service.clock()
+        messages = []
+        for preview in self._get_previews():
+            if self._shown.get(preview.name) == preview.version or not self.can_read():
+                continue
+            self._shown[preview.name] = preview.version
+            html: str | None = ""
+            with service.faults.isolate("features", "a preview"):  # The page's turn brings it anyway.
+                html = await preview.render(self._renew_visit())
+            if html is None:
+                return None
+            if html:
+                data = msgspec.json.encode({"name": preview.name, "now": now, "html": html})
+                messages.append(ServerSentEventMessage(event="preview", data=data.decode()))
+        return messages
 
     async def _stream_while_allowed(self, subscription: Subscription) -> AsyncGenerator[ServerSentEventMessage, None]:
         async with aclosing(stream_changes(self, subscription)) as events:
@@ -69,13 +125,3 @@ class PageStream(ChangeSource):
                 if not self.can_read():
                     return
                 yield event
-
-
-def _encode_turnout(visit: Visit) -> str:
-    """Return each running ballot's id and number of voters, as JSON. Every member may know these, in every ballot."""
-    turnouts = _TURNOUTS.setdefault(visit.hall.service.changed, {})
-    if visit.council.id not in turnouts:
-        council = visit.hall.service.councils.get(visit.council.id, visit.council)  # It may have been loaded again.
-        counts = {format_operation_id(id): count_voters(council, ballot) for id, ballot in council.box.running.items()}
-        turnouts[council.id] = msgspec.json.encode(counts).decode()
-    return turnouts[visit.council.id]

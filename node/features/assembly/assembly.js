@@ -254,7 +254,7 @@ function countDown() {
 
 export function followEvening() {
   document.addEventListener("renewed", ({ detail }) => (offset = Math.max(offset, offsetOf(detail))));
-  document.addEventListener("renewed", countDown);
+  for (const type of ["renewed", "previewed"]) document.addEventListener(type, countDown);
   countDown();
   setInterval(countDown, 1000);
   document.addEventListener("input", (event) => {

@@ -117,6 +117,9 @@ export function followAnswers(context) {
   const refresh = () => findQueued(context).then(() => prepareAnswers(context)).catch(() => {});  // a phone may refuse to store anything
   document.addEventListener("renewed", followHall);
   document.addEventListener("renewed", refresh);
+  // A whole room gets a preview at once, so what its vote needs is only fetched at the first tick.
+  document.addEventListener("previewed", showTicks);
+  document.addEventListener("change", ({ target }) => target.closest(".answering") && refresh());
   voteNews.addEventListener("settled", refresh);
   document.addEventListener("input", (event) => {
     if (!event.target.closest(".answering")) return;

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Sequence
 from functools import partial
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from litestar import post
 from litestar.params import FromPath, JSONBody
@@ -118,6 +118,7 @@ class OpenVote(NamedTuple):
     effective_turnout: str
     replaced: list[tuple[str, OwnLine]]
     cancel: Cancellation | None
+    setting: FateSetting
 
     @property
     def key(self) -> str:
@@ -173,29 +174,7 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
     setting = FateSetting(
         question, ends, line.counting, is_extended=line.missed is not None, all_answered=line.all_answered
     )
-    facts = BallotFacts(visit.service, council, ballot)
-
-    def represent(member: Membership) -> RepresentedVoter:
-        is_own = member == visit.me
-        last = (
-            build_last_answer(facts, member, ballot.own(member))
-            if is_own
-            else build_proxy_answer(facts, member, visit.me)
-        )
-        form = build_ballot_form(question, member, ballot.id, get_ticked_choice(last))
-        form = form._replace(is_barred=ballot.is_barred(visit.me) or ballot.is_barred(member))
-        return RepresentedVoter(
-            None if is_own else visit.names.person(member), form, build_own_line(visit, last, setting, form)
-        )
-
-    owners = [
-        owner
-        for owner in proxies.list_owners(council, assembly, visit.me)
-        if owner in ballot.roll and not proxies.list_own_votes(council, ballot, owner)
-    ]
-    answerers = [represent(member) for member in (visit.me, *owners)]
-    voted_for = {ballot.now(vote.owner) for vote in ballot.proxy_votes.values() if vote.voter == visit.me}
-    former = map(represent, sorted(voted_for - set(owners)))
+    owners = proxies.list_owners(council, assembly, visit.me)
     effective_turnout = describe_effective_turnout(turnout.needed, language)
     return OpenVote(
         status=status,
@@ -207,8 +186,7 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
         needed=turnout.needed,
         shares=turnout.shares,
         is_quorate=turnout.is_quorate,
-        answerers=answerers if visit.me in ballot.roll else answerers[1:],
-        is_simple=answerers[0].form.shape in _SIMPLE_SHAPES,
+        is_simple=build_ballot_form(question, visit.me, ballot.id).shape in _SIMPLE_SHAPES,
         is_secret=ballot.secret,
         secrecy=describe_ballot_secrecy(visit, ballot),
         missing=turnout.missing,
@@ -217,9 +195,47 @@ def _build_open_vote(visit: Visit, assembly: Assembly, status: ItemStatus, ballo
         is_overtime=line.overtime,
         notes=[note for note in list_ballot_notes(visit, ballot) if note != effective_turnout],
         effective_turnout=effective_turnout,
-        replaced=[(one.who.name, one.line) for one in former if one.who and one.line],
         cancel=build_cancellation(visit, ballot),
+        setting=setting,
+        **build_own_answers(visit, ballot, setting, owners),
     )
+
+
+def build_own_answers(
+    visit: Visit, ballot: ItemBallot, setting: FateSetting, appointers: Sequence[Membership]
+) -> dict[str, Any]:
+    """Return the fields of an `OpenVote` that depend on its reader.
+
+    appointers: the members whose proxy she is.
+    """
+    council = visit.council
+    facts = BallotFacts(visit.service, council, ballot)
+
+    def represent(member: Membership) -> RepresentedVoter:
+        is_own = member == visit.me
+        last = (
+            build_last_answer(facts, member, ballot.own(member))
+            if is_own
+            else build_proxy_answer(facts, member, visit.me)
+        )
+        form = build_ballot_form(setting.question, member, ballot.id, get_ticked_choice(last))
+        form = form._replace(is_barred=ballot.is_barred(visit.me) or ballot.is_barred(member))
+        return RepresentedVoter(
+            None if is_own else visit.names.person(member), form, build_own_line(visit, last, setting, form)
+        )
+
+    owners = [
+        owner
+        for owner in appointers
+        if owner in ballot.roll and not proxies.list_own_votes(council, ballot, owner)
+    ]
+    answerers = [represent(member) for member in (visit.me, *owners)]
+    voted_for = {ballot.now(vote.owner) for vote in ballot.proxy_votes.values() if vote.voter == visit.me}
+    former = map(represent, sorted(voted_for - set(owners)))
+    return {
+        "answerers": answerers if visit.me in ballot.roll else answerers[1:],
+        "replaced": [(one.who.name, one.line) for one in former if one.who and one.line],
+    }
 
 
 def _name_non_voters(names: PeopleNames, council: Council, members: Iterable[bytes]) -> list[str]:

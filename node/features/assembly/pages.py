@@ -66,58 +66,75 @@ async def show_assembly(visit: VisitDependency, assembly: FromPath[str]) -> Resp
     if stage == "held":
         return render_minutes(visit, called)
     items = queries.list_items(visit.service, visit.council, called)
-    context = {
-        **build_invitation(visit, called, reader),
-        "stage": stage,
-        "has_vote": visit.council.head.members[visit.me].has_vote,
-        "agenda": list_agenda(visit, called, items, reader),
-        "proxy": _find_proxy_name(visit, called),
-        "owners": [visit.names.person(owner).name for owner in proxies.list_owners(visit.council, called, visit.me)],
-    }
+    has_vote = visit.council.head.members[visit.me].has_vote
     if stage != "on":
-        return render_page(visit, "assembly.html", "now", **context)
-    votes = list_open_votes(visit, called, items)
-    rules = queries.get_rules(visit.council, called)
-    results = {item.place: build_result_text(visit, item) for item in items if item.state not in ("waiting", "open")}
-    start_limit = context["start_limit"] = called.start_limit
-    is_late = context["is_late"] = start_limit is not None and visit.service.clock() >= start_limit
-    ready = [item for item in items if queries.can_open(item) and not is_late]
-    is_chair = visit.me in queries.list_chairs(visit.council, called)
-    texts = {
-        vote.key: await build_item_text(visit, announced, parse_operation_id(vote.text.version), vote.ballots[0])
-        for vote in votes
-        if vote.text is not None and (announced := vote.status.item.version) is not None
-    }
+        return render_page(
+            visit,
+            "assembly.html",
+            "now",
+            **build_invitation(visit, called, reader),
+            stage=stage,
+            has_vote=has_vote,
+            agenda=list_agenda(visit, called, items, reader),
+            proxy=_find_proxy_name(visit, called),
+            owners=[visit.names.person(owner).name for owner in proxies.list_owners(visit.council, called, visit.me)],
+        )
+    evening = await build_evening(visit, called, items)
+    ready: list[ItemStatus] = evening["ready"]
     choices = {
         item.place: [await build_item_text(visit, item.item.version, version) for version in item.choices]
         for item in ready
-        if is_chair and item.item.version is not None and item.item.changeable
+        if evening["is_chair"] and item.item.version is not None and item.item.changeable
     }
     return render_page(
         visit,
         "assembly_evening.html",
         "now",
-        **context,
-        votes=votes,
-        results=results,
-        ended=queries.list_last_ended(visit.council, items),
-        ready=ready,
-        repeats={item.place for item in ready if queries.needs_repetition(item)},
+        **evening,
+        events=f"{visit.path}/assembly/{assembly}/events",
+        has_vote=has_vote,
         second=_count_second_turnout(visit, called),
         second_ends=max((item.after for item in ready), default=0),
         winners={item.place: _list_winners(visit, item) for item in ready},
-        is_chair=is_chair,
-        present_chairs=sorted(visit.names.person(chair).name for chair in queries.list_chairs(visit.council, called)),
-        is_done=not ready and all(item.state == "decided" for item in items),
-        texts=texts,
         choices=choices,
-        voted={item.place: find_voted_text(visit, item) for item in items},
-        minutes=list_vote_minutes(rules),
+        minutes=list_vote_minutes(queries.get_rules(visit.council, called)),
         usual=USUAL_MINUTES,
-        labels={answer: ANSWER_LABELS[answer] for answer in VOTE_LABELS},
-        members=visit.people if is_chair else [],
+        members=visit.people if evening["is_chair"] else [],
         secret=visit.council.charter.secret,
     )
+
+
+async def build_evening(visit: Visit, assembly: Assembly, items: list[ItemStatus]) -> dict[str, Any]:
+    """Return the template variables for the open votes and the results of an assembly in session."""
+    reader = get_reader(visit)
+    votes = list_open_votes(visit, assembly, items)
+    is_late = assembly.start_limit is not None and reader.now >= assembly.start_limit
+    ready = [item for item in items if queries.can_open(item) and not is_late]
+    chairs = queries.list_chairs(visit.council, assembly)
+    values = {
+        **build_invitation(visit, assembly, reader),
+        "agenda": list_agenda(visit, assembly, items, reader),
+        "start_limit": assembly.start_limit,
+        "is_late": is_late,
+        "votes": votes,
+        "results": {
+            item.place: build_result_text(visit, item) for item in items if item.state not in ("waiting", "open")
+        },
+        "ended": queries.list_last_ended(visit.council, items),
+        "ready": ready,
+        "repeats": {item.place for item in ready if queries.needs_repetition(item)},
+        "is_chair": visit.me in chairs,
+        "present_chairs": sorted(visit.names.person(chair).name for chair in chairs),
+        "is_done": not ready and all(item.state == "decided" for item in items),
+        "voted": {item.place: find_voted_text(visit, item) for item in items},
+        "labels": {answer: ANSWER_LABELS[answer] for answer in VOTE_LABELS},
+    }
+    values["texts"] = {
+        vote.key: await build_item_text(visit, announced, parse_operation_id(vote.text.version), vote.ballots[0])
+        for vote in votes
+        if vote.text is not None and (announced := vote.status.item.version) is not None
+    }
+    return values
 
 
 def _count_second_turnout(visit: Visit, assembly: Assembly) -> int | None:

@@ -30,6 +30,7 @@ def show_assembly_wall(visit: VisitDependency, assembly: FromPath[str]) -> Respo
     return render_page(
         visit,
         "assembly_wall.html",
+        events=f"{visit.path}/assembly/{assembly}/events?wall=true",
         agenda=list_agenda(visit, called, items, reader),
         vote=votes[0] if votes else None,
         changed=text and make_impersonal(build_quick_change(visit, parse_operation_id(text.version))),

@@ -89,7 +89,7 @@ export function tellSpeaker(_, liveRegion) {
     const { tells } = document.querySelector("[data-tells]").dataset;
     if (liveRegion.textContent !== tells) liveRegion.textContent = tells;
   };
-  document.addEventListener("renewed", announce);
+  for (const type of ["renewed", "previewed"]) document.addEventListener(type, announce);
   announce();
 }
 

@@ -20,6 +20,9 @@ _MAX_YIELDED_TURNS: Final = 4
 """For how many turns' length a page gives way to other requests. Without a limit, one visitor could stop
 all updates.
 """
+_CROWD: Final = 8
+"""With up to this many waiting pages, each has its turn within about a second."""
+_CROWDED_SECONDS: Final = 30
 
 
 @dataclass(eq=False)
@@ -44,6 +47,12 @@ class ReloadTurns:
         """When the turns that were given so far end, on Trio's clock."""
         self._resting_until = float("-inf")
         """Until when the node is kept free after the latest page or press, on Trio's clock."""
+        self._crowded_until = float("-inf")
+
+    @property
+    def is_crowded(self) -> bool:
+        """Whether many pages have waited at the same time in the last half minute."""
+        return trio.current_time() < self._crowded_until
 
     def __len__(self) -> int:
         return len(self._queue)
@@ -55,6 +64,8 @@ class ReloadTurns:
         """
         place = _Place(trio.current_time() if since is None else since)
         insort(self._queue, place, lo=min(1, len(self._queue)), key=attrgetter("since"))
+        if len(self._queue) > _CROWD:
+            self._crowded_until = trio.current_time() + _CROWDED_SECONDS
         try:
             if self._queue[0] is not place:
                 with trio.move_on_after(patience):

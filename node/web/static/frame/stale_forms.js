@@ -202,6 +202,13 @@ export function noteNewest(page) {
   noteDay(newest);
 }
 
+/** Take note of newer parts of the newest page. @param {(page: Document) => void} amend changes a copy of that page */
+export function amendNewest(amend) {
+  newest = /** @type {Document} */ (newest.cloneNode(true));
+  newestForms = null;
+  amend(newest);
+}
+
 /** Renew the stale forms in which nothing was typed, and those beside a form that was just sent. */
 export function renewIdleForms() {
   for (const form of listForms(document.body).filter(isWatched)) {

@@ -4,6 +4,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 
 import pytest
 import trio
+from litestar import Request
 from trio.testing import wait_all_tasks_blocked
 
 from node.features.meeting import room_pages
@@ -90,9 +91,8 @@ async def test_all_pages_share_one_queue_which_the_wall_and_the_chair_skip(tmp_p
     async with open_pages(tmp_path, world) as pages, AsyncExitStack() as stack:
         hall, id, told = pages.hall, format_operation_id(meeting), {}
         council = hall.service.councils[world.council.id]
-        ada, ben, cyd = (Visit(hall, None, council, membership(world, who), who.device()) for who in (ADA, BEN, CYD))
-        for visit in ada, ben, cyd:
-            vars(visit)["service"] = hall.service
+        browser = Request({"type": "http", "headers": [], "state": {}})
+        ada, ben, cyd = (Visit(hall, browser, council, membership(world, who), who.device()) for who in (ADA, BEN, CYD))
         responses = {
             "Now": operations.serve_events.fn(ada, behind=behind),
             "wall": room_pages.events.fn(ada, id, wall=True, behind=behind),

@@ -1,0 +1,121 @@
+"""In a crowded room, a phone shows a vote, its result and a meeting's item before its turn, and its forms work."""
+
+from collections.abc import Iterator
+from contextlib import ExitStack, closing, contextmanager
+from http.client import HTTPConnection
+from pathlib import Path
+from urllib.parse import urlsplit
+
+import pytest
+from playwright.sync_api import Browser, Page, expect
+
+from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
+from protocol.ids import parse_operation_id
+from tests.pages.halls import wait_until_idle
+from tests.pages.test_assembly_evening import ANA, BEN, CLEO, DOV, EVA, ITEMS, PhoneAssembly, paste_agenda
+from tests.pages.valleys import press_button, run_commune
+from tests.support.harness.clocks import use_clock
+from tests.warm_moot import PreloadedMoot
+
+pytestmark = [pytest.mark.long, pytest.mark.slow]
+NO_TURNS = """{
+  const listen = EventSource.prototype.addEventListener;
+  EventSource.prototype.addEventListener = function (type, listener) {
+    listen.call(this, type, (event) => (type === "changed" ? (window.takeTurn = () => listener(event)) : listener(event)));
+  };
+}"""
+
+
+@contextmanager
+def crowd(page: Page) -> Iterator[None]:
+    """Fill the queue with pages of this member that never reload."""
+    address = urlsplit(page.url)
+    cookie = "; ".join(f"{one['name']}={one['value']}" for one in page.context.cookies())
+    path = page.locator("body").get_attribute("data-path")
+    with ExitStack() as stack:
+        for _ in range(200):
+            connection = stack.enter_context(closing(HTTPConnection("127.0.0.1", address.port, timeout=60)))
+            connection.request("GET", f"{path}/events?behind=true", headers={"host": address.netloc, "cookie": cookie})
+            assert stack.enter_context(connection.getresponse()).status == 200
+        yield
+
+
+def open_without_turns(page: Page, address: str) -> list[str]:
+    """Open a page that ignores its turns. Return a list that gets its further requests for itself."""
+    page.add_init_script(NO_TURNS)
+    with page.expect_response("**/events"):
+        page.goto(address)
+    wait_until_idle(page)
+    reloads: list[str] = []
+    page.on("request", lambda request: reloads.append(request.url) if request.url == address else None)
+    return reloads
+
+
+@pytest.mark.exhaustive
+def test_moments_arrive_before_the_turn(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
+    charter = {
+        "rules": [NEWEST_RULES, ASSEMBLY_RULES],
+        "assembly": build_assembly_rules(SUGGESTED_RULES["coop-de"]),
+        "durations": {"notice": 0, "discussion": 0, "grace": 1},
+    }
+    with (
+        use_clock(warm_moot.clock),
+        run_commune(tmp_path, warm_moot, browser, "Mill House", ANA, BEN, CLEO, DOV, EVA, **charter) as house,
+    ):
+        ana = house.of(ANA)
+        home = ana.url
+        ana.goto(f"{home}/assembly/new")
+        paste_agenda(ana, ITEMS[:3])
+        begins = int(ana.locator("#day").input_value()) + int(ana.locator("#hour").input_value())
+        press_button(ana, "Call the assembly")
+        expect(ana.get_by_text("The server had the invitation on")).to_be_visible()
+        evening = PhoneAssembly(house, warm_moot, ana.url)
+        warm_moot.clock.reach(begins)
+        ana.goto(evening.address)
+        dov = house.of(DOV)
+        cleo = house.of(CLEO)
+        reloads = open_without_turns(dov, evening.address)
+        with crowd(ana):
+            votes = evening.open(ana, 0)
+            dov.get_by_role("radio", name="Yes").check()
+            dov.screenshot(path="/tmp/mom-vote.png")  # noqa: S108
+        assert reloads == []
+        press_button(dov, "Vote")
+        expect(dov.locator(".fate[data-fate=confirmed]")).to_be_visible()
+        ballot_reloads = open_without_turns(cleo, f"{home}/b/{votes[0].ballot}")
+        evening.answer(votes, [ANA, BEN], "yes")
+        with crowd(ana):
+            evening.end(votes)
+            expect(dov.locator("#head")).to_contain_text(ITEMS[0])
+            expect(dov.get_by_role("radio")).to_have_count(0)
+            expect(cleo.locator("#head")).to_have_attribute("data-stage", "previewed")
+            expect(cleo.get_by_role("radio")).to_have_count(0)
+            dov.screenshot(path="/tmp/mom-result.png")  # noqa: S108
+            cleo.screenshot(path="/tmp/mom-ballot.png")  # noqa: S108
+        assert ballot_reloads == []
+        cleo.wait_for_function("() => Boolean(window.takeTurn)")
+        cleo.evaluate("takeTurn()")
+        expect(cleo.get_by_text("More details")).to_be_visible()
+
+        council = parse_operation_id(evening.council)
+        house.hall.say(EVA, council, "proposal.open", {"title": 0, "text": 1}, ["A bench", "We buy a bench."])
+        ana.goto(f"{home}/meet")
+        ana.locator("form[data-act=meetNow] button").click()
+        expect(ana.get_by_role("heading", name="You are chairing")).to_be_visible()
+        reloads = open_without_turns(cleo, ana.url)
+        press_button(cleo, "Yes")
+        expect(cleo.get_by_role("button", name="Raise my hand")).to_be_visible()
+        reloads.clear()
+        with crowd(ana):
+            press_button(ana, "A bench")
+            expect(cleo.get_by_role("heading", name="Do you agree: A bench?")).to_be_visible()
+            ana.get_by_text("Someone without a phone wants to speak").click()
+            ana.get_by_label("Who?").select_option(label="Dov")
+            press_button(ana, "Raise their hand")
+            press_button(ana, "Next speaker: Dov")
+            expect(cleo.locator("#tells")).to_have_text("Dov is speaking.")
+            cleo.screenshot(path="/tmp/mom-speaker.png")  # noqa: S108
+        assert reloads == []
+        press_button(cleo, "Yes, I agree")
+        expect(cleo.get_by_text("You agree.")).to_be_visible()

@@ -1,0 +1,173 @@
+"""Pages that wait in a crowded queue get the moments that everyone waits for, with only their reader's own data."""
+
+import json
+import re
+from contextlib import AsyncExitStack, asynccontextmanager
+
+import pytest
+import trio
+from litestar import Request
+from trio.testing import wait_all_tasks_blocked
+
+from node.features.assembly.stream_pages import serve_assembly_events
+from node.features.meeting import room_pages
+from node.web import page_stream, previews
+from node.web.pages.ballot import serve_ballot_events
+from node.web.visits import Visit
+from protocol.ids import format_operation_id
+from tests.pages.halls import admit_member
+from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path
+from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, MINUTE, AssemblyCouncil
+from tests.support.councils.small_councils import Person
+from tests.support.pages.meeting_gestures import press_gesture
+from tests.support.pages.page_client import open_pages
+from tests.vectors.council_histories import cast_in_ballot
+
+pytestmark = pytest.mark.trio
+EVA = Person("Eva")
+BOARD = ("The board", "schulze-winning/1", None, "board", False)
+
+
+class Room:
+    """Open pages behind a queue that does not move. renders: the name of each preview that was rendered."""
+
+    def __init__(self, us, pages, stack, renders):
+        self.us = us
+        self.pages = pages
+        self.stack = stack
+        self.renders = renders
+
+    async def open(self, who, route, id, language="en", **query):
+        hall = self.pages.hall
+        browser = Request({"type": "http", "headers": [(b"accept-language", language.encode())], "state": {}})
+        council = hall.service.councils[self.us.world.council.id]
+        visit = Visit(hall, browser, council, self.us.member(who), who.device())
+        response = route.fn(visit, format_operation_id(id), **query)
+        self.stack.push_async_callback(response.background)
+        await anext(response.iterator)
+        return response.iterator
+
+
+async def read(stream):
+    """Return the HTML of the next preview, or the name of another event."""
+    with trio.fail_after(30):
+        event = (await anext(stream)).decode()
+    name, data = re.search(r"event: (\w+)\s+data: (.*)", event).groups()
+    return json.loads(data)["html"] if name == "preview" else name
+
+
+@asynccontextmanager
+async def open_room(home, us, monkeypatch):
+    renders = []
+    render = previews.render_preview
+
+    def count(public, template, **values):
+        renders.append(values["preview"].split()[0])
+        return render(public, template, **values)
+
+    monkeypatch.setattr(previews, "render_preview", count)
+    monkeypatch.setattr(page_stream, "_MIN_PAUSE_SECONDS", 0)
+    async with open_pages(home, us.world) as pages, AsyncExitStack() as stack, trio.open_nursery() as nursery:
+        turns = pages.hall.storage.reload_turns
+        turns._busy_until = float("inf")
+        for _ in range(9):
+            nursery.start_soon(turns.wait)
+        await wait_all_tasks_blocked()
+        yield Room(us, pages, stack, renders)
+        nursery.cancel_scope.cancel()
+
+
+def begin_assembly(*items):
+    us = AssemblyCouncil()
+    admit_member(us.world, EVA, [ADA, BEN, CYD])
+    call = us.call(*items)
+    us.reach(call)
+    return us, call
+
+
+def find_items(html):
+    """Return the open votes, which is all that their form shows and signs."""
+    return " ".join(re.search(r'<div class="items".*?<div class="send', html, re.DOTALL)[0].split())
+
+
+async def test_a_vote_and_its_result_are_rendered_once_for_each_language(tmp_path, monkeypatch):
+    us, call = begin_assembly(ROOF)
+    async with open_room(tmp_path, us, monkeypatch) as room:
+        members = [await room.open(who, serve_assembly_events, call) for who in (CYD, DOV, EVA)]
+        german = await room.open(CYD, serve_assembly_events, call, "de")
+        chair = await room.open(ADA, serve_assembly_events, call)
+        wall = await room.open(CYD, serve_assembly_events, call, wall=True)
+        ballot = us.open(call, 0)
+        await room.pages.hears()
+        (form,) = {await read(stream) for stream in members}
+        assert 'value="yes"' in form
+        assert "Your answer" not in await read(german)
+        assert room.renders.count("votes") == 2
+        assert [await read(chair), await read(wall)] == ["changed", "changed"]
+        own_page = await room.open(DOV, serve_ballot_events, ballot)
+        for stream in members:
+            await read(stream)  # the turnout
+        for who in ADA, BEN, CYD, DOV:
+            cast_in_ballot(us.world, ballot, who, "yes")
+        us.wait(4 * MINUTE)
+        await room.pages.hears()
+        (result,) = {await read(stream) for stream in members}
+        page = await room.pages.page(EVA, build_assembly_path(call))
+        assert re.search(r'<header id="head".*?</header>', page, re.DOTALL)[0] in result
+        assert "data-vote" not in result
+        assert room.renders.count("votes") == 3
+        assert "crowded" in room.pages.headers
+        page = await room.pages.page(DOV, f"/b/{format_operation_id(ballot)}")
+        head = await read(own_page)
+        assert re.search(r'<header id="head".*?(<h1.*?</h1>)', page, re.DOTALL)[1] in head
+        assert 'data-stage="previewed"' in head
+        assert "data-fate" in page
+        assert "data-fate" not in head
+
+
+@pytest.mark.parametrize("readers", [(CYD, DOV, EVA), (EVA, DOV, CYD)], ids=["proxy first", "proxy last"])
+async def test_each_reader_gets_the_forms_of_her_own_page_whoever_asks_first(tmp_path, monkeypatch, readers):
+    us, call = begin_assembly(ROOF, BOARD)
+    appoint_proxy(us, call, BEN, CYD)
+    async with open_room(tmp_path, us, monkeypatch) as room:
+        streams = [await room.open(who, serve_assembly_events, call) for who in readers]
+        cast_in_ballot(us.world, us.open(call, 0), DOV, "no")
+        us.open(call, 1, candidates=(ADA, BEN, CYD, DOV))
+        await room.pages.hears()
+        shown = [find_items(await read(stream)) for stream in streams]
+        for who, items in zip(readers, shown, strict=True):
+            assert items == find_items(await room.pages.page(who, build_assembly_path(call)))
+            assert ("Ben’s answer" in items) == (who == CYD)
+            assert (" checked" in items) == (who == DOV)
+
+
+async def test_a_meeting_shows_its_next_item_and_speaker_with_each_readers_own_place(tmp_path, monkeypatch):
+    us = AssemblyCouncil()
+    admit_member(us.world, EVA, [ADA, BEN, CYD])
+    world = us.world
+    text = world.proposal(BEN, "A bench")
+    meeting = world.say(ADA, "meet.call", {"at": world.clock})
+    world.say(ADA, "meet.hold", {"on": meeting, "begun": world.clock}, (meeting,))
+    path = f"/meet/{format_operation_id(meeting)}"
+    async with open_room(tmp_path, us, monkeypatch) as room:
+
+        async def press(author, **fields):
+            assert (await press_gesture(room.pages, author, f"{path}/live", fields))[0] == 200
+
+        await press(ADA, does="lead")
+        for who in BEN, CYD, DOV, EVA:
+            await press(who, does="come", what="room")
+        readers = (CYD, DOV, EVA)
+        streams = [await room.open(who, room_pages.events, meeting) for who in readers]
+        await press(ADA, does="point", what=format_operation_id(text))
+        (item,) = {await read(stream) for stream in streams}
+        assert "Do you agree: A bench?" in item
+        assert re.search(r'<form class="lamp" data-act="agree".*?>', await room.pages.page(DOV, path))[0] in item
+        await press(BEN, does="hand")
+        await press(CYD, does="hand")
+        await press(ADA, does="next", who=format_operation_id(us.member(BEN)))
+        for who, stream in zip(readers, streams, strict=True):
+            speaker = await read(stream)
+            assert "Ben is speaking." in speaker
+            assert ("You are next." in speaker) == (who == CYD)
+        assert room.renders == ["item", "speaker", "speaker"]
