@@ -79,20 +79,17 @@ def test_moments_arrive_before_the_turn(browser: Browser, tmp_path: Path, warm_m
         with crowd(ana):
             votes = evening.open(ana, 0)
             dov.get_by_role("radio", name="Yes").check()
-            dov.screenshot(path="/tmp/mom-vote.png")  # noqa: S108
         assert reloads == []
         press_button(dov, "Vote")
         expect(dov.locator(".fate[data-fate=confirmed]")).to_be_visible()
-        ballot_reloads = open_without_turns(cleo, f"{home}/b/{votes[0].ballot}")
         evening.answer(votes, [ANA, BEN], "yes")
+        ballot_reloads = open_without_turns(cleo, f"{home}/b/{votes[0].ballot}")
         with crowd(ana):
             evening.end(votes)
             expect(dov.locator("#head")).to_contain_text(ITEMS[0])
             expect(dov.get_by_role("radio")).to_have_count(0)
             expect(cleo.locator("#head")).to_have_attribute("data-stage", "previewed")
             expect(cleo.get_by_role("radio")).to_have_count(0)
-            dov.screenshot(path="/tmp/mom-result.png")  # noqa: S108
-            cleo.screenshot(path="/tmp/mom-ballot.png")  # noqa: S108
         assert ballot_reloads == []
         cleo.wait_for_function("() => Boolean(window.takeTurn)")
         cleo.evaluate("takeTurn()")
@@ -115,7 +112,6 @@ def test_moments_arrive_before_the_turn(browser: Browser, tmp_path: Path, warm_m
             press_button(ana, "Raise their hand")
             press_button(ana, "Next speaker: Dov")
             expect(cleo.locator("#tells")).to_have_text("Dov is speaking.")
-            cleo.screenshot(path="/tmp/mom-speaker.png")  # noqa: S108
         assert reloads == []
         press_button(cleo, "Yes, I agree")
         expect(cleo.get_by_text("You agree.")).to_be_visible()

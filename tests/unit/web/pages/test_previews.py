@@ -15,12 +15,14 @@ from node.web import page_stream, previews
 from node.web.pages.ballot import serve_ballot_events
 from node.web.visits import Visit
 from protocol.ids import format_operation_id
+from tests.attacks.councils import membership
 from tests.pages.halls import admit_member
 from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import Person
 from tests.support.pages.meeting_gestures import press_gesture
 from tests.support.pages.page_client import open_pages
+from tests.unit.web.pages.test_full_room import start_votes
 from tests.vectors.council_histories import cast_in_ballot
 
 pytestmark = pytest.mark.trio
@@ -31,8 +33,7 @@ BOARD = ("The board", "schulze-winning/1", None, "board", False)
 class Room:
     """Open pages behind a queue that does not move. renders: the name of each preview that was rendered."""
 
-    def __init__(self, us, pages, stack, renders):
-        self.us = us
+    def __init__(self, pages, stack, renders):
         self.pages = pages
         self.stack = stack
         self.renders = renders
@@ -40,8 +41,8 @@ class Room:
     async def open(self, who, route, id, language="en", **query):
         hall = self.pages.hall
         browser = Request({"type": "http", "headers": [(b"accept-language", language.encode())], "state": {}})
-        council = hall.service.councils[self.us.world.council.id]
-        visit = Visit(hall, browser, council, self.us.member(who), who.device())
+        council = hall.service.councils[self.pages.world.council.id]
+        visit = Visit(hall, browser, council, membership(self.pages.world, who), who.device())
         response = route.fn(visit, format_operation_id(id), **query)
         self.stack.push_async_callback(response.background)
         await anext(response.iterator)
@@ -57,7 +58,7 @@ async def read(stream):
 
 
 @asynccontextmanager
-async def open_room(home, us, monkeypatch):
+async def open_room(home, world, monkeypatch):
     renders = []
     render = previews.render_preview
 
@@ -67,13 +68,13 @@ async def open_room(home, us, monkeypatch):
 
     monkeypatch.setattr(previews, "render_preview", count)
     monkeypatch.setattr(page_stream, "_MIN_PAUSE_SECONDS", 0)
-    async with open_pages(home, us.world) as pages, AsyncExitStack() as stack, trio.open_nursery() as nursery:
+    async with open_pages(home, world) as pages, AsyncExitStack() as stack, trio.open_nursery() as nursery:
         turns = pages.hall.storage.reload_turns
         turns._busy_until = float("inf")
         for _ in range(9):
             nursery.start_soon(turns.wait)
         await wait_all_tasks_blocked()
-        yield Room(us, pages, stack, renders)
+        yield Room(pages, stack, renders)
         nursery.cancel_scope.cancel()
 
 
@@ -92,7 +93,7 @@ def find_items(html):
 
 async def test_a_vote_and_its_result_are_rendered_once_for_each_language(tmp_path, monkeypatch):
     us, call = begin_assembly(ROOF)
-    async with open_room(tmp_path, us, monkeypatch) as room:
+    async with open_room(tmp_path, us.world, monkeypatch) as room:
         members = [await room.open(who, serve_assembly_events, call) for who in (CYD, DOV, EVA)]
         german = await room.open(CYD, serve_assembly_events, call, "de")
         chair = await room.open(ADA, serve_assembly_events, call)
@@ -129,7 +130,7 @@ async def test_a_vote_and_its_result_are_rendered_once_for_each_language(tmp_pat
 async def test_each_reader_gets_the_forms_of_her_own_page_whoever_asks_first(tmp_path, monkeypatch, readers):
     us, call = begin_assembly(ROOF, BOARD)
     appoint_proxy(us, call, BEN, CYD)
-    async with open_room(tmp_path, us, monkeypatch) as room:
+    async with open_room(tmp_path, us.world, monkeypatch) as room:
         streams = [await room.open(who, serve_assembly_events, call) for who in readers]
         cast_in_ballot(us.world, us.open(call, 0), DOV, "no")
         us.open(call, 1, candidates=(ADA, BEN, CYD, DOV))
@@ -141,6 +142,18 @@ async def test_each_reader_gets_the_forms_of_her_own_page_whoever_asks_first(tmp
             assert (" checked" in items) == (who == DOV)
 
 
+async def test_the_turnout_is_rendered_once_and_names_no_one(tmp_path, monkeypatch):
+    world, (ballot, _), _ = start_votes(22)
+    async with open_room(tmp_path, world, monkeypatch) as room:
+        streams = [await room.open(who, serve_ballot_events, ballot) for who in (CYD, DOV)]
+        cast_in_ballot(world, ballot, CYD, "yes")
+        await room.pages.hears()
+        (turnout,) = {await read(stream) for stream in streams}
+        assert f'data-turnout="{format_operation_id(ballot)}">12<' in turnout
+        assert re.sub(r"<.*?>", "", turnout).split() == ["12"]
+        assert room.renders == ["turnout"]
+
+
 async def test_a_meeting_shows_its_next_item_and_speaker_with_each_readers_own_place(tmp_path, monkeypatch):
     us = AssemblyCouncil()
     admit_member(us.world, EVA, [ADA, BEN, CYD])
@@ -149,7 +162,7 @@ async def test_a_meeting_shows_its_next_item_and_speaker_with_each_readers_own_p
     meeting = world.say(ADA, "meet.call", {"at": world.clock})
     world.say(ADA, "meet.hold", {"on": meeting, "begun": world.clock}, (meeting,))
     path = f"/meet/{format_operation_id(meeting)}"
-    async with open_room(tmp_path, us, monkeypatch) as room:
+    async with open_room(tmp_path, us.world, monkeypatch) as room:
 
         async def press(author, **fields):
             assert (await press_gesture(room.pages, author, f"{path}/live", fields))[0] == 200
@@ -163,6 +176,8 @@ async def test_a_meeting_shows_its_next_item_and_speaker_with_each_readers_own_p
         (item,) = {await read(stream) for stream in streams}
         assert "Do you agree: A bench?" in item
         assert re.search(r'<form class="lamp" data-act="agree".*?>', await room.pages.page(DOV, path))[0] in item
+        (count,) = {await read(stream) for stream in streams}
+        assert "A bench" not in count, "each answer sends this again"
         await press(BEN, does="hand")
         await press(CYD, does="hand")
         await press(ADA, does="next", who=format_operation_id(us.member(BEN)))
@@ -170,4 +185,4 @@ async def test_a_meeting_shows_its_next_item_and_speaker_with_each_readers_own_p
             speaker = await read(stream)
             assert "Ben is speaking." in speaker
             assert ("You are next." in speaker) == (who == CYD)
-        assert room.renders == ["item", "speaker", "speaker"]
+        assert room.renders == ["item", "count", "speaker", "speaker"]
