@@ -30,7 +30,8 @@ _RECEIPT_PAUSES: Final = (0.25, 0.5, 1.5)
 _COPY_PAUSE: Final = 2
 _SILENCE_SECONDS: Final = 60
 _RETRY_SECONDS: Final = 3
-_BALLOT: Final = re.compile(r'data-(?:vote|ballot)="(baf\w+)')
+_BALLOT: Final = re.compile(r'data-vote="(baf\w+)')
+"""Finds the open votes of an assembly, for which its page fetches what it needs to sign."""
 
 
 class Press(NamedTuple):
@@ -277,6 +278,7 @@ class SimulatedPhone:
         for ballot in set(_BALLOT.findall(html)) - self._drafted:
             self._drafted.add(ballot)
             self._start(self._load_draft(ballot))
+            self._start(self._send("GET", f"{self._base}/signed/{ballot}"))
         if not self._is_copy_due and _read_attribute(html, "copy"):
             self._is_copy_due = True
             self._start(self._update_copy(copy_pause))
