@@ -129,7 +129,7 @@ def test_a_killed_bot_answers_and_hears_every_outcome_of_three_tiers_in_order(tm
                 bot.wait_for("Decided: A lamp?")
         clock.advance("1h")
         with bot.running():
-            bot.wait_for("Update: A ferry?")
+            bot.wait_for("At least 6 of the 12 members")
 
     heard = bot.list_announcements()
     expected = [
