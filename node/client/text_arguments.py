@@ -11,6 +11,8 @@ from node.errors import Refused
 _C = TypeVar("_C", bound=type)
 _PATHS: Final = ("home", "key", "once_folder", "cursor_file")
 """The arguments that name files. A file's name may have bytes that are not UTF-8."""
+_MAX_DEPTH: Final = 32
+"""More than an operation allows, so deeper data is refused anyway."""
 
 
 def refuse_invalid_text(cls: _C) -> _C:
@@ -51,12 +53,14 @@ def _check_argument(name: str, value: object) -> None:
         ) from error
 
 
-def _list_texts(value: object) -> Iterator[str]:
-    """Yield the texts and paths in a value, at any depth. Iterators are left unread."""
+def _list_texts(value: object, depth: int = 0) -> Iterator[str]:
+    """Yield the texts and paths in a value, as deep as an operation can be nested. Iterators are left unread."""
+    if depth > _MAX_DEPTH:
+        return
     if isinstance(value, str | os.PathLike):
         yield os.fsdecode(value)
     elif isinstance(value, Mapping):
-        yield from _list_texts(list(value.items()))
+        yield from _list_texts([*value.keys(), *value.values()], depth)
     elif isinstance(value, list | tuple | set | frozenset):
         for item in value:
-            yield from _list_texts(item)
+            yield from _list_texts(item, depth + 1)

@@ -64,6 +64,8 @@ _BOOKKEEPING = {
     "UnabsorbedOperations._tally",
     # These also get an entry each time that an operation returns. Their readers skip dropped ones.
     "BallotKeyRegister._used",
+    "RepeatedEntries._index",
+    "RepeatedEntries._unindexed",
     "Standpoints._reports",
 }
 """The attributes that are never compared, each named after a class of its owner."""

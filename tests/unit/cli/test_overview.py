@@ -38,7 +38,7 @@ def run_overview(home: Home, *who: str) -> str:
 def follow_advice(home: Home, who: str, text: str, *more: str) -> None:
     """Run the first command that the output `text` of `moot` advises, as `who`. more: further options."""
     advice = next(line for line in text.splitlines() if line.startswith("  moot "))
-    home.sign("--as", who, *shlex.split(advice.partition("moot ")[2].partition(" | ")[0]), *more)
+    home.sign("--as", who, *shlex.split(advice.partition("moot ")[2].replace("CHOICE", "yes")), *more)
 
 
 def test_without_keys_the_overview_is_the_help_text(tmp_path: Path) -> None:

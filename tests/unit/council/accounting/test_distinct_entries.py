@@ -1,7 +1,5 @@
 """Tests: the rule on twin entries loses no honest entry, and gives a dishonest member nothing."""
 
-from unittest.mock import patch
-
 import pytest
 
 from node.client.signer import MemberSigner
@@ -77,16 +75,18 @@ def test_a_program_loses_no_equal_entry_on_a_coarse_clock():
         device_key = SeedKey(BEN.device_seed())
 
     class Node:
+        def read_clock(self):
+            return world.clock
+
         def post(self, *_):
             heads = world.council.draft(())
             return type("Heads", (), {"depth": heads.depth, "deps": list(map(format_operation_id, heads.deps))})
 
     script = Script(Node(), None, None, "Ben", None)
     body = Entry("2027-03-01", "EUR", [tuple(line) for line in lines_of(world, *DEBT)])
-    with patch("time.time_ns", return_value=world.clock * 1_000_000):
-        for _ in range(3):
-            for envelope in script.build_chain([("book.entry", body, ())] * 4):
-                world.insert(envelope)
+    for _ in range(3):
+        for envelope in script.build_chain([("book.entry", body, ())] * 4):
+            world.insert(envelope)
     assert check_balances(world) == {"Ada": 480, "Ben": -480}
 
 
