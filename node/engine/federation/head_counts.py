@@ -105,11 +105,12 @@ def list_reports(service: CouncilSource, council: Council, ballot: Ballot, seat:
     return [_read_report(service, council, one) for one in passes]
 
 
-def count_readable_reports(service: CouncilSource, council: Council) -> int:
-    """Return how many head counts of a council can be read here. Passed arguments do not change that number."""
+def count_readable_reports(service: CouncilSource, council: Council) -> Counter[bytes]:
+    """Count the head counts of a council that can be read here, by their subject. Passed arguments are left out."""
     known = _READ_REPORTS.setdefault(council, {})
     passes = (one for one in council.passes.said.values() if one.body.on == one.body.source)
-    return sum(one.id in known or _read_report(service, council, one).heads is not None for one in passes)
+    readable = (one for one in passes if one.id in known or _read_report(service, council, one).heads is not None)
+    return Counter(one.body.on for one in readable)
 
 
 def _read_report(service: CouncilSource, council: Council, argument: Argument) -> HeadReport:

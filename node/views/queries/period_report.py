@@ -71,15 +71,7 @@ class ReportBuilder:
         # A former parent can still be above a present one.
         present = {one: child for one, child in reversed(list_tiers_above(service, home)) if one is not home}
         self._above = dict.fromkeys(self._parents, home) | present
-        questions = {one.id: list_federation_questions(service, one, child) for one, child in self._above.items()}
-        has_seats = any(member.seat is not None for member in home.branch.people.values())
-        questions[home.id] = list_federation_questions(service, home, None) if has_seats else []
-        self._questions = {
-            (council, id): one
-            for council, listed in questions.items()
-            for one in reversed(listed)
-            for id in (one.id, *one.motions, *(ballot.id for ballot in one.ballots))
-        }
+        self._questions = dict[bytes, dict[bytes, FederationQuestion]]()
         self._endorsements = dict[tuple[bytes, bytes], list[Ballot]]()
         for council in (home, *self._above):
             for ballot in council.box.ballots.values():
@@ -108,7 +100,8 @@ class ReportBuilder:
 
     def find_ballot(self, row: DecidedAnswer) -> Ballot | None:
         """Return the ballot that gave a row its outcome. None if there was none, or if its log is not here."""
-        return self._find_source(row, self._find_council(row)).ballot
+        council = self._find_council(row)
+        return None if council is None else self._find_ballot_in(council, row)
 
     def build(self, row: DecidedAnswer) -> ReportEntry:
         """Return the entry for one of the rows."""
@@ -150,13 +143,32 @@ class ReportBuilder:
     def _find_source(self, row: DecidedAnswer, council: Council | None) -> _Source:
         if council is None:
             return _Source(None)
+        if (ballot := self._find_ballot_in(council, row)) is not None:
+            return _Source(council, ballot, self._find_question(council, ballot.id))
         id = parse_operation_id(row.id)
-        ballot = council.box.ballots.get(id) or self._find_endorsement(council, row)
-        if ballot is not None:
-            return _Source(council, ballot, self._questions.get((council.id, ballot.id)))
         if row.sort == "proposal":
             id = parse_operation_id(row.on) if row.on else b""
-        return _Source(council, None, self._questions.get((council.id, id)))
+        return _Source(council, None, self._find_question(council, id))
+
+    def _find_ballot_in(self, council: Council, row: DecidedAnswer) -> Ballot | None:
+        return council.box.ballots.get(parse_operation_id(row.id)) or self._find_endorsement(council, row)
+
+    def _find_question(self, council: Council, id: bytes) -> FederationQuestion | None:
+        """Return the question of a version, motion or ballot. The first call for a council reads its whole history."""
+        if council.id not in self._questions:
+            self._questions[council.id] = {
+                key: one
+                for one in reversed(self._list_questions(council))
+                for key in (one.id, *one.motions, *(ballot.id for ballot in one.ballots))
+            }
+        return self._questions[council.id].get(id)
+
+    def _list_questions(self, council: Council) -> list[FederationQuestion]:
+        if council is self._home:
+            has_seats = any(member.seat is not None for member in council.branch.people.values())
+            return list_federation_questions(self._service, council, None) if has_seats else []
+        child = self._above.get(council)
+        return [] if child is None else list_federation_questions(self._service, council, child)
 
     def _find_endorsement(self, council: Council, row: DecidedAnswer) -> Ballot | None:
         """Return the ballot in which the communes answered, for a federation's row that has the id of a proposal."""

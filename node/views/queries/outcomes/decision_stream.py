@@ -11,7 +11,6 @@ import msgspec
 from node.engine.councils.passed_questions import read_instruction
 from node.engine.councils.post_elections import read_post_election
 from node.engine.councils.visitor_view import CouncilSource
-from node.engine.federation.head_counts import count_readable_reports
 from node.formats.i18n.english import PRINTED_LANGUAGE
 from node.formats.parsing.opened_ballots import elects_people
 from node.support.white_space import collapse_spaces
@@ -22,19 +21,22 @@ from node.views.queries.federation.departures import list_followed_tiers
 from node.views.queries.federation.head_counts import build_head_line
 from node.views.queries.federation.held_reports import list_held_reports
 from node.views.queries.outcomes.decision_cursors import HeardOutcomes, Mark, compute_mark
+from node.views.queries.outcomes.outcome_changes import LogProgress, list_change_times, read_progress
 from node.views.queries.period_report import ReportBuilder
 from node.views.schemas.ballots import ResultLine
 from node.views.schemas.decision_stream import Decision, DecisionPage
 from node.views.schemas.head_counts import HeadLine
 from node.views.schemas.news import DecidedAnswer
 from node.views.schemas.period_report import ReportEntry
-from protocol.council.cached_value import CachedValue
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
+from protocol.time_units import DAY_MS
 
 _CATCH_UP_MS: Final = 600_000
 """For how long a reader that turns pages gets the names and texts with which it began."""
+_CLOCK_MARGIN_MS: Final = DAY_MS
+"""How much earlier than its cause an outcome may be dated, since their signers have different clocks."""
 
 
 class FinalOutcome(NamedTuple):
@@ -46,20 +48,27 @@ class FinalOutcome(NamedTuple):
 
 @dataclass
 class _Listing:
-    """A council's outcomes in order, as they were worded in the node's state `state_id`, at `time` (ms).
+    """A council's outcomes in order. Those from `start` on were worded in the node's state `state_id`, at `time` (ms).
 
+    sources: the logs and reports that they come from, with the terms on which members may read them.
+    progress: how far each of these logs was read.
+    unsettled_from: the time of the oldest row that any later epoch can turn into an outcome.
     entries: those that a reader has needed so far. None stands for one that cannot be read.
     page_ends: the cursors with which readers go on to the next page.
     """
 
     state_id: str
     time: int
-    outcomes: dict[Mark, FinalOutcome]
+    sources: list[object]
+    progress: list[LogProgress]
+    unsettled_from: int
+    start: int = 0
+    outcomes: dict[Mark, FinalOutcome] = field(default_factory=dict)
     entries: dict[Mark, ReportEntry | None] = field(default_factory=dict)
     page_ends: set[str] = field(default_factory=set)
 
 
-_LISTINGS: Final = WeakKeyDictionary[Council, CachedValue[_Listing]]()
+_LISTINGS: Final = WeakKeyDictionary[Council, _Listing]()
 
 
 def build_decision_page(service: CouncilSource, home: Council, cursor: str, most: int) -> DecisionPage:
@@ -67,8 +76,8 @@ def build_decision_page(service: CouncilSource, home: Council, cursor: str, most
     listing = _get_listing(service, home)
     heard = HeardOutcomes(home.id, cursor, list(listing.outcomes))
     is_next_page = cursor in listing.page_ends and service.clock() - listing.time < _CATCH_UP_MS
-    if heard.due and listing.state_id != service.state_id and not is_next_page:
-        del _LISTINGS[home]  # A name may have changed, or a text have been erased.
+    if heard.due and not is_next_page and (listing.state_id != service.state_id or heard.due[0].time < listing.start):
+        _get_listing(service, home, heard.due[0].time)  # A name may have changed, or a text have been erased.
         return build_decision_page(service, home, cursor, most)
     _add_entries(service, home, listing, heard.due)
     decisions = list[Decision]()
@@ -94,27 +103,47 @@ def list_deciding_councils(service: CouncilSource, home: Council) -> list[Counci
     return list(dict.fromkeys([home, *followed, *(path[-1] for path in list_paths(service, home))]))
 
 
-def _get_listing(service: CouncilSource, home: Council) -> _Listing:
-    """Return the cached outcomes, unless an epoch, a result, a head count or a report has arrived."""
-    parts = list[object]()
-    for council in list_deciding_councils(service, home):
-        parts += council.head, council.box.results, count_readable_reports(service, council)
-        parts.append(has_current_log(service, council.id))
+def _get_listing(service: CouncilSource, home: Council, reword_from: int | None = None) -> _Listing:
+    """Return the cached outcomes, after rereading those that an epoch, a result, a head count or a report can affect.
+
+    reword_from: the time (ms) from which to reread them in any case.
+    """
     now = service.clock()
+    councils = list_deciding_councils(service, home)
+    sources: list[object] = [
+        (one.id, one.charter, one.head.parents, has_current_log(service, one.id)) for one in councils
+    ]
     for held in list_held_reports(service, home):
-        parts += held.report, sum(one.time > now for one in held.report.results.values())
-    cached = _LISTINGS.setdefault(home, CachedValue())
-    return cached.of((len(parts), *parts), lambda: _Listing(service.state_id, now, _mark_outcomes(service, home)))
+        sources += held.report, sum(one.time > now for one in held.report.results.values())
+    progress = [read_progress(service, one) for one in councils]
+    listing = _Listing(service.state_id, now, sources, progress, unsettled_from=now)
+    if (old := _LISTINGS.get(home)) is not None and old.sources == sources:
+        times = [] if reword_from is None else [reword_from]
+        for council, before, after in zip(councils, old.progress, progress, strict=True):
+            times += list_change_times(council, before, after)
+        if not times:
+            return old
+        listing.start = min(old.unsettled_from, *times) - _CLOCK_MARGIN_MS
+        listing.outcomes = {mark: one for mark, one in old.outcomes.items() if mark.time < listing.start}
+    _add_outcomes(service, home, listing)
+    _LISTINGS[home] = listing
+    return listing
 
 
-def _mark_outcomes(service: CouncilSource, home: Council) -> dict[Mark, FinalOutcome]:
+def _add_outcomes(service: CouncilSource, home: Council, listing: _Listing) -> None:
+    """Add the outcomes from the listing's `start` on."""
     builder = ReportBuilder(service, home)
     outcomes = dict[Mark, FinalOutcome]()
-    keys = set[int]()
-    for row in builder.list_rows():
+    keys = {mark.key for mark in listing.outcomes}
+    for row in builder.list_rows(listing.start):
         with service.faults.isolate("features", "a decision"):
             ballot = builder.find_ballot(row)
-            if not _is_final(service, row, ballot):
+            if _is_step(row, ballot):
+                continue
+            is_final = _is_final(service, row, ballot)
+            if not is_final or (row.brief is not None and not row.brief.final):
+                listing.unsettled_from = min(listing.unsettled_from, row.time)
+            if not is_final:
                 continue
             figures = msgspec.json.encode(_list_figures(service, row, ballot), order="sorted")
             name = row.on if row.sort == "proposal" and row.on else row.id
@@ -126,15 +155,20 @@ def _mark_outcomes(service: CouncilSource, home: Council) -> dict[Mark, FinalOut
                     break
             keys.add(mark.key)
             outcomes[mark] = FinalOutcome(id, row)
-    return dict(sorted(outcomes.items()))
+    listing.outcomes.update(sorted(outcomes.items()))
+
+
+def _is_step(row: DecidedAnswer, ballot: Ballot | None) -> bool:
+    """Return whether a row only answers a question from above, and so never becomes an outcome."""
+    if get_decision_outcome(row) is not None:
+        return False
+    return row.kind in ("instruct", "endorsed") or (ballot is not None and read_instruction(ballot) is not None)
 
 
 def _is_final(service: CouncilSource, row: DecidedAnswer, ballot: Ballot | None) -> bool:
-    """Return whether a row is no step towards an outcome, which may come under another id."""
+    """Return whether a row is no longer on its way to an outcome, which may come under another id."""
     if (outcome := get_decision_outcome(row)) is not None:
         return outcome.state not in ("soon", "answered")
-    if row.kind in ("instruct", "endorsed") or (ballot is not None and read_instruction(ballot) is not None):
-        return False
     if row.waits or (row.brief is not None and row.brief.waits):
         return row.ended is not None
     if row.brief is None or row.brief.final:

@@ -14,10 +14,12 @@ from node.views.queries.event_stream import LIVE_EVENTS, EventPosition, stream_e
 from node.views.queries.federation.events_above import EventsAbove
 from node.views.queries.federation.held_reports import save_report
 from node.views.queries.federation.report_exchange import write_report
+from node.views.queries.outcomes import decision_stream
 from node.views.queries.outcomes.decision_stream import build_decision_page, map_final_outcomes
 from protocol.ids import format_operation_id
-from tests.support.councils.real_charters import HOUR, PLAIN
+from tests.support.councils.real_charters import DAY, HOUR, PLAIN
 from tests.support.councils.small_councils import World, wire
+from tests.support.federations.aged_federations import AgedFederation
 from tests.support.federations.counted_federations import (
     count_votes,
     give_answers,
@@ -29,6 +31,7 @@ from tests.support.federations.counted_federations import (
 )
 from tests.support.federations.endorsing_federations import TieredWorld, found_federation, found_named_commune
 from tests.support.federations.leads import federate, found_commune
+from tests.support.harness.step_counter import count_instructions
 from tests.vectors.council_histories import open_ballot
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
@@ -62,7 +65,14 @@ class Listener:
             self.cursor = page.decisions[0].cursor
         self.cursor = page.cursor
         assert not self.service.faults.counts.total()
+        self.check_cache()
         return heard
+
+    def check_cache(self):
+        """Check that the outcomes which were kept and added equal those of the whole history."""
+        kept = decision_stream._LISTINGS.pop(self.council)
+        assert list(map_final_outcomes(self.service, self.council)) == list(kept.outcomes)
+        decision_stream._LISTINGS[self.council] = kept
 
 
 @pytest.fixture
@@ -142,7 +152,11 @@ async def test_a_late_figure_is_a_change_and_a_comment_costs_no_rebuild(listen, 
     count_votes(valley, [ballot])
     (first,) = await listener.hear(mill, valley)
     assert first.entry.heads.total.behind is None
-    await listener.service.submit(list(map(wire, await write_reports(tmp_path, mill, valley))))
+    reports = await write_reports(tmp_path, mill, valley)
+    mill.world.clock = listener.now + 30 * DAY
+    mill.adopt()
+    assert len(await listener.hear(mill)) == 1
+    await listener.service.submit(list(map(wire, reports)))
     (second,) = await listener.hear()
     assert (second.id, second.changed, first.changed) == (format_operation_id(ballot), True, False)
     assert second.sentence == "Valley: Approved: 1 of 1 communes said yes."
@@ -152,6 +166,25 @@ async def test_a_late_figure_is_a_change_and_a_comment_costs_no_rebuild(listen, 
     mill.world.say(mill.people[1], "comment.write", {"on": topic, "text": 0}, (topic,), texts=("Yes.",))
     assert await listener.hear(mill) == []
     assert map_final_outcomes(listener.service, listener.council) is outcomes
+
+
+async def test_an_epoch_costs_no_more_after_many_outcomes(listen):
+    valley = AgedFederation(2, 1)
+    tiers = valley.below[0], valley, valley.region
+    listener = listen(tiers[0])
+    costs = []
+    await listener.hear(*tiers)
+    for weeks in (3, 11):
+        while valley.weeks < weeks:
+            valley.pass_week()
+            assert len(await listener.hear(*tiers)) == 1
+        valley.pass_week()
+        await listener.take(*tiers)
+        with count_instructions() as counter:
+            map_final_outcomes(listener.service, listener.council)
+        costs.append(counter.steps)
+        assert len(await listener.hear()) == 1
+    assert costs[1] < 1.5 * costs[0]
 
 
 async def test_a_cursor_outlasts_another_branch_and_another_database(listen):
