@@ -4,7 +4,7 @@ from fractions import Fraction
 from itertools import accumulate
 from typing import Any
 
-from node.formats.documents.tally_size import measure_tally
+from node.formats.documents.tally_size import list_units, measure_tally
 from node.formats.parsing.ballot_question import get_rule
 from node.formats.parsing.elections import NO_ONE, NONE_OF_THEM
 from node.formats.parsing.opened_ballots import list_candidates
@@ -28,18 +28,21 @@ def build_shared_vote(ballot: Ballot, question: BallotQuestion, vote: Instructio
     # A candidate must not be able to read how each commune rated her.
     if list_candidates(ballot.body) or ballot.body.question.options[-1] in (NO_ONE, NONE_OF_THEM):
         return SharedVote(size.number, size.of_councils)
-    whole = Fraction(vote.units, SEAT_UNITS if size.of_councils else 1)
-    measure, totals = _add_up(question, [(share * whole, choice) for share, choice in vote.split])
-    options = (SharedTotal(name, float(round(totals[index], 2))) for index, name in enumerate(question.options))
+    measure, totals = _add_up(question, list_units(vote))
+    if size.of_councils and measure != "median":
+        figures = [float(round(Fraction(total, SEAT_UNITS), 2)) for total in totals]
+    else:
+        figures = list(map(float, totals))
+    options = map(SharedTotal, question.options, figures)
     return SharedVote(size.number, size.of_councils, measure, sorted(options, key=lambda one: -one.total))
 
 
-def _add_up(question: BallotQuestion, lists: list[tuple[Fraction, Any]]) -> tuple[Measure, list[Fraction]]:
+def _add_up(question: BallotQuestion, lists: list[tuple[int, Any]]) -> tuple[Measure, list[int]]:
     """Return what is added up, and the total of each option. lists: valid choices, each after its weight."""
     options = range(len(question.options))
     if question.rule == "majority-judgement/1":
         return "median", [_find_median([(choice[one] or 0, weight) for weight, choice in lists]) for one in options]
-    totals = [Fraction(0) for _ in options]
+    totals = [0] * len(options)
     for weight, choice in lists:
         for option, support in _map_support(question, choice).items():
             totals[option] += weight * support
@@ -62,8 +65,8 @@ def _map_support(question: BallotQuestion, choice: Any) -> dict[int, int]:
     return dict.fromkeys(choice[0] if takes is RankedElection else choice, 1)
 
 
-def _find_median(grades: list[tuple[int, Fraction]]) -> Fraction:
+def _find_median(grades: list[tuple[int, int]]) -> int:
     """Return the lower median of grades, each of which comes before its weight."""
     ordered = sorted(grades)
     sums = list(accumulate(weight for _, weight in ordered))
-    return next(Fraction(grade) for (grade, _), below in zip(ordered, sums, strict=True) if 2 * below >= sums[-1])
+    return next(grade for (grade, _), below in zip(ordered, sums, strict=True) if 2 * below >= sums[-1])
