@@ -31,8 +31,8 @@ from node.views.messages.federation.waiting_details import describe_asked_effect
 from node.views.messages.federation.waiting_effects import AskedEffect, build_sheet
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_states import takes_votes
-from node.views.queries.ballots.ballot_texts import build_pinned_text
-from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
+from node.views.queries.ballots.ballot_texts import build_pinned_text, build_pinned_texts
+from node.views.queries.ballots.ballots import describe_ballot_effect, read_ballot_text
 from node.views.queries.discussion.alternatives import carries_data
 from node.views.queries.discussion.change_summary import summarize_change
 from node.views.queries.discussion.comments import list_comments
@@ -481,16 +481,17 @@ async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> Ask
 async def _read_text(service: CouncilSource, item: ItemAbove) -> tuple[str | None, list[str], SuggestionBase | None]:
     """Return the words that an item decides, the lines on what they change, and the version to suggest changes for."""
     council, id = item.find_origin()
+    names = PeopleNames(service, council)
     if (ballot := council.box.ballots.get(id)) is None:
         version = find_debated_version(service, council, id)
-        texts = [build_pinned_text(service, council, PeopleNames(service, council), version)]
+        texts = [build_pinned_text(service, council, names, version)]
         words = []
     else:
-        answer = build_ballot_answer(service, council, ballot, voter=NO_VOTER)
-        texts = answer.texts
-        words = [answer.effect_words, answer.text]
+        texts = build_pinned_texts(service, council, names, ballot)
+        own_text = read_ballot_text(service, council, names, ballot)
+        words = [describe_ballot_effect(service, council, names, ballot), own_text]
         if election := read_post_election(service, ballot):
-            words = [describe_post_election(election.post, TERMINAL_LANGUAGE), answer.text]
+            words = [describe_post_election(election.post, TERMINAL_LANGUAGE), own_text]
         if ballot.endorsing:
             words = [] if texts else [get_endorsement(service, item.council, item.id).text]
     changes = [] if ballot is None else list_voted_rules(service, council, ballot)

@@ -11,7 +11,8 @@ from node.formats.i18n.languages import TERMINAL_LANGUAGE
 from node.formats.parsing.opened_ballots import list_candidates, opens_election
 from node.formats.parsing.post_marks import PostElection, parse_post_mark
 from node.views.messages.ballots.opener_choices import describe_post_election
-from node.views.queries.ballots.ballots import NO_VOTER, build_ballot_answer
+from node.views.messages.people import PeopleNames
+from node.views.queries.ballots.ballots import build_ballot_question
 from node.views.queries.federation.list_routes import ListRoute
 from node.views.schemas.asked import AnswerRoute, AskedItem
 from node.views.schemas.ballots import QuestionAnswer
@@ -28,7 +29,7 @@ def build_answer_route(service: CouncilSource, route: ListRoute, through: str | 
 
     through: a middle tier that only takes advice, and has to come first.
     """
-    question = build_ballot_answer(service, route.origin, route.ballot, voter=NO_VOTER).question
+    question = build_ballot_question(service, route.origin, PeopleNames(service, route.origin), route.ballot)
     return AnswerRoute(through or format_operation_id(route.parents[-1].id), question, route.is_tallied)
 
 

@@ -1,6 +1,7 @@
 """A result shows a tally as a shared vote: its size and totals above, and at home whether it was counted."""
 
 from contextlib import closing
+from itertools import combinations
 
 import pytest
 
@@ -12,6 +13,12 @@ from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import build_ballot_result
 from node.views.queries.federation.outcomes_above import OutcomesAbove
 from node.views.queries.federation.seat_votes import build_seat_vote
+from node.views.queries.federation.list_routes import list_running_routes
+from node.views.queries.federation.reported_lists import build_answer_route
+from node.views.queries.federation.shared_votes import build_shared_vote
+from protocol.codec import encode
+from protocol.light_client.tally import Tally
+from tests.support.harness.step_counter import count_instructions
 from node.views.schemas.tallies import OurShare, SharedVote
 from protocol.council.voting.certificate import build_certificate
 from tests.support.federations.tallies import Tree, found_commune, found_federation
@@ -113,3 +120,26 @@ def test_a_result_and_its_certificate_have_the_same_unscaled_stages(store):
     first = build_ballot_result(scene.service, valley, ballot).explanation[0]
     assert "Adler 1.33333, Birk 0.33333, Cato 0.33333. The quota is 1.00100." in first
     assert describe_certificate(certificate)["explanation"][0] == first
+
+
+def test_adding_up_a_tally_takes_less_work_than_adding_its_shares(store):
+    lists = [list(ticks) for ticks in combinations(range(8), 5)]
+    ballot = Scene(store, {**TICKS, "options": list("ABCDEFGH")}, lists[:1]).tree.ballot
+    tally = Tally(1, {encode(one): 1 for one in lists}, len(lists)).build_instruction()
+    with count_instructions() as shares:
+        sum(share * tally.units for share, choice in tally.split for _ in choice)
+    with count_instructions() as units:
+        build_shared_vote(ballot, ballot.body.question, tally)
+    assert units.steps < shares.steps
+
+
+def test_the_way_to_answer_a_vote_is_described_without_its_result(store):
+    scene = Scene(store, TICKS, [[0], [1], [2]])
+    (route,) = list_running_routes(scene.service, scene.read(scene.mill))
+    scene.tree.count()
+    valley = scene.read(scene.valley)
+    with count_instructions() as result:
+        assert build_ballot_result(scene.service, valley, route.ballot) is not None
+    with count_instructions() as way:
+        assert build_answer_route(scene.service, route).question.options == OPTIONS
+    assert way.steps < result.steps / 2
