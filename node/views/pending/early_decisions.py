@@ -7,7 +7,7 @@ from node.engine.councils.continuation import find_predecessor
 from node.formats.i18n.languages import gettext_noop
 from node.support.white_space import collapse_spaces
 from node.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
-from node.views.queries.members.early_decisions import describe_early_decisions, find_continued_council
+from node.views.queries.members.early_decisions import describe_early_decisions, map_continued_councils
 from node.views.queries.members.signed_operations import find_first_signature
 from protocol.council.council import Council
 from protocol.ids import format_operation_id
@@ -31,14 +31,16 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             invited = {id for id, member in people.items() if member.person not in joined}
             if invited != people.keys():  # Someone who was expelled cannot advertise here.
                 yield from _build_item(snapshot, new, invited, describe_early_decisions(service, new, council))
+    continued = map_continued_councils(service, council)
     for id, member in people.items():
+        if (old := continued.get(id)) is None:
+            continue
         # The founder may be the teller, so only the member's own clock starts the month.
         since = find_first_signature(council, id)
         if member.since == 0 or (since is not None and snapshot.has_passed(since + _WARNING_MS)):
             continue
-        if (old := find_continued_council(service, council, member)) is not None:
-            decisions = describe_early_decisions(service, council, old, member.person)
-            yield from _build_item(snapshot, council, {id}, decisions)
+        decisions = describe_early_decisions(service, council, old, member.person)
+        yield from _build_item(snapshot, council, {id}, decisions)
 
 
 def _is_inviting(snapshot: CouncilSnapshot, new: Council) -> bool:

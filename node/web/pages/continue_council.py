@@ -14,7 +14,7 @@ from node.engine.councils.continuation import copy_charter
 from node.engine.councils.minimum_size import compute_minimum_size
 from node.support.white_space import collapse_spaces
 from node.views.queries.federation.seats import is_common_council
-from node.views.queries.members.early_decisions import find_continued_council
+from node.views.queries.members.early_decisions import map_continued_councils
 from node.views.schemas import Accepted
 from node.web.admin.founding_draft import FoundingDraft, build_founding_draft
 from node.web.components.successors import find_own_federation, list_early_decisions, list_successors
@@ -81,7 +81,7 @@ def show_federation_continuation(visit: VisitDependency, parent: FromPath[str]) 
 @get("/c/{council:str}/early", sync_to_thread=False)
 def show_early_decisions(visit: VisitDependency) -> Response[str]:
     """Show what this council, which continues another, decided before the reader joined it."""
-    old = find_continued_council(visit.service, visit.council, visit.council.head.members[visit.me])
+    old = map_continued_councils(visit.service, visit.council).get(visit.me)
     if old is None or not (decisions := list_early_decisions(visit, visit.council, old)):
         return Redirect(visit.path)
     return render_page(visit, "early_decisions.html", "now", decisions=decisions)

@@ -18,7 +18,6 @@ from node.views.schemas import PersonAnswer
 from protocol.council.council import Council
 from protocol.council.epoch.branch import BranchEpoch
 from protocol.council.epoch_entry import EpochEntry
-from protocol.council.membership.roll import Member
 
 _HARMLESS: Final = OWN_ACTS | {"leave", "lapse", "carried"}
 _GRAVEST: Final = ("shares", "tellers", "charter", "admit")
@@ -40,30 +39,28 @@ class _OldNames(PeopleNames):
         return replace(answer, name=self._old.key_holder(member.person))
 
 
-def find_continued_council(service: CouncilSource, new: Council, member: Member) -> Council | None:
-    """Return the council of `member` on this node that `new` continues, or seems to continue.
+def map_continued_councils(service: CouncilSource, new: Council) -> dict[bytes, Council]:
+    """Map each membership in `new` to her council on this node that `new` continues, or seems to continue, if any.
 
     Only the hall on which it was founded has a record, and its founder need not write one into the log. Elsewhere, it
     is a council that she joined earlier, that knows the founder, and whose members are largely the same.
     """
     recorded = find_predecessor(service, new)
     people = set(new.head.persons())
+    continued = dict[bytes, Council]()
     if new.charter.chooses and recorded is None:
-        return None
+        return continued
     for old in service.councils.values():
         if old is new or old.charter.chooses or recorded not in {None, old.id}:
             continue
         known = {one.person: id for id, one in old.branch.people.items()}
-        if member.person in known and (
-            recorded
-            or (
-                new.founded.person in known
-                and old.time_of(known[member.person]) < new.time_of(member.membership)
-                and 2 * len(people & known.keys()) > min(len(people), len(old.head.members))
-            )
-        ):
-            return old
-    return None
+        is_similar = 2 * len(people & known.keys()) > min(len(people), len(old.head.members))
+        if not recorded and not (is_similar and new.founded.person in known):
+            continue
+        for id, member in new.head.members.items():
+            if member.person in known and (recorded or old.time_of(known[member.person]) < new.time_of(id)):
+                continued.setdefault(id, old)
+    return continued
 
 
 def describe_early_decisions(service: CouncilSource, new: Council, old: Council, person: bytes = b"") -> list[str]:
