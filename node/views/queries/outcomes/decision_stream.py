@@ -31,12 +31,14 @@ from node.views.schemas.period_report import ReportEntry
 from protocol.council.council import Council
 from protocol.council.voting.ballot import Ballot
 from protocol.ids import format_operation_id
-from protocol.time_units import DAY_MS
+from protocol.time_units import DAY_MS, HOUR_MS
 
 _CATCH_UP_MS: Final = 600_000
 """For how long a reader that turns pages gets the names and texts with which it began."""
 _CLOCK_MARGIN_MS: Final = DAY_MS
 """How much earlier than its cause an outcome may be dated, since their signers have different clocks."""
+_FULL_READ_MS: Final = HOUR_MS
+"""How often all outcomes are reread while the node's data changes. A late question, text or log can reveal old ones."""
 
 
 class FinalOutcome(NamedTuple):
@@ -53,6 +55,7 @@ class _Listing:
     sources: the logs and reports that they come from, with the terms on which members may read them.
     progress: how far each of these logs was read.
     unsettled_from: the time of the oldest row that any later epoch can turn into an outcome.
+    full_read: the node's state and the time (ms) of the last reading of all outcomes.
     entries: those that a reader has needed so far. None stands for one that cannot be read.
     page_ends: the cursors with which readers go on to the next page.
     """
@@ -62,6 +65,7 @@ class _Listing:
     sources: list[object]
     progress: list[LogProgress]
     unsettled_from: int
+    full_read: tuple[str, int]
     start: int = 0
     outcomes: dict[Mark, FinalOutcome] = field(default_factory=dict)
     entries: dict[Mark, ReportEntry | None] = field(default_factory=dict)
@@ -116,25 +120,28 @@ def _get_listing(service: CouncilSource, home: Council, reword_from: int | None 
     for held in list_held_reports(service, home):
         sources += held.report, sum(one.time > now for one in held.report.results.values())
     progress = [read_progress(service, one) for one in councils]
-    listing = _Listing(service.state_id, now, sources, progress, unsettled_from=now)
+    listing = _Listing(service.state_id, now, sources, progress, unsettled_from=now, full_read=(service.state_id, now))
     if (old := _LISTINGS.get(home)) is not None and old.sources == sources:
         times = [] if reword_from is None else [reword_from]
         for council, before, after in zip(councils, old.progress, progress, strict=True):
             times += list_change_times(council, before, after)
-        if not times:
+        if times:  # News does not wait for the full reading, which is left to the next call.
+            listing.full_read = old.full_read
+            listing.start = min(old.unsettled_from, *times) - _CLOCK_MARGIN_MS
+            listing.outcomes = {mark: one for mark, one in old.outcomes.items() if mark.time < listing.start}
+        elif old.full_read[0] == service.state_id or abs(now - old.full_read[1]) < _FULL_READ_MS:
             return old
-        listing.start = min(old.unsettled_from, *times) - _CLOCK_MARGIN_MS
-        listing.outcomes = {mark: one for mark, one in old.outcomes.items() if mark.time < listing.start}
     _add_outcomes(service, home, listing)
     _LISTINGS[home] = listing
     return listing
 
 
 def _add_outcomes(service: CouncilSource, home: Council, listing: _Listing) -> None:
-    """Add the outcomes from the listing's `start` on."""
+    """Add the outcomes from the listing's `start` on. Reread all if one of them may be an older one with a new date."""
     builder = ReportBuilder(service, home)
     outcomes = dict[Mark, FinalOutcome]()
-    keys = {mark.key for mark in listing.outcomes}
+    older = {mark.key for mark in listing.outcomes}
+    keys = set[int]()
     for row in builder.list_rows(listing.start):
         with service.faults.isolate("features", "a decision"):
             ballot = builder.find_ballot(row)
@@ -155,7 +162,12 @@ def _add_outcomes(service: CouncilSource, home: Council, listing: _Listing) -> N
                     break
             keys.add(mark.key)
             outcomes[mark] = FinalOutcome(id, row)
-    listing.outcomes.update(sorted(outcomes.items()))
+    if keys.isdisjoint(older):
+        listing.outcomes.update(sorted(outcomes.items()))
+        return
+    listing.start = 0
+    listing.outcomes.clear()
+    _add_outcomes(service, home, listing)
 
 
 def _is_step(row: DecidedAnswer, ballot: Ballot | None) -> bool:

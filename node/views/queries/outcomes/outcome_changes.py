@@ -1,4 +1,7 @@
-"""Find how far back in time the news in a council's log can add or change outcomes."""
+"""Find how far back in time the news in a council's log can add or change outcomes.
+
+This finds the usual causes at once. `decision_stream.py` also rereads all outcomes each hour, and so finds the rest.
+"""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -34,7 +37,7 @@ def read_progress(service: CouncilSource, council: Council) -> LogProgress:
 
 
 def list_change_times(council: Council, before: LogProgress, now: LogProgress) -> Iterator[int]:
-    """Yield the times (ms) from which finished outcomes may differ, or 0 if any may. Yield nothing if none can."""
+    """Yield the times (ms) from which finished outcomes may differ, or 0 if any may."""
     links = council.branch.links[before.epoch :]
     has_other_seats = any(first.seats.keys() != second.seats.keys() for first, second in pairwise(links))
     if has_other_seats or before.ballot_changes is not now.ballot_changes:

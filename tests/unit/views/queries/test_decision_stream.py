@@ -29,10 +29,10 @@ from tests.support.federations.counted_federations import (
     set_clocks,
     write_reports,
 )
-from tests.support.federations.endorsing_federations import TieredWorld, found_federation, found_named_commune
+from tests.support.federations.endorsing_federations import WINDOW, TieredWorld, found_federation, found_named_commune
 from tests.support.federations.leads import federate, found_commune
 from tests.support.harness.step_counter import count_instructions
-from tests.vectors.council_histories import open_ballot
+from tests.vectors.council_histories import open_ballot, run_tellers
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]
 
@@ -272,3 +272,39 @@ async def test_a_commune_with_two_ways_to_a_region_hears_each_outcome_once(liste
     set_clocks(tiers)
     region.adopt()
     assert [one.council_name for one in await listener.hear(*tiers)] == ["Region"], "Mill is still in Valley"
+
+
+async def test_a_refusal_that_is_recorded_a_week_after_its_count_comes_once(listen):
+    valley = found_valley()
+    mill = valley.below[0]
+    listener = listen(mill)
+    ballot = valley.ask(valley.adopt()[1])
+    await listener.hear(mill, valley)
+    for place in 0, 1:
+        valley.answer(place, ballot, "no")
+    run_tellers(valley.world, valley.tellers, 2 * WINDOW, "teller.certify")
+    (refusal,) = await listener.hear(mill, valley)
+    valley.world.clock += 7 * DAY
+    mill.world.clock = valley.world.clock
+    mill.count(open_ballot(mill.world, mill.tellers, PLAIN, deadline=mill.world.clock + 60_000))
+    assert len(await listener.hear(mill)) == 1
+    run_tellers(valley.world, valley.tellers, WINDOW)
+    assert valley.came_of(ballot)["kind"] == "returned"
+    assert await listener.hear(valley) == []
+    assert refusal.id == format_operation_id(ballot)
+
+
+async def test_an_outcome_comes_if_its_question_is_passed_down_a_week_after_it(listen):
+    valley = found_valley()
+    region = found_federation(valley, found_named_commune("Quay", 3), name="Region")
+    tiers = list_tiers(region)
+    listener = listen(valley.below[0])
+    version = region.adopt()[1]
+    ballot = region.ask(version)
+    region.hear(ballot, {1: "no"})
+    valley.world.clock = region.world.clock + 7 * DAY
+    await listener.hear(*tiers)
+    relay = valley.ask(version, effect={"kind": "instruct", "parent": region.id, "ballot": ballot})
+    await listener.take(valley)
+    listener.now += HOUR
+    assert [one.id for one in await listener.hear()] == [format_operation_id(relay)]
