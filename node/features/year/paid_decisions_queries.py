@@ -36,10 +36,12 @@ def sum_paid_by_decision(
     paid = Amounts()
     unheaded = Amounts()
     for root, group in groups.items():
+        if not (covered := costs.get(parse_operation_id(root))):
+            continue
         outgoing = sum_cash_flow(group, by_id, unit).outgoing
         # In a split payment, a pot's decision belongs to the pot's part, and a deposit is no cost.
         for heading in sorted(outgoing, key=lambda name: (name == DEPOSIT_HEADING, not name)):
-            taken = _take(costs[parse_operation_id(root)], outgoing[heading])
+            taken = _take(covered, outgoing[heading])
             paid.update(taken)
             if not heading:
                 unheaded.update(taken)

@@ -6,9 +6,12 @@ from random import Random
 import pytest
 
 from node.errors import Refused
+from node.features.accounts.account_exports_queries import list_anonymous_items
+from node.features.accounts.period_totals import sum_cash_flow
 from node.features.year.bank_queries import compare_statement
 from node.features.year.closing_queries import describe_closings
 from node.features.year.messages import format_proposal_text
+from node.features.year.paid_decisions_queries import sum_paid_by_decision
 from node.features.year.queries import build_closing, draw_sample, get_period_sums, list_months, sum_closing
 from node.formats.file_formats.accounts.bank_statement import Payment, Statement
 from node.formats.i18n.languages import load_language
@@ -351,3 +354,18 @@ def test_a_draft_that_leaves_nothing_out_does_not_sum_the_book_again():
     assert (summarize(draft), draft.until) == (summarize(whole), "2027-01-06")
     assert shorter.end == whole.end - 1000
     assert work.steps < shorter_work.steps / 4
+
+
+def test_income_costs_little_when_payments_are_assigned_to_decisions():
+    books = Books()
+    for amount in range(1, 31):
+        books.pay_in("2027-01-05", amount)
+    council = books.world.council
+    items = list_anonymous_items(council)
+    by_id = {item.id: item for item in items}
+    assert sum_paid_by_decision(council, items, by_id, "EUR") == ({}, {})
+    with count_instructions() as work:
+        sum_paid_by_decision(council, items, by_id, "EUR")
+    with count_instructions() as summing:
+        sum_cash_flow(items, by_id, "EUR")
+    assert work.steps < 1.5 * summing.steps
