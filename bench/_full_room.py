@@ -145,13 +145,15 @@ class Stopwatch:
         self._cpu = read_cpu_seconds(room.hall.node.pid)
         self.began = perf_counter()
 
-    async def wait(self, sign: str, number: int = 1) -> None:
-        """Wait until all pages show at least this number, or until patience ends."""
-        waiting = self._everyone
-        while waiting and perf_counter() - self.began < _PATIENCE_SECONDS:
+    async def wait(self, sign: str, number: int = 1, among: Sequence[SimulatedPhone] = ()) -> None:
+        """Wait until all pages, or those `among` these phones, show at least this number, or until patience ends."""
+        watched = [phone.sightings for phone in among] or self._everyone
+        waiting = watched
+        end = perf_counter() + _PATIENCE_SECONDS
+        while waiting and perf_counter() < end:
             await self._room.real.collect()
             waiting = [one for one in waiting if one.find_time(sign, number) is None]
-        assert len(waiting) < len(self._everyone), f"no page shows the sign {sign}: {self._room.phones[-1].html}"
+        assert len(waiting) < len(watched), f"no page shows the sign {sign}: {self._room.phones[-1].html}"
 
     async def finish(self, sign: str, number: int = 1) -> dict[str, Any]:
         """Wait until all pages show at least this number and the room is quiet, and summarize that."""
@@ -182,7 +184,8 @@ def _summarize_group(group: Sequence[Sightings], sign: str, changes: Iterable[tu
         "median": median(waits),
         "worst": max(waits),
         "missed": sum(at is None for at, _ in times),
-        "requests": {name: count / len(group) for name, count in requests.most_common()},
+        "requests": requests.total() / len(group),
+        "kinds": [(name, count / len(group)) for name, count in requests.most_common()],
     }
 
 

@@ -3,7 +3,7 @@
 import asyncio
 import gzip
 import time
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncGenerator, AsyncIterator, Mapping
 from typing import Final, NamedTuple
 
 from node.support.tls import create_unverified_context
@@ -54,7 +54,7 @@ class Connections:
         self._idle.append((connection, asyncio.get_running_loop().call_later(_IDLE_SECONDS, connection.writer.close)))
         return Response(status, headers, gzip.decompress(data) if "content-encoding" in headers else data)
 
-    async def follow(self, path: str) -> AsyncIterator[tuple[str, str]]:
+    async def follow(self, path: str) -> AsyncGenerator[tuple[str, str], None]:
         """Yield the name and the data of each event in a stream."""
         connection, status, _ = await self._begin("GET", path, b"", "text/plain")
         try:
@@ -101,8 +101,11 @@ class Connections:
             except (OSError, EOFError):  # The node has closed it meanwhile. A browser then takes another one.
                 continue
         name, _, port = host.partition(":")
-        tls = {"ssl": _TLS, "server_hostname": name} if self._origin.startswith("https:") else {}
-        return await self._exchange(_Connection(*await asyncio.open_connection("127.0.0.1", int(port), **tls)), request)
+        if self._origin.startswith("https:"):
+            streams = await asyncio.open_connection("127.0.0.1", int(port), ssl=_TLS, server_hostname=name)
+        else:
+            streams = await asyncio.open_connection("127.0.0.1", int(port))
+        return await self._exchange(_Connection(*streams), request)
 
     async def _exchange(self, connection: _Connection, request: bytes) -> tuple[_Connection, int, dict[str, str]]:
         try:

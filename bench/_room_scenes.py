@@ -115,11 +115,11 @@ async def measure_votes(room: Room, ballot: str, voters: Sequence[SimulatedPhone
         await asyncio.sleep(rng.expovariate(_VOTES_PER_SECOND))
     presses = await asyncio.gather(*running)
     await watch.wait("turnout", earlier + len(voters))
-    confirmations = []
-    for voter, press in zip(voters, presses, strict=True):
-        while (confirmed := voter.sightings.find_time("confirmed")) is None:
-            await room.real.collect()
-        confirmations.append(confirmed - press.pressed)
+    await watch.wait("confirmed", among=voters)
+    confirmations = [
+        (voter.sightings.find_time("confirmed") or time.perf_counter()) - press.pressed
+        for voter, press in zip(voters, presses, strict=True)
+    ]
     changes = list(enumerate(sorted(press.accepted for press in presses), start=earlier + 1))
     return {
         **watch.summarize("turnout", changes),

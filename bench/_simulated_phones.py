@@ -228,10 +228,6 @@ class SimulatedPhone:
                 self._want(json.loads(data)["moment"])
             case "preview":
                 self.sightings.read(json.loads(data)["html"], perf_counter())
-            case "turnout":
-                for ballot, voters in json.loads(data).items():
-                    if ballot in self.html:
-                        self.sightings.note("turnout", voters, perf_counter())
             case _:
                 assert name in ("alive", ""), f"simulated phones do not know what a page does at the event {name}"
 

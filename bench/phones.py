@@ -57,9 +57,9 @@ def measure_room(
     """Play scenes in a council of `size` while `pages` are open, and return scene -> what is awaited -> its figures.
 
     `median` and `worst` are the seconds until a page shows it: from the press, from the deadline for a result, and
-    from its acceptance for a vote. `missed` counts the pages that never did. `requests` has the average for one phone.
-    `real` has these four for the pages in Chromium. `failed` counts broken requests, `work` is the node's processor
-    time in seconds, and `load` the machine's load.
+    from its acceptance for a vote. `missed` counts the pages that never did. `requests` is the average for one phone,
+    and `kinds` lists them by route. `real` has these five for the pages in Chromium. `failed` counts broken requests,
+    `work` is the node's processor time in seconds, and `load` the machine's load.
 
     Votes also have the median seconds from the press until it is `accepted`, until the voter's page has `shown` it, and
     until that says that it is `confirmed`, and the `bytes` of that page.
@@ -99,10 +99,10 @@ def _list_rows(scenes: dict[str, Any]) -> Iterator[str]:
         for name, wait in waits.items():
             yield (
                 f"{scene + ' ' + name:17} {_format_wait(wait)} {wait['failed']:>6} "
-                f"{sum(wait['requests'].values()):>8.1f} {wait['work']:>6.1f} s {wait['load']:>5.1f}"
+                f"{wait['requests']:>8.1f} {wait['work']:>6.1f} s {wait['load']:>5.1f}"
             )
             if real := wait["real"]:
-                yield f"{'  in Chromium':17} {_format_wait(real)} {'':6} {sum(real['requests'].values()):>8.1f}"
+                yield f"{'  in Chromium':17} {_format_wait(real)} {'':6} {real['requests']:>8.1f}"
             if "confirmed" in wait:
                 yield f"  the voter: {_describe_press(wait)}"
 
