@@ -126,7 +126,7 @@ async def measure_votes(room: Room, ballot: str, voters: Sequence[SimulatedPhone
         "accepted": median(press.accepted - press.pressed for press in presses),
         "shown": median(press.shown - press.pressed for press in presses),
         "confirmed": median(confirmations),
-        "bytes": len(voters[-1].html.encode()),
+        "bytes": median(len(voter.html.encode()) for voter in voters),
     }
 
 
