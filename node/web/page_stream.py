@@ -13,7 +13,7 @@ from litestar.response import ServerSentEvent, ServerSentEventMessage
 from node.api.streaming import build_event_stream
 from node.engine.councils.event_feed import Subscription
 from node.views.queries.event_stream import ChangeSource, stream_changes
-from node.web.previews import Preview, build_public_visit
+from node.web.previews import Preview, build_public_visit, format_preferences
 from node.web.visits import Visit
 
 _MIN_PAUSE_SECONDS: Final = 0.25
@@ -22,7 +22,7 @@ _PAUSE_PER_PAGE_SECONDS: Final = 0.002
 _MAX_SILENCE_SECONDS: Final = 10
 """A page replaces a stream that is silent for a minute, and would lose its place in the queue."""
 _PREVIEWS: "WeakKeyDictionary[trio.Event, dict[Hashable, tuple[str, list[Preview]]]]" = WeakKeyDictionary()
-"""The service's `changed` event -> a kind of page, its subject and a language -> a moment and its previews."""
+"""The service's `changed` event -> a kind of page, its subject and preferences -> a moment and its previews."""
 
 
 class PageStream(ChangeSource):
@@ -35,6 +35,7 @@ class PageStream(ChangeSource):
         super().__init__(visit.service)
         self.visit = visit
         self.subject = subject
+        self._preferences = format_preferences(visit)
         self._shown: dict[str, Hashable] = {}
         """The name of each preview -> the version that the page has."""
 
@@ -83,7 +84,7 @@ class PageStream(ChangeSource):
             return []
         service = self.visit.hall.service
         cached = _PREVIEWS.setdefault(service.changed, {})
-        key = (type(self), self.subject, self.visit.service.language.code)
+        key = (type(self), self.subject, self._preferences)
         moment, previews = cached.get(key, ("", []))
         if moment != self.moment:
             previews = []

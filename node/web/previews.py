@@ -22,13 +22,19 @@ Values = dict[str, Any]
 _NO_ONE: Final = Membership(bytes(32))
 
 
+def format_preferences(visit: Visit) -> str:
+    """Return the cookies for a reader's language and the members whom she has muted. Previews follow only these."""
+    cookies = visit.hall.cookies
+    language = cookies.build_language_cookie(visit.service.language.code)
+    muted = cookies.build_muted_cookie(cookies.list_muted_suffixes(visit.browser))
+    return f"{language.key}={language.value}; {muted.key}={muted.value}"
+
+
 def build_public_visit(visit: Visit) -> Visit:
-    """Return a visit by no member, with no session and no cookies, that has only the language of this one."""
-    hall = visit.hall
-    cookie = hall.cookies.build_language_cookie(visit.service.language.code)
-    scope: Any = {"type": "http", "headers": [(b"cookie", f"{cookie.key}={cookie.value}".encode())], "state": {}}
+    """Return a visit by no member and with no session, that has only the `format_preferences` of this one."""
+    scope: Any = {"type": "http", "headers": [(b"cookie", format_preferences(visit).encode())], "state": {}}
     browser: BrowserRequest = Request(scope)
-    return Visit(hall, browser, visit.council, _NO_ONE, b"")
+    return Visit(visit.hall, browser, visit.council, _NO_ONE, b"")
 
 
 @dataclass

@@ -7,15 +7,16 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Browser, Page, Route, expect
 
 from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
 from protocol.ids import parse_operation_id
-from tests.pages.halls import wait_until_idle
+from tests.pages.halls import ADA, Phones, run_hall, wait_until_idle
 from tests.pages.test_assembly_evening import ANA, BEN, CLEO, DOV, EVA, ITEMS, PhoneAssembly, paste_agenda
 from tests.pages.valleys import press_button, run_commune
 from tests.support.harness.clocks import use_clock
+from tests.support.pages.offline_phones import phone_with_worker, wait_until_cached
 from tests.warm_moot import PreloadedMoot
 
 pytestmark = [pytest.mark.long, pytest.mark.slow]
@@ -24,6 +25,14 @@ NO_TURNS = """{
   EventSource.prototype.addEventListener = function (type, listener) {
     listen.call(this, type, (event) => (type === "changed" ? (window.takeTurn = () => listener(event)) : listener(event)));
   };
+}"""
+WATCH_PREVIEWS = """{
+  const listen = EventSource.prototype.addEventListener;
+  EventSource.prototype.addEventListener = function (type, listener) {
+    listen.call(this, type, listener);
+    if (type === "preview") listen.call(this, type, () => (window.hasPreview = true));
+  };
+  document.addEventListener("previewed", () => (window.fateAfterPreview ??= document.querySelector("#votes [data-fate]")?.dataset.fate));
 }"""
 
 
@@ -76,13 +85,38 @@ def test_moments_arrive_before_the_turn(browser: Browser, tmp_path: Path, warm_m
         dov = house.of(DOV)
         cleo = house.of(CLEO)
         reloads = open_without_turns(dov, evening.address)
+        eva = house.of(EVA)
+        eva.add_init_script(WATCH_PREVIEWS)
+        slow_script: list[Route] = []
+        eva.route("**/previews.part*", lambda route: slow_script.append(route))
+        open_without_turns(eva, evening.address)
         with crowd(ana):
             votes = evening.open(ana, 0)
-            dov.get_by_role("radio", name="Yes").check()
+            eva.wait_for_function("() => window.hasPreview")
+            expect(dov.get_by_role("radio", name="Yes")).to_be_visible()
         assert reloads == []
+        dov.context.set_offline(True)
+        dov.get_by_role("radio", name="Yes").check()
+        press_button(dov, "Vote")
+        expect(dov.locator("#failed")).to_contain_text("Item 1 was not sent.")
+        dov.context.set_offline(False)
         press_button(dov, "Vote")
         expect(dov.locator(".fate[data-fate=confirmed]")).to_be_visible()
-        evening.answer(votes, [ANA, BEN], "yes")
+
+        # Eva has voted by the time that her phone can show its first preview.
+        eva.wait_for_function("() => Boolean(window.takeTurn)")
+        eva.evaluate("takeTurn()")
+        eva.get_by_role("radio", name="Yes").check()
+        press_button(eva, "Vote")
+        expect(eva.locator(".fate[data-fate=confirmed]")).to_be_visible()
+        wait_until_idle(eva)
+        slow_script[0].continue_()
+        with crowd(ana):
+            body = {"ballot": parse_operation_id(votes[0].ballot), "revision": 0, "choice": "yes"}
+            evening.say(BEN, "ballot.cast", body, votes[0].ballot)
+            eva.wait_for_function("() => window.fateAfterPreview !== undefined")
+        assert eva.evaluate("fateAfterPreview") == "confirmed"
+        evening.answer(votes, [ANA], "yes")
         ballot_reloads = open_without_turns(cleo, f"{home}/b/{votes[0].ballot}")
         with crowd(ana):
             evening.end(votes)
@@ -115,3 +149,11 @@ def test_moments_arrive_before_the_turn(browser: Browser, tmp_path: Path, warm_m
         assert reloads == []
         press_button(cleo, "Yes, I agree")
         expect(cleo.get_by_text("You agree.")).to_be_visible()
+
+
+@pytest.mark.exhaustive
+def test_a_hall_that_stays_crowded_still_lets_phones_store_their_pages(browser: Browser, tmp_path: Path) -> None:
+    with run_hall(tmp_path / "home") as hall, Phones(browser, hall.url) as phones, crowd(phones.of(ADA)):
+        ben = phone_with_worker(phones)
+        wait_until_cached(ben, f"{hall.path}/decided")
+        assert ben.evaluate("(page) => caches.match(page).then(({ headers }) => headers.has('crowded'))", ben.url)

@@ -1,7 +1,7 @@
 // @ts-check
 // Show the *previews* that the stream brings while this page waits for its turn (node/web/previews.py). They replace
 // parts as an update does, but cause no request: a whole room gets them at once.
-import { exchangeParts, ready, scriptOf } from "./live_update.js";
+import { exchangeParts, isBeforeUpdate, ready, scriptOf } from "./live_update.js";
 import { change, still } from "./moved_buttons.js";
 import { hasActs, loadParts, loadReplyPart, replyParts } from "./page_parts.js";
 import { isPressed } from "./page_update.js";
@@ -34,7 +34,7 @@ async function show({ name, now, html }) {
   if (!hasActs(preview.body) && !(await loadParts(preview))) return;
   if (!(await loadReplyPart("stale_forms"))) return;
   await still();
-  if (now < updatedAt) return;
+  if (isBeforeUpdate(now)) return;
   ready(preview);
   previews.delete(name);
   previews.set(name, { now, preview });
@@ -45,10 +45,6 @@ async function show({ name, now, html }) {
   copyTurnout(document, preview);
   document.dispatchEvent(new Event("previewed"));
 }
-
-// The hall's time of the last update.
-let updatedAt = 0;
-document.addEventListener("renewed", (event) => (updatedAt = timeOf(/** @type {CustomEvent} */ (event).detail.body)));
 
 /** @param {string} data of the event `preview` */
 export function showPreview(data) {

@@ -38,9 +38,10 @@ class Room:
         self.stack = stack
         self.renders = renders
 
-    async def open(self, who, route, id, language="en", **query):
+    async def open(self, who, route, id, language="en", cookie="", **query):
         hall = self.pages.hall
-        browser = Request({"type": "http", "headers": [(b"accept-language", language.encode())], "state": {}})
+        headers = [(b"accept-language", language.encode()), (b"cookie", cookie.encode())]
+        browser = Request({"type": "http", "headers": headers, "state": {}})
         council = hall.service.councils[self.pages.world.council.id]
         visit = Visit(hall, browser, council, membership(self.pages.world, who), who.device())
         response = route.fn(visit, format_operation_id(id), **query)
@@ -186,3 +187,43 @@ async def test_a_meeting_shows_its_next_item_and_speaker_with_each_readers_own_p
             assert "Ben is speaking." in speaker
             assert ("You are next." in speaker) == (who == CYD)
         assert room.renders == ["item", "count", "speaker", "speaker"]
+
+
+async def test_secret_votes_and_votes_on_texts_look_as_on_each_readers_page(tmp_path, monkeypatch):
+    us = AssemblyCouncil(secret=True)
+    admit_member(us.world, EVA, [ADA, BEN, CYD])
+    text = us.world.proposal(BEN, "A <b>bench</b>", "We buy <script>one</script>, @Dov.")
+    call = us.call(ROOF, ("A <i>bench</i>", "ordinary", text, None, True))
+    us.reach(call)
+    appoint_proxy(us, call, BEN, CYD)
+    async with open_room(tmp_path, us.world, monkeypatch) as room:
+        readers = (DOV, CYD, EVA)
+        streams = [await room.open(who, serve_assembly_events, call) for who in readers]
+        us.cast_secretly(us.open(call, 0, secret=us.list_ballot_keys()), DOV, "no")
+        cast_in_ballot(us.world, us.open(call, 1), EVA, "no")
+        await room.pages.hears()
+        for who, stream in zip(readers, streams, strict=True):
+            items = find_items(await read(stream))
+            assert items == find_items(await room.pages.page(who, build_assembly_path(call)))
+            assert "data-secret" in items
+            assert "&lt;script&gt;" in items
+            assert not re.search("<script|<[bi]>bench", items)
+            assert (" checked" in items) == (who == EVA)
+
+
+@pytest.mark.parametrize("readers", [(CYD, EVA), (EVA, CYD)], ids=["muter first", "muter last"])
+async def test_only_the_reader_who_muted_someone_is_spared_his_words(tmp_path, monkeypatch, readers):
+    us = AssemblyCouncil()
+    admit_member(us.world, EVA, [ADA, BEN, CYD])
+    text = us.world.proposal(BEN, "A bench")
+    call = us.call(("A bench", "ordinary", text, None, True))
+    us.reach(call)
+    async with open_room(tmp_path, us.world, monkeypatch) as room:
+        muted = room.pages.hall.cookies.build_muted_cookie([format_operation_id(us.member(DOV))[-16:]])
+        cookies = {"Cyd": f"{muted.key}={muted.value}", "Eva": ""}
+        streams = [await room.open(who, serve_assembly_events, call, cookie=cookies[who.name]) for who in readers]
+        ballot = us.open(call, 0)
+        us.world.say(DOV, "comment.write", {"on": ballot, "text": 0}, (ballot,), texts=("Only fools sit.",))
+        await room.pages.hears()
+        for who, stream in zip(readers, streams, strict=True):
+            assert ("Only fools sit." in await read(stream)) == (who == EVA)
