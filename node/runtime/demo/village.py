@@ -270,8 +270,7 @@ class Home:
             check=False,
         )
         if result.returncode:
-            rule, message = _read_refusal(result.stderr.strip())
-            raise Refused(rule, f"{self.name}: moot {' '.join(args[:3])}: {message}")
+            raise _read_refusal(f"{self.name}: moot {' '.join(args[:3])}", result.stderr.strip())
         return result.stdout
 
     @staticmethod
@@ -291,14 +290,15 @@ class Home:
         return self.client().get(f"/v1/councils/{council}", CouncilAnswer)
 
 
-def _read_refusal(stderr: str) -> tuple[str, str]:
-    """Return the rule of a failed command, and its warnings and its message. After a crash, they are its traceback."""
+def _read_refusal(command: str, stderr: str) -> Refused:
+    """Return the error of a failed command, with its own rule and its warnings. After a crash, it has its traceback."""
     warnings, _, last_line = stderr.rpartition("\n")
     try:
         error = msgspec.json.decode(last_line, type=dict[str, str])
     except msgspec.DecodeError:
-        return "demo-command", stderr
-    return error["rule"], f"{warnings}\n{error['message']}".lstrip()
+        return Refused("demo-command", f"{command}: {stderr}")
+    message = f"{warnings}\n{error['message']}".lstrip()
+    return Refused(error["rule"], f"{command}: {message}")
 
 
 @dataclass(slots=True)

@@ -140,6 +140,7 @@ from node.views.schemas.proposals import RipeAnswer as RipeAnswer
 from node.views.schemas.proposals import StandingAnswer as StandingAnswer
 from node.views.schemas.proposals import SuggestionAnswer as SuggestionAnswer
 from node.views.schemas.proposals import VersionAnswer as VersionAnswer
+from node.views.schemas.questions import Question as Question
 from node.views.schemas.reviews import ReviewAnswer as ReviewAnswer
 from node.views.schemas.reviews import ReviewQuestion as ReviewQuestion
 from node.views.schemas.reviews import SecondReading as SecondReading
