@@ -201,6 +201,7 @@ class Gathering(NamedTuple):
     words: the second line, which begins with its date.
     page: its path, relative to the council's address.
     state: a word or two at the end of the row, such as "Cancelled".
+    is_on: whether it is in progress.
     """
 
     time: int
@@ -208,6 +209,7 @@ class Gathering(NamedTuple):
     words: str
     page: str
     state: str = ""
+    is_on: bool = False
 
 
 LinkPlace = Literal[

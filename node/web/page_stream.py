@@ -38,6 +38,8 @@ class PageStream(ChangeSource):
         self._preferences = format_preferences(visit)
         self._shown: dict[str, Hashable] = {}
         """The name of each preview -> the version that the page has."""
+        self.loaded: dict[str, Hashable] = {}
+        """The same, as of the page's last turn."""
 
     def build_response(self, *, behind: bool) -> ServerSentEvent:
         """Return the stream, which ends when `can_read` is false.
@@ -58,6 +60,10 @@ class PageStream(ChangeSource):
     def list_previews(self, public: Visit) -> list[Preview]:
         """List the page's previews in the order in which they are sent. All its readers share them."""
         return []
+
+    async def render_preview(self, preview: Preview, visit: Visit) -> str | None:
+        """Return a preview's HTML for this page, as `Preview.render` does."""
+        return await preview.render(visit)
 
     async def wait_for_turn(self) -> AsyncGenerator[ServerSentEventMessage, None]:
         """Wait for the page's turn. In a crowded queue, yield its new previews meanwhile."""
@@ -100,6 +106,7 @@ class PageStream(ChangeSource):
 
     def _note_reload(self) -> None:
         self._shown = {preview.name: preview.version for preview in self._get_previews()}
+        self.loaded = dict(self._shown)
 
     async def _render_new_previews(self) -> list[ServerSentEventMessage] | None:
         """Return an event for each preview that the page lacks, or None if its reader needs the whole page at once."""
@@ -112,7 +119,7 @@ class PageStream(ChangeSource):
             self._shown[preview.name] = preview.version
             html: str | None = ""
             with service.faults.isolate("features", "a preview"):  # The page's turn brings it anyway.
-                html = await preview.render(self._renew_visit())
+                html = await self.render_preview(preview, self._renew_visit())
             if html is None:
                 return None
             if html:

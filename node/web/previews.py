@@ -59,8 +59,11 @@ class Preview:
     _shared: Values | None = None
     _rendered: dict[str, str] = field(default_factory=dict)
 
-    async def render(self, visit: Visit) -> str | None:
-        """Return the HTML for a reader, which may be empty. None if she needs her whole page at once."""
+    async def render(self, visit: Visit, **page_values: Hashable) -> str | None:
+        """Return the HTML for a reader, which may be empty. None if she needs her whole page at once.
+
+        page_values: further values for the template, which depend on what her page shows.
+        """
         if not self._is_built:
             async with self._lock:
                 if not self._is_built:
@@ -71,6 +74,7 @@ class Preview:
         own = self.personalize(visit, self._shared)
         if own is None:
             return None
+        own = {**own, **page_values}
         key = repr(own)
         if key not in self._rendered:
             async with self._lock:

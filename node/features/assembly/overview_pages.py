@@ -32,6 +32,7 @@ def list_coming_gatherings(visit: Visit) -> Iterator[Gathering]:
                 f"{format_time(begins, reader)} · {problem or items}",
                 f"assembly/{format_operation_id(assembly.id)}",
                 language.gettext("Now") if stage == "on" else "",
+                is_on=stage == "on",
             )
 
 

@@ -80,8 +80,8 @@ A node accepts 64 streams from one peer.
 _MAX_CONNECTIONS: Final = 4096
 _MAX_PER_ADDRESS: Final = 512
 """The maximum number of phones connected from one IP address. All mobile phones of a town can share one address."""
-_MAX_PHONES_PER_SOURCE: Final = 256
-"""The maximum number of phones connected to one name from one IP address.
+_MAX_PHONES_PER_SOURCE: Final = 512
+"""The maximum number of phones connected to one name from one IP address. A full council may meet on one Wi-Fi.
 
 A name has twice as many places for phones. Nodes have as many again, so that phones cannot keep them out.
 """

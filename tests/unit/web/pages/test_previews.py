@@ -12,6 +12,7 @@ from trio.testing import wait_all_tasks_blocked
 from node.features.assembly.stream_pages import serve_assembly_events
 from node.features.meeting import room_pages
 from node.web import page_stream, previews
+from node.web.operations import serve_events
 from node.web.pages.ballot import serve_ballot_events
 from node.web.visits import Visit
 from protocol.ids import format_operation_id
@@ -19,6 +20,7 @@ from tests.attacks.councils import membership
 from tests.pages.halls import admit_member
 from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, MINUTE, AssemblyCouncil
+from tests.support.councils.concurrent_logs import open_ballot
 from tests.support.councils.small_councils import Person
 from tests.support.pages.meeting_gestures import press_gesture
 from tests.support.pages.page_client import open_pages
@@ -38,13 +40,13 @@ class Room:
         self.stack = stack
         self.renders = renders
 
-    async def open(self, who, route, id, language="en", cookie="", **query):
+    async def open(self, who, route, id=None, language="en", cookie="", **query):
         hall = self.pages.hall
         headers = [(b"accept-language", language.encode()), (b"cookie", cookie.encode())]
         browser = Request({"type": "http", "headers": headers, "state": {}})
         council = hall.service.councils[self.pages.world.council.id]
         visit = Visit(hall, browser, council, membership(self.pages.world, who), who.device())
-        response = route.fn(visit, format_operation_id(id), **query)
+        response = route.fn(visit, *([] if id is None else [format_operation_id(id)]), **query)
         self.stack.push_async_callback(response.background)
         await anext(response.iterator)
         return response.iterator
@@ -227,3 +229,51 @@ async def test_only_the_reader_who_muted_someone_is_spared_his_words(tmp_path, m
         await room.pages.hears()
         for who, stream in zip(readers, streams, strict=True):
             assert ("Only fools sit." in await read(stream)) == (who == EVA)
+
+
+def list_openings(html):
+    """Return the last parts of the addresses that the part for new votes and gatherings links to."""
+    part = re.search(r'<div id="openings" data-live( hidden)?>(.*?)</ul>', html, re.DOTALL)
+    links = re.findall(r'href="/c/\w+/(.*?)"', part[2])
+    assert bool(part[1]) != bool(links)
+    return links
+
+
+async def test_now_links_to_new_votes_of_its_reader_and_to_gatherings_that_have_begun(tmp_path, monkeypatch):
+    us = AssemblyCouncil()
+    world = us.world
+    admit_member(world, EVA, [ADA, BEN, CYD])
+    call = us.call(ROOF)
+    world.say(EVA, "member.absent", {})
+    us.reach(call)
+    old = open_ballot(world, BEN)
+    us.wait(1000)
+    async with open_room(tmp_path, world, monkeypatch) as room:
+        streams = [await room.open(who, serve_events) for who in (BEN, CYD, DOV, EVA)]
+        new = open_ballot(world, ADA)
+        us.wait(1000)
+        cast_in_ballot(world, new, DOV, "yes")
+        await room.pages.hears()
+        shown = [await read(stream) for stream in streams]
+        link = f"b/{format_operation_id(new)}"
+        assert list(map(list_openings, shown)) == [[link], [link], [], []]
+        assert "Shall we?" in shown[0]
+        assert room.renders == ["openings"] * 3, "Ben and Cyd share one"
+        meeting = world.say(ADA, "meet.call", {"at": world.clock})
+        world.say(ADA, "meet.hold", {"on": meeting, "begun": world.clock}, (meeting,))
+        await room.pages.hears()
+        assert list_openings(await read(streams[0])) == [f"meet/{format_operation_id(meeting)}", link]
+        page = await room.pages.page(BEN)
+        assert '<div id="openings" data-live hidden></div>' in page
+        assert format_operation_id(old) in page
+
+
+async def test_now_links_to_an_assembly_that_has_begun_and_to_its_first_vote(tmp_path, monkeypatch):
+    us = AssemblyCouncil()
+    call = us.call(ROOF)
+    async with open_room(tmp_path, us.world, monkeypatch) as room:
+        stream = await room.open(CYD, serve_events)
+        us.reach(call)
+        us.open(call, 0)
+        await room.pages.hears()
+        assert list_openings(await read(stream)) == [f"assembly/{format_operation_id(call)}"] * 2
