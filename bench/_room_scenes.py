@@ -155,7 +155,7 @@ async def _open_item(room: Room, url: str, deadline: int) -> str:
     envelope = unsigned.signed(ADA.device_seed()).encode()
     outcome = await asyncio.to_thread(room.hall.node.ask, "POST", "/v1/operations", envelope, "application/cbor")
     assert outcome["state"] == "accepted", outcome
-    return outcome["id"]
+    return str(outcome["id"])
 
 
 async def _end_vote(room: Room, clock: Clock, deadline: int) -> Stopwatch:
@@ -171,7 +171,7 @@ async def _say(room: Room, who: Person, kind: str, body: dict[str, Any], texts: 
 
 
 def _get_base(room: Room) -> str:
-    return room.hall.path.removeprefix(room.hall.url)
+    return str(room.hall.path).removeprefix(room.hall.url)
 
 
 def _read_time() -> int:

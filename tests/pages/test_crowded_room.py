@@ -16,6 +16,7 @@ from tests.pages.halls import ADA, Phones, run_hall, wait_until_idle
 from tests.pages.test_assembly_evening import ANA, BEN, CLEO, DOV, EVA, ITEMS, PhoneAssembly, paste_agenda
 from tests.pages.valleys import press_button, run_commune
 from tests.support.harness.clocks import use_clock
+from tests.support.harness.repetitions import covered_by
 from tests.support.pages.offline_phones import phone_with_worker, wait_until_cached
 from tests.warm_moot import PreloadedMoot
 
@@ -61,7 +62,7 @@ def open_without_turns(page: Page, address: str) -> list[str]:
     return reloads
 
 
-@pytest.mark.exhaustive
+@covered_by("tests/unit/web/pages/test_previews.py::test_a_vote_and_its_result_are_rendered_once_for_each_language")
 def test_moments_arrive_before_the_turn(browser: Browser, tmp_path: Path, warm_moot: PreloadedMoot) -> None:
     charter = {
         "rules": [NEWEST_RULES, ASSEMBLY_RULES],
@@ -151,7 +152,6 @@ def test_moments_arrive_before_the_turn(browser: Browser, tmp_path: Path, warm_m
         expect(cleo.get_by_text("You agree.")).to_be_visible()
 
 
-@pytest.mark.exhaustive
 def test_a_hall_that_stays_crowded_still_lets_phones_store_their_pages(browser: Browser, tmp_path: Path) -> None:
     with run_hall(tmp_path / "home") as hall, Phones(browser, hall.url) as phones, crowd(phones.of(ADA)):
         ben = phone_with_worker(phones)

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Sequence
 from functools import partial
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple, cast
 
 from litestar import post
 from litestar.params import FromPath, JSONBody
@@ -48,6 +48,7 @@ from protocol.council.assembly.charter_rules import AssemblyRules
 from protocol.council.assembly.item_ballot import ItemBallot
 from protocol.council.council import Council
 from protocol.ids import Membership, format_operation_id, parse_operation_id
+from protocol.tellers.ballot_question import BallotQuestion
 
 VOTE_MINUTES: Final = (1, 2, 3, 5, 10)
 """The lengths of a vote that the chair can choose, in minutes."""
@@ -210,6 +211,7 @@ def build_own_answers(
     """
     council = visit.council
     facts = BallotFacts(visit.service, council, ballot)
+    question = cast("BallotQuestion", setting.question)  # `_build_open_vote` made it.
 
     def represent(member: Membership) -> RepresentedVoter:
         is_own = member == visit.me
@@ -218,16 +220,14 @@ def build_own_answers(
             if is_own
             else build_proxy_answer(facts, member, visit.me)
         )
-        form = build_ballot_form(setting.question, member, ballot.id, get_ticked_choice(last))
+        form = build_ballot_form(question, member, ballot.id, get_ticked_choice(last))
         form = form._replace(is_barred=ballot.is_barred(visit.me) or ballot.is_barred(member))
         return RepresentedVoter(
             None if is_own else visit.names.person(member), form, build_own_line(visit, last, setting, form)
         )
 
     owners = [
-        owner
-        for owner in appointers
-        if owner in ballot.roll and not proxies.list_own_votes(council, ballot, owner)
+        owner for owner in appointers if owner in ballot.roll and not proxies.list_own_votes(council, ballot, owner)
     ]
     answerers = [represent(member) for member in (visit.me, *owners)]
     voted_for = {ballot.now(vote.owner) for vote in ballot.proxy_votes.values() if vote.voter == visit.me}

@@ -102,6 +102,7 @@ def _agree_to_endorsement(delegate: Program, name: str) -> str:
 
 def _decide(programs: list[Program], agree: Callable[[Program], str]) -> None:
     """Let members agree to a motion in turn until they are enough, and wait until it is in force on their nodes."""
+    id = ""
     for program in programs:
         id = agree(program)
         if program.get(f"/motions/{id}", MotionAnswer).met:

@@ -145,7 +145,7 @@ class ReportBuilder:
             return _Source(None)
         if (ballot := self._find_ballot_in(council, row)) is not None:
             return _Source(council, ballot, self._find_question(council, ballot.id))
-        id = parse_operation_id(row.id)
+        id: bytes = parse_operation_id(row.id)
         if row.sort == "proposal":
             id = parse_operation_id(row.on) if row.on else b""
         return _Source(council, None, self._find_question(council, id))

@@ -70,7 +70,7 @@ _FINDERS: "WeakKeyDictionary[Council, MentionFinder]" = WeakKeyDictionary()
 
 def build_mention_finder(council: Council, names: PeopleNames) -> MentionFinder:
     """Return the finder for the names that a council's present members chose themselves."""
-    present = {member: name for member in council.head.members if (name := names.own_name(member))}
+    present: dict[bytes, str] = {member: name for member in council.head.members if (name := names.own_name(member))}
     finder = _FINDERS.get(council)
     if finder is None or finder.names != present:
         finder = MentionFinder(present)

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from itertools import count
+from itertools import chain, count
 from typing import Final, NamedTuple
 from weakref import WeakKeyDictionary
 
@@ -155,11 +155,9 @@ def _add_outcomes(service: CouncilSource, home: Council, listing: _Listing) -> N
             figures = msgspec.json.encode(_list_figures(service, row, ballot), order="sorted")
             name = row.on if row.sort == "proposal" and row.on else row.id
             # A text can be decided again, and one motion can have several effects.
-            for number in count(1):
-                id = name if number == 1 else f"{name}-{number}"
-                mark = compute_mark(row.time, id, figures)
-                if mark.key not in keys:
-                    break
+            ids = chain([name], (f"{name}-{number}" for number in count(2)))
+            id = next(id for id in ids if compute_mark(row.time, id, figures).key not in keys)
+            mark = compute_mark(row.time, id, figures)
             keys.add(mark.key)
             outcomes[mark] = FinalOutcome(id, row)
     if keys.isdisjoint(older):

@@ -18,6 +18,7 @@ export async function importPart(name) {
 
 // The parts that only work on the hall's replies, by name, once they are here. Pages do not link them, and start without
 // them.
+/** @type {Record<string, any>} */
 export const replyParts = {};
 
 // Return whether such a part is here. After a failure, the next call tries again.

@@ -11,17 +11,17 @@ from node.formats.documents.certificate_file import describe_certificate
 from node.views.messages.effects import build_effects
 from node.views.messages.people import PeopleNames
 from node.views.queries.ballots.ballot_results import build_ballot_result
-from node.views.queries.federation.outcomes_above import OutcomesAbove
-from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.queries.federation.list_routes import list_running_routes
+from node.views.queries.federation.outcomes_above import OutcomesAbove
 from node.views.queries.federation.reported_lists import build_answer_route
+from node.views.queries.federation.seat_votes import build_seat_vote
 from node.views.queries.federation.shared_votes import build_shared_vote
-from protocol.codec import encode
-from protocol.light_client.tally import Tally
-from tests.support.harness.step_counter import count_instructions
 from node.views.schemas.tallies import OurShare, SharedVote
+from protocol.codec import encode
 from protocol.council.voting.certificate import build_certificate
+from protocol.light_client.tally import Tally
 from tests.support.federations.tallies import Tree, found_commune, found_federation
+from tests.support.harness.step_counter import count_instructions
 
 OPTIONS = ["Adler", "Birk", "Cato"]
 TICKS = {"rule": "approval/1", "options": OPTIONS}
