@@ -11,6 +11,7 @@ from node.features.assembly.evening_pages import OpenVote, build_own_answers
 from node.features.assembly.pages import build_evening
 from node.features.assembly.queries import ItemStatus
 from node.views.queries.ballots import proxies
+from node.views.queries.ballots.ballot_states import find_standing
 from node.web import hooks
 from node.web.components.ballots.cancellations import build_cancellation
 from node.web.page_stream import PageStream
@@ -73,9 +74,10 @@ def _preview_votes(public: Visit, assembly: Assembly, items: list[ItemStatus], *
             "own": {vote.key: _build_own_fields(visit, assembly, vote, appointers) for vote in shared["votes"]},
         }
 
-    states = tuple((item.state, item.title, tuple(vote.accepted() for vote in item.votes)) for item in items)
+    states = tuple((item.state, item.title) for item in items)
+    phases = tuple(find_standing(public.service, council, vote).phase for item in items for vote in item.votes)
     epochs = len(council.branch.links)  # An epoch makes a result final.
-    return Preview("votes", (states, epochs), public, "assembly_evening.html", build, personalize)
+    return Preview("votes", (states, phases, epochs), public, "assembly_evening.html", build, personalize)
 
 
 def _build_own_fields(visit: Visit, assembly: Assembly, vote: OpenVote, appointers: list[Membership]) -> Values:

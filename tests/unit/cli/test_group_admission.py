@@ -163,7 +163,7 @@ def test_a_member_of_two_councils_is_reminded_of_both(hall: Home) -> None:
     assert {one["check"] for one in reminded["assents"]} == {"requests"}
     assert hall.moot("remind", "-c", "Mill", "--json").json["ballots"] == []
     # The printed command names no council, because the ballot identifies it.
-    (command,) = re.findall(r"moot (ballot cast \S+) yes", hall.moot("remind").out)
+    (command,) = re.findall(r"moot (ballot cast \S+) CHOICE", hall.moot("remind").out)
     hall.sign("--as", "ana", *command.split(), "yes")
     assert "everyone has voted" in hall.moot("remind").out
     assert "Nothing found for 'Straw?' in any council here." in hall.moot("show", "Straw?").err

@@ -58,7 +58,7 @@ def test_a_members_change_to_the_federations_text_waits_for_the_delegate(tmp_pat
         assert "This reason goes with it" in walk.screen
         assert list_suggested() == [(None, "We share peas.", "Sweeter.")]
         hint = valley.mill.moot("show", "Seeds", "-c", "valley").out.partition("To use it: moot ")[2].splitlines()[0]
-        assert "We share peas." in valley.sign("ben", *shlex.split(hint)).out  # Mill has a text of that title too.
+        assert "We share peas." in valley.moot("ben", *shlex.split(hint)).out  # Mill has a text of that title too.
         assert "already been taken up" in valley.sign("ben", "propose", "--up", draft, "-c", "mill").out
         taken = valley.sign("ben", "propose", "--up", other, "-c", "mill").out
         assert list_suggested() == [(None, "We share peas.", "Sweeter."), ("Grain", "We share all.", None)]

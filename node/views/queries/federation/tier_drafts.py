@@ -90,7 +90,8 @@ def _plan_passed_votes(question: PassedQuestion, asked: TierAnswerAsked) -> Tier
 
 
 def _find_cast(helpers: Sequence[TierBallot], me: Membership) -> str | None:
-    casts = [cast for one in helpers for cast in one.ballot.latest(me)]
+    ballots = [one.ballot for one in helpers]
+    casts = [cast for ballot in ballots for cast in ballot.latest(me)]
     best = max(casts, key=lambda cast: cast.choice == "yes", default=None)
     return None if best is None else format_operation_id(best.id)
 

@@ -13,7 +13,7 @@ from node.engine.councils.submission_result import Rejected
 from node.web.auth.new_phones import LostPhone, NewPhone
 from node.web.notifications.email_digests import build_digest
 from node.web.notifications.push_messages import build_push_message
-from node.web.operations import _stream_while_member
+from node.web.page_stream import PageStream
 from node.web.visits import Visit
 from protocol.council.charter import GROUP_RULES, NEWEST_RULES
 from protocol.ids import Membership, format_operation_id
@@ -79,9 +79,6 @@ async def test_a_group_is_closed_to_a_phone_that_the_council_has_removed(street:
     held = hall.service.councils[group.council.id]
     visit = Visit(hall, None, held, me, BEN.device())
 
-    async def events() -> AsyncIterator[str]:
-        yield "changed"
-
     async def list_open_ways() -> dict[str, bool]:
         files = f"{street.path}/operations/{format_operation_id(text)}/contents/0"
         paths = (street.path, files, f"//everything/{street.path[4:]}", f"//calendar/{secret}.ics", f"//feed/{secret}.xml")  # fmt: skip
@@ -89,8 +86,8 @@ async def test_a_group_is_closed_to_a_phone_that_the_council_has_removed(street:
         body = {"title": 0, "until": group.clock + 3_600_000}
         signed = group.draft(BEN.device_seed(), "quick.ask", body, contents=(attachment("Tonight?"),)).encode()
         (outcome,) = await submit_signed(hall.local, [signed])
-        async with aclosing(events()) as source:
-            streamed = [event async for event in _stream_while_member(visit, source)]
+        async with aclosing(PageStream(visit)._stream_while_allowed(hall.service.subscribe(held.id))) as events:
+            streamed = await anext(events, None)
         return ways | {
             "signing": not isinstance(outcome, Rejected),
             "events": bool(streamed),
