@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
+from litestar import Request
 
 from node.api.routes.signed_operations import submit_signed
 from node.engine.councils.submission_result import Rejected
@@ -77,7 +78,7 @@ async def test_a_group_is_closed_to_a_phone_that_the_council_has_removed(street:
     secret = hall.calendar_links.find_secret(me)
     box = hall.mailboxes.start_verification(me, group.council.id, "ben@example.org", "en", (BEN.device(),))
     held = hall.service.councils[group.council.id]
-    visit = Visit(hall, None, held, me, BEN.device())
+    visit = Visit(hall, Request({"type": "http", "state": {}, "headers": []}), held, me, BEN.device())
 
     async def list_open_ways() -> dict[str, bool]:
         files = f"{street.path}/operations/{format_operation_id(text)}/contents/0"
