@@ -79,7 +79,7 @@ class Preview:
         if key not in self._rendered:
             async with self._lock:
                 if key not in self._rendered:
-                    page = render_preview(self.public, self.template, preview=self.name, **self._shared, **own)
+                    page = render_preview(self.public, self.template, preview_name=self.name, **self._shared, **own)
                     self._rendered[key] = await page.finish()
         return self._rendered[key]
 
