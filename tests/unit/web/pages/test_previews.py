@@ -66,7 +66,7 @@ async def open_room(home, world, monkeypatch):
     render = previews.render_preview
 
     def count(public, template, **values):
-        renders.append(values["preview"].split()[0])
+        renders.append(values["preview_name"].split()[0])
         return render(public, template, **values)
 
     monkeypatch.setattr(previews, "render_preview", count)
