@@ -29,6 +29,7 @@ _Path = str | os.PathLike[str]
 class Reader:
     """Reads one council through the node's API. It needs access to the node's data folder, but no key or membership."""
 
+    council: str
     _patience: float = 0
 
     def __init__(self, council: str, home: _Path | None = None, *, wait: bool | None = None) -> None:
