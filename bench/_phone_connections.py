@@ -48,7 +48,7 @@ class Connections:
                 data = await connection.reader.readexactly(int(headers["content-length"]))
             else:
                 data = b"".join([chunk async for chunk in _read_chunks(connection.reader)])
-        except BaseException:
+        except BaseException:  # also after a cancellation, so that no connection stays open
             connection.writer.close()
             raise
         self._idle.append((connection, asyncio.get_running_loop().call_later(_IDLE_SECONDS, connection.writer.close)))
@@ -111,7 +111,7 @@ class Connections:
         try:
             connection.writer.write(request)
             first, *lines = (await connection.reader.readuntil(b"\r\n\r\n")).decode().strip().split("\r\n")
-        except BaseException:
+        except BaseException:  # also after a cancellation, so that no connection stays open
             connection.writer.close()
             raise
         headers = {}

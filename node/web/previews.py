@@ -41,7 +41,7 @@ def build_public_visit(visit: Visit) -> Visit:
 class Preview:
     """Some live parts of a page, in one state and one language.
 
-    name: tells it from the page's other previews. The template gets it as `preview`.
+    name: tells it from the page's other previews. The template gets it as `preview_name`.
     version: it is sent whenever this changes. That is checked for every state, so it has to be cheap.
     public: from `build_public_visit`.
     build: returns the template's shared values, or None if there is nothing to show.
