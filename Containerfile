@@ -14,7 +14,7 @@ COPY scripts/build_hook.py ./scripts/
 COPY docs ./docs
 # For `moot --version`: --build-arg MOOT_COMMIT=$(git rev-parse HEAD)
 ARG MOOT_COMMIT
-RUN /opt/folkmoot/bin/pip install --no-cache-dir --no-deps . && /opt/folkmoot/bin/python -P -m node.web.rendering
+RUN /opt/folkmoot/bin/pip install --no-cache-dir --no-deps . && /opt/folkmoot/bin/python -P -m folkmoot.web.rendering
 
 FROM docker.io/library/python:3.11-slim
 RUN useradd --create-home --uid 4747 folkmoot && install -d -m 700 -o folkmoot -g folkmoot /home/folkmoot/keep

@@ -5,7 +5,7 @@ const load = createRequire(new URL(".venv/javascript/", import.meta.url));
 const globals = load("globals");
 
 export default [
-  { ignores: [".*/", "build/", "dist/", "node/web/static/vendor/"] },
+  { ignores: [".*/", "build/", "dist/", "node/folkmoot/web/static/vendor/"] },
   load("@eslint/js").configs.recommended,
   {
     linterOptions: { reportUnusedDisableDirectives: "error" },
@@ -24,7 +24,7 @@ export default [
     // What members write must stay text, so no page may run text as code.
     rules: { "no-eval": "error", "no-implied-eval": "error", "no-new-func": "error", "no-script-url": "error" },
   },
-  { files: ["node/web/static/pages/worker.js"], languageOptions: { globals: globals.serviceworker } },
+  { files: ["node/folkmoot/web/static/pages/worker.js"], languageOptions: { globals: globals.serviceworker } },
   { files: ["tests/pages/**"], languageOptions: { globals: { ...globals.browser, arguments: false, axe: false } } },
   { files: ["scripts/**", "bench/**", "docs/examples/*.mjs", "tests/**/*.mjs", "*.mjs"], languageOptions: { globals: globals.node } },
 ];

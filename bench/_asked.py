@@ -11,17 +11,17 @@ from typing import Any, Final, NamedTuple, cast
 
 import trio
 
-from node.api.app import build_litestar_application
-from node.engine.context import NodeContext
-from node.web.app import build_litestar_app
-from node.web.static_files import get_static_path as version
-from protocol.council.council import Council
-from protocol.council.discussion.proposals import Proposal
-from protocol.council.operations.annotations import SayInApp
-from protocol.council.operations.orders import OpenOrder
-from protocol.council.units import MINUTES
-from protocol.ids import format_operation_id
-from protocol.time_units import DAY_SECONDS
+from folkmoot.api.app import build_litestar_application
+from folkmoot.engine.context import NodeContext
+from folkmoot.web.app import build_litestar_app
+from folkmoot.web.static_files import get_static_path as version
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.discussion.proposals import Proposal
+from folkmoot_protocol.council.operations.annotations import SayInApp
+from folkmoot_protocol.council.operations.orders import OpenOrder
+from folkmoot_protocol.council.units import MINUTES
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.time_units import DAY_SECONDS
 from tests.support.pages.page_client import PageClient
 
 __all__ = ["MeasuredRequest", "find_revised_proposal", "list_requests", "send_get"]

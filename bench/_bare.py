@@ -17,9 +17,9 @@ from nacl.bindings import crypto_sign_open
 from bench._folkmoot import MOST
 from bench._peer import print_json
 from bench._village import BenchCouncil
-from node.engine.transport import Host, HostSettings, Stream, open_host
-from protocol.keys import OPERATION_DOMAIN
-from protocol.log.operation import decode_envelope
+from folkmoot.engine.transport import Host, HostSettings, Stream, open_host
+from folkmoot_protocol.keys import OPERATION_DOMAIN
+from folkmoot_protocol.log.operation import decode_envelope
 
 __all__ = ["BarePeer"]
 

@@ -21,22 +21,29 @@ from nacl.bindings import crypto_sign, crypto_sign_open, crypto_sign_seed_keypai
 
 from bench._libraries import CpuTimes, read_alone, split_into_batches
 from bench._village import seed
-from protocol.codec import encode
-from protocol.council.charter import NEWEST_RULES, create_charter
-from protocol.council.membership.roll import Member, NodeListing, SeatStatus, Teller, compute_roll_digest
-from protocol.council.operations.ballots import CastBody, OpenBallot
-from protocol.council.operations.kinds import enrolment_message, parse_body, teller_message
-from protocol.council.operations.seats import Instruct
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.decision_record import decision_message, find_due_effect, read_decision
-from protocol.ids import Digest, Membership, digest
-from protocol.keys import DECISION_DOMAIN, ENROLMENT_DOMAIN, EPOCH_DOMAIN, OPERATION_DOMAIN, TELLER_DOMAIN, verify
-from protocol.light_client.epoch_link import EpochLink, follow_epoch
-from protocol.light_client.trace_leg import TracedBallot, TraceLeg
-from protocol.log.batch_decoding import decode_envelopes
-from protocol.log.operation import Content, Envelope, Operation, decode_envelope, verify_signatures
-from protocol.tellers.ballot_close import TellerClose, compute_close_value
-from protocol.tellers.signatures import epoch_message, pack_signatures
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.charter import NEWEST_RULES, create_charter
+from folkmoot_protocol.council.membership.roll import Member, NodeListing, SeatStatus, Teller, compute_roll_digest
+from folkmoot_protocol.council.operations.ballots import CastBody, OpenBallot
+from folkmoot_protocol.council.operations.kinds import enrolment_message, parse_body, teller_message
+from folkmoot_protocol.council.operations.seats import Instruct
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.decision_record import decision_message, find_due_effect, read_decision
+from folkmoot_protocol.ids import Digest, Membership, digest
+from folkmoot_protocol.keys import (
+    DECISION_DOMAIN,
+    ENROLMENT_DOMAIN,
+    EPOCH_DOMAIN,
+    OPERATION_DOMAIN,
+    TELLER_DOMAIN,
+    verify,
+)
+from folkmoot_protocol.light_client.epoch_link import EpochLink, follow_epoch
+from folkmoot_protocol.light_client.trace_leg import TracedBallot, TraceLeg
+from folkmoot_protocol.log.batch_decoding import decode_envelopes
+from folkmoot_protocol.log.operation import Content, Envelope, Operation, decode_envelope, verify_signatures
+from folkmoot_protocol.tellers.ballot_close import TellerClose, compute_close_value
+from folkmoot_protocol.tellers.signatures import epoch_message, pack_signatures
 
 __all__ = ["CouncilTree", "ParentBallot", "Place", "ReportedResult", "WorkTotals"]
 
@@ -60,7 +67,7 @@ class _Key(NamedTuple):
     secret: bytes
 
     def sign(self, domain: bytes, message: bytes) -> bytes:
-        """Sign like `protocol.keys.sign`, but without deriving the key again."""
+        """Sign like `folkmoot_protocol.keys.sign`, but without deriving the key again."""
         return crypto_sign(domain + message, self.secret)[:64]
 
 

@@ -6,10 +6,10 @@ from collections.abc import Callable
 from typing import Any, Final
 
 from bench._village import BenchCouncil, seed
-from protocol.council.council import Council
-from protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
-from protocol.keys import derive_public_key
-from protocol.log.operation import Content, Draft, Envelope
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Content, Draft, Envelope
 
 __all__ = ["TELLERS", "TellerGroup", "build_ballot_body", "sign_operation"]
 

@@ -14,10 +14,10 @@ import trio
 
 from bench._peer import keys_of, print_json
 from bench._village import BenchCouncil
-from node.engine.p2p.retry_interval import RetryIntervals
-from node.runtime.run import Node
-from node.support.peer_addresses import parse_address
-from node.testing import address, node_at, settled
+from folkmoot.engine.p2p.retry_interval import RetryIntervals
+from folkmoot.runtime.run import Node
+from folkmoot.support.peer_addresses import parse_address
+from folkmoot.testing import address, node_at, settled
 
 MOST: Final = 1_000
 """The highest number of comments that can be added one by one after the start."""

@@ -16,9 +16,9 @@ from typing import Any, Final
 from bench._real_phones import RealPhones, run_real_phones
 from bench._sightings import Sightings
 from bench._simulated_phones import SimulatedPhone, Traffic
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.runtime.demo.village import free_ports
-from protocol.council.charter import ASSEMBLY_RULES
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES
 from tests.pages.gateways import NAME, moot, offer_name, run_gateway
 from tests.pages.halls import ADA, BEN, CLEO, SETTINGS, RunningHall, request_to_join, run_hall
 from tests.support.councils.small_councils import Person, World

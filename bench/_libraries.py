@@ -12,9 +12,9 @@ from typing import Any, TypeVar
 
 import msgspec
 
-from node.engine.councils.signature_pool import JOB_SIZE
-from protocol.codec import parse_all
-from protocol.log.operation import Operation
+from folkmoot.engine.councils.signature_pool import JOB_SIZE
+from folkmoot_protocol.codec import parse_all
+from folkmoot_protocol.log.operation import Operation
 
 _Given = TypeVar("_Given")
 _Found = TypeVar("_Found")

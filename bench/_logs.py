@@ -12,10 +12,10 @@ from typing import Any, Final
 from bench._commonwealth import CouncilTree, ParentBallot
 from bench._count import TELLERS, TellerGroup, build_ballot_body
 from bench._village import BenchCouncil, seed
-from protocol.codec import encode
-from protocol.council.council import Council
-from protocol.council.teller_tasks.next_action import TellerAction
-from protocol.tellers.signatures import pack_signatures
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.teller_tasks.next_action import TellerAction
+from folkmoot_protocol.tellers.signatures import pack_signatures
 
 __all__ = ["measure_stored_data"]
 

@@ -18,13 +18,13 @@ from typing import Any, Final
 
 import trio
 
-from node.engine.home.config import Settings
-from node.engine.home.keystore import NodeKeys
-from node.engine.p2p.retry_interval import RetryIntervals
-from node.engine.transport.events import Connected
-from node.engine.transport.libp2p_import import import_libp2p
-from node.runtime.run import Node
-from node.testing import node_at
+from folkmoot.engine.home.config import Settings
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.p2p.retry_interval import RetryIntervals
+from folkmoot.engine.transport.events import Connected
+from folkmoot.engine.transport.libp2p_import import import_libp2p
+from folkmoot.runtime.run import Node
+from folkmoot.testing import node_at
 
 __all__ = ["NodeState", "run_measured_node"]
 

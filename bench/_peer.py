@@ -17,13 +17,13 @@ from typing import Any
 import trio
 
 from bench._village import BenchCouncil
-from node.engine.councils.operation_observers import StoredOperation
-from node.engine.home.keystore import NodeKeys
-from node.engine.p2p.retry_interval import RetryIntervals
-from node.engine.storage.metadata import PendingJoin
-from node.support.peer_addresses import parse_address
-from node.testing import address, node_at
-from protocol.log.operation import decode_envelope
+from folkmoot.engine.councils.operation_observers import StoredOperation
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.p2p.retry_interval import RetryIntervals
+from folkmoot.engine.storage.metadata import PendingJoin
+from folkmoot.support.peer_addresses import parse_address
+from folkmoot.testing import address, node_at
+from folkmoot_protocol.log.operation import decode_envelope
 
 __all__ = ["cpu_seconds", "keys_of", "print_json", "run_peer"]
 

@@ -6,7 +6,7 @@ import time
 from collections.abc import AsyncGenerator, AsyncIterator, Mapping
 from typing import Final, NamedTuple
 
-from node.support.tls import create_unverified_context
+from folkmoot.support.tls import create_unverified_context
 
 __all__ = ["Connections", "Response"]
 

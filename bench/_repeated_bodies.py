@@ -7,11 +7,11 @@ from typing import Final, get_args, get_type_hints
 from msgspec.structs import asdict
 
 from bench._repeater import Fields, Repeater
-from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.operations.kinds import OPERATION_KINDS, Effect, node_message
-from protocol.council.operations.members import program_message, revocation_message
-from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
-from protocol.time_units import DAY_MS
+from folkmoot_protocol.council.operations.ballot_effects import read_effect
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS, Effect, node_message
+from folkmoot_protocol.council.operations.members import program_message, revocation_message
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
+from folkmoot_protocol.time_units import DAY_MS
 from tests.support.assemblies.assembly_evenings import RULES
 from tests.support.councils.small_councils import Person, Teller, seed
 from tests.support.federations.federations import make_delegate

@@ -4,14 +4,14 @@ from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
 from typing import Any, Final
 
-from protocol.codec import encode
-from protocol.council.charter import GROUP_RULES
-from protocol.council.council import Council, Heads
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, REQUEST_KINDS
-from protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.log.operation import PART, VERSION, Content, Envelope, decode_header
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.charter import GROUP_RULES
+from folkmoot_protocol.council.council import Council, Heads
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, REQUEST_KINDS
+from folkmoot_protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.log.operation import PART, VERSION, Content, Envelope, decode_header
 from tests.support.assemblies.assembly_evenings import RULES, SHARED_RULES
 from tests.support.councils.small_councils import Person, World, attachment
 from tests.support.federations.federations import (

@@ -12,8 +12,8 @@ import cbor2
 
 from bench._full_room import Room, Stopwatch
 from bench._simulated_phones import SimulatedPhone
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.log.operation import Content, Draft
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import Content, Draft
 from tests.pages.halls import ADA
 from tests.support.councils.small_councils import Person
 from tests.support.harness.clocks import Clock

@@ -15,11 +15,11 @@ from typing import Any, Final, NamedTuple
 
 import cbor2
 
-import node
+import folkmoot
 from bench._phone_connections import Connections, Response
 from bench._sightings import Sightings
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.log.operation import Draft
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import Draft
 from tests.pages.halls import RunningHall
 from tests.pages.raw_requests import sign_in_headers
 from tests.support.councils.small_councils import Person
@@ -60,7 +60,7 @@ class Traffic:
 
 def list_stored_pages() -> list[str]:
     """Return the pages that the service worker stores in advance, relative to the council's path."""
-    root = Path(node.__file__).parent
+    root = Path(folkmoot.__file__).parent
     scripts = [*root.glob("web/static/*/offline_rules.js"), *root.glob("features/*/*_offline.js")]
     return [page for script in sorted(scripts) for page in re.findall(r' = { page: "([^"]+)"', script.read_text())]
 

@@ -12,12 +12,12 @@ from typing import Any, Final
 
 from nacl.bindings import crypto_sign_open
 
-from protocol.council.charter import NEWEST_RULES, create_charter
-from protocol.council.council import Council, Heads
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.kinds import enrolment_message, node_message, teller_message
-from protocol.keys import (
+from folkmoot_protocol.council.charter import NEWEST_RULES, create_charter
+from folkmoot_protocol.council.council import Council, Heads
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.kinds import enrolment_message, node_message, teller_message
+from folkmoot_protocol.keys import (
     ENROLMENT_DOMAIN,
     NODE_DOMAIN,
     OPERATION_DOMAIN,
@@ -26,7 +26,7 @@ from protocol.keys import (
     derive_public_key,
     sign,
 )
-from protocol.log.operation import Content, Draft, Envelope
+from folkmoot_protocol.log.operation import Content, Draft, Envelope
 
 __all__ = ["BenchCouncil", "seed", "time_verification"]
 

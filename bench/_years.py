@@ -15,26 +15,26 @@ from secrets import randbelow
 from typing import Any, Final
 
 from bench._house_rules import change_rules, write_rules
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.decoding import decode_incoming
-from node.engine.councils.submission_result import Accepted
-from node.engine.home.config import load_config
-from node.engine.home.keystore import NodeKeys
-from node.engine.storage.store import Store, StoreBatch
-from node.features.accounts.common_fund import TILL, make_entry_lines
-from node.testing import give_keys
-from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
-from protocol.council.accounting.closed_periods import compute_balances_digest
-from protocol.council.charter import NEWEST_RULES, SECRET_RULES, create_charter
-from protocol.council.council import Council
-from protocol.council.household.meetings import compute_minutes_digest
-from protocol.council.operations.kinds import enrolment_message, node_message, teller_message
-from protocol.council.operations.members import leave_message
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.units import MINUTES
-from protocol.errors import Refusal
-from protocol.ids import OperationId
-from protocol.keys import (
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.decoding import decode_incoming
+from folkmoot.engine.councils.submission_result import Accepted
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.storage.store import Store, StoreBatch
+from folkmoot.features.accounts.common_fund import TILL, make_entry_lines
+from folkmoot.testing import give_keys
+from folkmoot_protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot_protocol.council.charter import NEWEST_RULES, SECRET_RULES, create_charter
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.household.meetings import compute_minutes_digest
+from folkmoot_protocol.council.operations.kinds import enrolment_message, node_message, teller_message
+from folkmoot_protocol.council.operations.members import leave_message
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.units import MINUTES
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.ids import OperationId
+from folkmoot_protocol.keys import (
     ENROLMENT_DOMAIN,
     LEAVE_DOMAIN,
     NODE_DOMAIN,
@@ -43,10 +43,10 @@ from protocol.keys import (
     derive_public_key,
     sign,
 )
-from protocol.log.operation import Content, Draft, Envelope, select_inline_contents
-from protocol.secret_ballots.threshold_encryption import seal_vote
-from protocol.tellers.secret_votes import encode_secret_choice, get_choice_format
-from protocol.time_units import DAY_MS, HOUR_MS
+from folkmoot_protocol.log.operation import Content, Draft, Envelope, select_inline_contents
+from folkmoot_protocol.secret_ballots.threshold_encryption import seal_vote
+from folkmoot_protocol.tellers.secret_votes import encode_secret_choice, get_choice_format
+from folkmoot_protocol.time_units import DAY_MS, HOUR_MS
 
 __all__ = ["HALL", "Commune", "device_seed", "store_commune"]
 

@@ -10,7 +10,7 @@ from typing import Any, Final
 
 from bench._repeated_bodies import list_bodies
 from bench._repeater import Repeater
-from node.support.gc_pause import paused_gc
+from folkmoot.support.gc_pause import paused_gc
 from tests.support.councils.concurrent_logs import CASES, Reader, simultaneous_admissions
 
 _LIMIT: Final = 12

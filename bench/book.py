@@ -23,13 +23,13 @@ from typing import Any, Final
 import trio
 
 from bench._village import BenchCouncil, seed
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.features.accounts.account_exports_queries import export_accounts
-from node.features.accounts.common_fund import TILL, make_entry_lines
-from node.views.messages.people import PeopleNames
-from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
-from protocol.council.units import MINUTES
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.features.accounts.account_exports_queries import export_accounts
+from folkmoot.features.accounts.common_fund import TILL, make_entry_lines
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
+from folkmoot_protocol.council.units import MINUTES
 from tests.support.pages.page_client import PageClient, open_pages
 
 __all__ = ["run", "table"]

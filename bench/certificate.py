@@ -18,15 +18,20 @@ from nacl.bindings import crypto_sign_open
 
 from bench._count import TELLERS, TellerGroup, build_ballot_body, sign_operation
 from bench._village import BenchCouncil, seed
-from node.engine.home.keystore import NodeKeys
-from node.runtime.run import Node, read_clock
-from node.support.peer_addresses import parse_address
-from node.testing import address, node_at, settled
-from protocol.council.teller_tasks.next_action import TellerAction
-from protocol.council.voting.certificate import Certificate, build_certificate, read_certificate, verify_certificate
-from protocol.council.voting.decision_record import decision_message
-from protocol.keys import DECISION_DOMAIN, OPERATION_DOMAIN
-from protocol.log.operation import decode_envelope
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.runtime.run import Node, read_clock
+from folkmoot.support.peer_addresses import parse_address
+from folkmoot.testing import address, node_at, settled
+from folkmoot_protocol.council.teller_tasks.next_action import TellerAction
+from folkmoot_protocol.council.voting.certificate import (
+    Certificate,
+    build_certificate,
+    read_certificate,
+    verify_certificate,
+)
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.keys import DECISION_DOMAIN, OPERATION_DOMAIN
+from folkmoot_protocol.log.operation import decode_envelope
 
 __all__ = ["run", "table"]
 

@@ -19,10 +19,10 @@ from typing import Any, Final
 
 from nacl.pwhash import argon2id
 
-from node.engine.home.config import load_config
-from node.engine.home.keystore import HashingCost, Keystore
-from node.runtime.demo.village import PASSPHRASE
-from node.testing import hall_at
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.keystore import HashingCost, Keystore
+from folkmoot.runtime.demo.village import PASSPHRASE
+from folkmoot.testing import hall_at
 
 _ASKING: Final = (
     "show",
@@ -43,7 +43,7 @@ _SIGNING: Final = (
 )
 _STOPPED: Final = "council list"
 _ROUNDS: Final = 11
-_MOOT: Final = (sys.executable, "-c", "from _folkmoot_names import main; main()")
+_MOOT: Final = (sys.executable, "-c", "from folkmoot.command_line import main; main()")
 
 
 def _measure_command(words: str, environment: Mapping[str, str]) -> float:

@@ -19,8 +19,8 @@ from playwright.sync_api import Page, sync_playwright
 
 from bench._presses import time_votes
 from bench._years import Commune
-from node.web.static_files import load_static_text
-from protocol.ids import format_operation_id
+from folkmoot.web.static_files import load_static_text
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.pages.phone_copies import LogInMemory, Server, serve
 
 __all__ = ["ONLY_BY_NAME", "run", "table"]

@@ -13,10 +13,10 @@ from random import Random
 from time import perf_counter
 from typing import Any
 
-from protocol.counting.elections import BudgetElection, Project, RankedElection, Ranking
-from protocol.counting.equal_shares import equal_shares_cost
-from protocol.counting.schulze import schulze_winning
-from protocol.counting.stv import stv_scottish
+from folkmoot_protocol.counting.elections import BudgetElection, Project, RankedElection, Ranking
+from folkmoot_protocol.counting.equal_shares import equal_shares_cost
+from folkmoot_protocol.counting.schulze import schulze_winning
+from folkmoot_protocol.counting.stv import stv_scottish
 
 __all__ = ["run", "table"]
 

@@ -15,8 +15,8 @@ from statistics import median
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from node.runtime.demo.federation_story import TITLE
-from node.runtime.demo.village import DemoNetwork
+from folkmoot.runtime.demo.federation_story import TITLE
+from folkmoot.runtime.demo.village import DemoNetwork
 
 __all__ = ["run", "table"]
 

@@ -14,9 +14,9 @@ from random import Random
 from time import perf_counter
 from typing import Any
 
-from protocol.counting.elections import BudgetElection, Project, Result
-from protocol.counting.equal_shares import equal_shares_cardinality, equal_shares_cost, equal_shares_points
-from protocol.counting.equal_shares_completions import equal_shares_cost_add1, equal_shares_cost_utilitarian
+from folkmoot_protocol.counting.elections import BudgetElection, Project, Result
+from folkmoot_protocol.counting.equal_shares import equal_shares_cardinality, equal_shares_cost, equal_shares_points
+from folkmoot_protocol.counting.equal_shares_completions import equal_shares_cost_add1, equal_shares_cost_utilitarian
 
 __all__ = ["run", "table"]
 

@@ -23,8 +23,8 @@ from click.termui import progressbar
 from bench._commonwealth import CouncilTree, ParentBallot, Place, ReportedResult, WorkTotals
 from bench._libraries import format_budget
 from bench._logs import measure_stored_data
-from protocol.council.voting.decision_record import read_decision
-from protocol.light_client.trace import TRACE_FORMAT, Trace, VerifiedTrace, read_trace, verify_trace
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.light_client.trace import TRACE_FORMAT, Trace, VerifiedTrace, read_trace, verify_trace
 
 __all__ = ["run", "sample", "table"]
 

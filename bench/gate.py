@@ -20,7 +20,7 @@ from tempfile import TemporaryDirectory
 from time import perf_counter
 from typing import Any, Final
 
-from node.runtime.demo.village import free_ports
+from folkmoot.runtime.demo.village import free_ports
 from tests.pages.gateways import NAME, PROGRAM, moot, offer_name, run_gateway
 from tests.pages.halls import BEN, SETTINGS, RunningHall, run_hall
 from tests.pages.raw_requests import open_connection, sign_in_headers

@@ -18,8 +18,8 @@ from typing import Any
 
 import trio
 
-from node.engine.transport import Host, HostSettings, Stream, open_host
-from node.support.peer_addresses import PeerKey
+from folkmoot.engine.transport import Host, HostSettings, Stream, open_host
+from folkmoot.support.peer_addresses import PeerKey
 
 __all__ = ["run", "table"]
 

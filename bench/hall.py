@@ -15,12 +15,12 @@ from tempfile import TemporaryDirectory
 from time import perf_counter
 from typing import Any, Final
 
-from node.runtime.demo.mill_street import MillStreet
-from node.runtime.demo.people import OperationBatch
-from node.runtime.demo.village import DemoNetwork
-from protocol.codec import encode
-from protocol.ids import format_did_key, format_operation_id
-from protocol.keys import SESSION_DOMAIN, derive_public_key, sign
+from folkmoot.runtime.demo.mill_street import MillStreet
+from folkmoot.runtime.demo.people import OperationBatch
+from folkmoot.runtime.demo.village import DemoNetwork
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import format_did_key, format_operation_id
+from folkmoot_protocol.keys import SESSION_DOMAIN, derive_public_key, sign
 
 __all__ = ["run", "table"]
 

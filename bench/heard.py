@@ -12,7 +12,7 @@ from tempfile import TemporaryDirectory
 from time import perf_counter
 from typing import Any
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, run_adas_node, run_hall
 from tests.pages.raw_requests import open_connection, send_request, sign_in_headers
 

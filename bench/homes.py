@@ -11,10 +11,10 @@ from pathlib import Path
 from statistics import median
 from typing import Any
 
-from node.engine.transport import HostSettings
-from node.engine.transport.gateway_dial import build_client_hello
-from node.errors import Refused
-from protocol.ids import parse_node_key
+from folkmoot.engine.transport import HostSettings
+from folkmoot.engine.transport.gateway_dial import build_client_hello
+from folkmoot.errors import Refused
+from folkmoot_protocol.ids import parse_node_key
 from tests.network.lab import GUARD_SECONDS, IS_AVAILABLE, Computer, Lab, open_lab
 from tests.network.lab_councils import DOMAIN, QUICK, add_gate, is_in_sync, propose, use_meeting_point, wait_for_sync
 from tests.warm_moot import start_preloaded_moot

@@ -11,7 +11,7 @@ from typing import Any, Final
 
 import trio
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.idea_villages import found_village, hold_discussion, mark_ideas
 from tests.support.councils.small_councils import Person
 from tests.support.pages.page_client import PageClient, open_pages

@@ -14,10 +14,10 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.engine.home.keystore import HashingCost, Keystore
-from node.views.schemas import JoinAnswer, NodeAnswer
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.keystore import HashingCost, Keystore
+from folkmoot.views.schemas import JoinAnswer, NodeAnswer
 
 __all__ = ["run", "table"]
 

@@ -25,15 +25,15 @@ import trio
 from bench._libraries import CpuTimes, format_budget, read_alone, split_into_batches
 from bench._peer import cpu_seconds
 from bench._village import BenchCouncil, time_verification
-from node.engine.councils import signature_pool
-from node.engine.councils.batch_intake import MAX_BATCH
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.signature_pool import SignaturePool
-from node.engine.councils.submission_result import Accepted
-from node.engine.storage.store import AttachmentLocation, Store, StoreBatch
-from node.support.gc_pause import paused_gc
-from protocol.log.batch_decoding import decode_envelopes
-from protocol.log.operation import Content, Envelope, decode_envelope, verify_signatures
+from folkmoot.engine.councils import signature_pool
+from folkmoot.engine.councils.batch_intake import MAX_BATCH
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.signature_pool import SignaturePool
+from folkmoot.engine.councils.submission_result import Accepted
+from folkmoot.engine.storage.store import AttachmentLocation, Store, StoreBatch
+from folkmoot.support.gc_pause import paused_gc
+from folkmoot_protocol.log.batch_decoding import decode_envelopes
+from folkmoot_protocol.log.operation import Content, Envelope, decode_envelope, verify_signatures
 
 __all__ = ["run", "table"]
 

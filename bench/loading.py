@@ -12,7 +12,7 @@ from typing import Any
 
 from playwright.sync_api import Page, sync_playwright
 
-from node.web.static_files import find_static_file
+from folkmoot.web.static_files import find_static_file
 from tests.pages.halls import BEN, SIGN_IN, Phones, RunningHall, launch_chromium, run_hall
 from tests.pages.lines import Exchange, Line, open_line
 

@@ -16,7 +16,7 @@ from typing import Any
 from playwright.sync_api import Page, expect, sync_playwright
 
 from bench._followers import Follower, follow
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, PATIENCE, Phones, RunningHall, launch_chromium, run_hall
 from tests.pages.raw_requests import post_json, sign_in_headers
 from tests.support.pages.meeting_gestures import sign_gesture

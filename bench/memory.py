@@ -16,8 +16,8 @@ import trio
 
 from bench._village import BenchCouncil
 from bench.restart import _fill
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
 
 __all__ = ["run", "table"]
 

@@ -13,10 +13,10 @@ from typing import Any, Final, cast
 
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted
-from protocol.ids import format_operation_id
-from protocol.log.operation import Draft, Envelope
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Accepted
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Draft, Envelope
 from tests.support.councils.small_councils import Person, attachment, wire
 from tests.support.federations.aged_federations import AgedFederation
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE

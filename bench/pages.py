@@ -18,7 +18,7 @@ from typing import Any
 import psutil
 import trio
 
-from node.runtime.demo.village import free_ports
+from folkmoot.runtime.demo.village import free_ports
 from tests.support.councils.large_votes import LargeVote
 from tests.support.pages.page_client import open_pages
 

@@ -20,10 +20,10 @@ import trio
 
 from bench._peer import SELDOM, keys_of, run_peer
 from bench._village import BenchCouncil, seed, time_verification
-from node.runtime.run import Node, read_clock
-from node.testing import address, node_at
-from protocol.keys import derive_public_key
-from protocol.log.operation import Draft, decode_envelope
+from folkmoot.runtime.run import Node, read_clock
+from folkmoot.testing import address, node_at
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Draft, decode_envelope
 
 __all__ = ["run", "table"]
 

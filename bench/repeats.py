@@ -13,7 +13,7 @@ from typing import Any, Final
 
 from bench._repeated_bodies import list_bodies
 from bench._repeater import Repeater
-from protocol.council.council import Council
+from folkmoot_protocol.council.council import Council
 
 __all__ = ["run", "table"]
 

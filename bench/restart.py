@@ -15,8 +15,8 @@ from typing import Any
 import trio
 
 from bench._village import BenchCouncil
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
 
 __all__ = ["run", "table"]
 

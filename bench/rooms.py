@@ -19,7 +19,7 @@ from typing import Any, Final
 import psutil
 import trio
 
-from protocol.ids import parse_operation_id
+from folkmoot_protocol.ids import parse_operation_id
 from tests.support.councils.small_councils import Person, World
 from tests.support.nodes.hosts import HostHome, host_council, load_ballot, make_voting_council
 

@@ -16,18 +16,18 @@ from time import perf_counter, process_time
 from typing import Any, Final
 
 from bench._village import seed
-from node.engine.home.keystore import NodeKeys
-from protocol.codec import encode
-from protocol.council.charter import NEWEST_RULES, SECRET_RULES, create_charter
-from protocol.council.council import Council
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch
-from protocol.council.operations.kinds import enrolment_message, teller_message
-from protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
-from protocol.ids import format_operation_id
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, derive_public_key, sign
-from protocol.log.operation import Content, Draft, Envelope
-from protocol.secret_ballots.threshold_encryption import seal_vote
-from protocol.tellers.secret_votes import encode_secret_choice, get_choice_format
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.charter import NEWEST_RULES, SECRET_RULES, create_charter
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch
+from folkmoot_protocol.council.operations.kinds import enrolment_message, teller_message
+from folkmoot_protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, derive_public_key, sign
+from folkmoot_protocol.log.operation import Content, Draft, Envelope
+from folkmoot_protocol.secret_ballots.threshold_encryption import seal_vote
+from folkmoot_protocol.tellers.secret_votes import encode_secret_choice, get_choice_format
 from tests.support.councils.secret_ballots import MemoryKeys
 from tests.support.nodes.node_processes import NodeProcess
 

@@ -17,10 +17,10 @@ from typing import Any
 
 import trio
 
-from node.engine.p2p.sync_messages import EndOfOperations, Hello, OperationRangeRequest, decode_frame, encode_frame
-from node.engine.p2p.sync_session import SYNC_PROTOCOL
-from node.engine.transport import Host, HostSettings, open_host
-from protocol.ids import format_node_key
+from folkmoot.engine.p2p.sync_messages import EndOfOperations, Hello, OperationRangeRequest, decode_frame, encode_frame
+from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL
+from folkmoot.engine.transport import Host, HostSettings, open_host
+from folkmoot_protocol.ids import format_node_key
 from tests.network.councils import HALL, all_envelopes, keys_of, make_people
 from tests.network.hostile_peers import BESIEGERS, AttackTarget
 from tests.support.councils.small_councils import World, small_charter

@@ -23,10 +23,10 @@ from typing import Any, Final
 from bench._measured_node import NodeState, run_measured_node
 from bench._peer import keys_of
 from bench._village import BenchCouncil, seed
-from node.engine.p2p.neighbours import NEIGHBOURS
-from node.engine.p2p.sync import Syncer
-from node.runtime.demo.village import free_ports
-from protocol.time_units import DAY_SECONDS
+from folkmoot.engine.p2p.neighbours import NEIGHBOURS
+from folkmoot.engine.p2p.sync import Syncer
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot_protocol.time_units import DAY_SECONDS
 
 __all__ = ["run", "table"]
 

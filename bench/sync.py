@@ -19,13 +19,13 @@ import trio
 
 from bench._peer import cpu_seconds, run_peer
 from bench._village import BenchCouncil, time_verification
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.signature_pool import SignaturePool
-from node.engine.p2p.sync_initiator import SyncInitiator
-from node.engine.p2p.sync_session import SYNC_PROTOCOL
-from node.engine.storage.store import Store
-from node.engine.transport import HostSettings, open_host
-from protocol.log.operation import Envelope, decode_envelope
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.signature_pool import SignaturePool
+from folkmoot.engine.p2p.sync_initiator import SyncInitiator
+from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.transport import HostSettings, open_host
+from folkmoot_protocol.log.operation import Envelope, decode_envelope
 
 __all__ = ["run", "table"]
 

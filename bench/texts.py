@@ -11,9 +11,9 @@ from typing import Any, Final
 
 import trio
 
-from node.formats.texts.text_diff import MAX_TEXT_LENGTH
-from node.web.formatted_text import render_member_text
-from protocol.ids import format_operation_id
+from folkmoot.formats.texts.text_diff import MAX_TEXT_LENGTH
+from folkmoot.web.formatted_text import render_member_text
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, World, attachment, small_charter
 from tests.support.pages.page_client import open_pages
 

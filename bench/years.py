@@ -26,23 +26,23 @@ import trio
 
 from bench._asked import MeasuredRequest, find_revised_proposal, list_requests, send_get
 from bench._years import HALL, Commune, device_seed, store_commune
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted
-from node.engine.storage.store import Store
-from node.engine.tellers.teller import Teller
-from node.features.accounts.common_fund import make_entry_lines
-from node.views.messages.discussion.attachments import attachment_text
-from node.web.notifications.email_delivery import Mailbox
-from node.web.notifications.email_digests import build_digest
-from node.web.search_index import SearchIndex
-from node.web.server.cache_warmup import refresh_caches, warm_first_page
-from protocol.council.accounting.accounts import MEMBER_ACCOUNT
-from protocol.council.council import Council
-from protocol.errors import Refusal
-from protocol.ids import format_operation_id
-from protocol.keys import derive_public_key
-from protocol.log.operation import Content, Draft
-from protocol.time_units import DAY_MS
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Accepted
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.teller import Teller
+from folkmoot.features.accounts.common_fund import make_entry_lines
+from folkmoot.views.messages.discussion.attachments import attachment_text
+from folkmoot.web.notifications.email_delivery import Mailbox
+from folkmoot.web.notifications.email_digests import build_digest
+from folkmoot.web.search_index import SearchIndex
+from folkmoot.web.server.cache_warmup import refresh_caches, warm_first_page
+from folkmoot_protocol.council.accounting.accounts import MEMBER_ACCOUNT
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Content, Draft
+from folkmoot_protocol.time_units import DAY_MS
 from tests.support.pages.page_client import PageClient, open_pages
 
 __all__ = ["ONLY_BY_NAME", "run", "table"]

@@ -14,10 +14,10 @@ __all__ = ["AUDIT", "CHECKS", "audit_reference", "list_loaded_files", "list_name
 
 AUDIT = ROOT / "docs" / "audit.md"
 CHECKS = {
-    "trace": "protocol.light_client.trace",
-    "certificate": "protocol.council.voting.certificate",
-    "assembly": "protocol.council.assembly.assembly_file",
-    "log": "node.engine.serialization.log_export",
+    "trace": "folkmoot_protocol.light_client.trace",
+    "certificate": "folkmoot_protocol.council.voting.certificate",
+    "assembly": "folkmoot_protocol.council.assembly.assembly_file",
+    "log": "folkmoot.engine.serialization.log_export",
 }
 """A kind of file -> the module that checks it."""
 _PRINT_FILES = """

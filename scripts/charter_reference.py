@@ -8,15 +8,15 @@ from typing import Final
 
 from msgspec import inspect
 
-from node.client.charters import build_new_charter, choose_template
-from node.engine.councils.founding_rules import VOTE_HOURS, build_usual_charter, create_founding_charter
-from node.engine.councils.minimum_size import MAX_MEMBERS, MAX_MINIMUM_SIZE, MIN_MEMBERS, compute_minimum_size
-from node.engine.councils.voters_decide import OFFERED_FROM, let_voters_decide
-from node.formats.i18n.english import Language
-from node.formats.parsing.answer_days import ANSWER_DAYS
-from node.views.messages.motions.charter_sentences import format_amount, format_share, word_charter
-from node.web.pages.found_parent_council import ENDORSEMENT_THRESHOLD, NewParentCouncil
-from protocol.council.charter import (
+from folkmoot.client.charters import build_new_charter, choose_template
+from folkmoot.engine.councils.founding_rules import VOTE_HOURS, build_usual_charter, create_founding_charter
+from folkmoot.engine.councils.minimum_size import MAX_MEMBERS, MAX_MINIMUM_SIZE, MIN_MEMBERS, compute_minimum_size
+from folkmoot.engine.councils.voters_decide import OFFERED_FROM, let_voters_decide
+from folkmoot.formats.i18n.english import Language
+from folkmoot.formats.parsing.answer_days import ANSWER_DAYS
+from folkmoot.views.messages.motions.charter_sentences import format_amount, format_share, word_charter
+from folkmoot.web.pages.found_parent_council import ENDORSEMENT_THRESHOLD, NewParentCouncil
+from folkmoot_protocol.council.charter import (
     MATTERS,
     NEWEST_RULES,
     TELLER_PROFILES,
@@ -26,9 +26,9 @@ from protocol.council.charter import (
     Threshold,
     parse_charter,
 )
-from protocol.council.voting.overtime import compute_overtime
-from protocol.ids import format_operation_id
-from protocol.time_units import DAY_SECONDS
+from folkmoot_protocol.council.voting.overtime import compute_overtime
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.time_units import DAY_SECONDS
 from scripts.links import ROOT
 from tests.support.councils import played_decisions as play
 from tests.support.councils.real_charters import Street

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 import click
 
-import cli
+from folkmoot import command_line as cli
 from scripts.command_tree import walk_commands
 from scripts.links import ROOT
 from scripts.reference_pages import Entries, name_page, split_reference

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 import click
 
-import cli
+from folkmoot import command_line as cli
 
 __all__ = ["walk_commands"]
 

@@ -37,7 +37,7 @@ def read_attribute_docs(owner: type) -> dict[str, str]:
     """
     docs: dict[str, str] = {}
     for base in reversed(owner.__mro__):
-        if not base.__module__.startswith(("node.", "protocol.")):
+        if not base.__module__.startswith(("folkmoot.", "folkmoot_protocol.")):
             continue
         for subjects, note in _split(base.__doc__ or "", inspect.get_annotations(base)):
             docs |= dict.fromkeys(subjects, note[0].upper() + note[1:])

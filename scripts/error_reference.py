@@ -10,7 +10,7 @@ from itertools import groupby
 from pathlib import Path
 from statistics import fmean
 
-from node.api.app import HTTP_ERROR_TEXTS
+from folkmoot.api.app import HTTP_ERROR_TEXTS
 from scripts.command_reference import escape_markdown
 from scripts.links import ROOT
 

@@ -5,11 +5,11 @@ from typing import Any, Final
 
 from msgspec import inspect
 
-from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, Effect, Elect
-from protocol.council.operations.seats import ElectDelegates
-from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
-from protocol.counting.rules import COUNTING_RULES
-from protocol.log.operation import MAX_ATTACHMENT, PART
+from folkmoot_protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, Effect, Elect
+from folkmoot_protocol.council.operations.seats import ElectDelegates
+from folkmoot_protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
+from folkmoot_protocol.counting.rules import COUNTING_RULES
+from folkmoot_protocol.log.operation import MAX_ATTACHMENT, PART
 
 __all__ = ["generate_kinds"]
 

@@ -10,7 +10,6 @@ from typing import Any
 
 import folkmoot
 import folkmoot.testing
-
 from scripts.docstrings import format_docstring, read_attribute_docs
 
 __all__ = ["LIBRARY", "library_reference"]
@@ -35,7 +34,7 @@ def library_reference() -> str:
     for module, prefix in (folkmoot, ""), (folkmoot.testing, "testing."):
         for name in sorted(module.__all__, key=lambda name: (*_FIRST, name).index(name)):
             value = getattr(module, name)
-            if value.__module__.startswith("node.views.schemas"):
+            if value.__module__.startswith("folkmoot.views.schemas"):
                 continue
             parts.append(f"## {prefix}{name}")
             parts += _describe_class(value, anchors) if inspect.isclass(value) else _describe_function(name, value)
@@ -49,7 +48,7 @@ def _describe_class(owner: type, anchors: dict[object, str]) -> Iterator[str]:
     """
     attributes = {name: text for name, text in read_attribute_docs(owner).items() if not name.startswith("_")}
     yield format_docstring(_get_docstring(owner), attributes, with_notes=False)
-    bases = [base for base in owner.__mro__ if base.__module__.startswith("node.")]
+    bases = [base for base in owner.__mro__ if base.__module__.startswith("folkmoot.")]
     constructor = vars(owner).get("__init__")
     if constructor is not None and constructor.__doc__:
         yield from _describe_function(owner.__name__, constructor)

@@ -13,8 +13,8 @@ from typing import Final
 
 import click
 
-from node.support.build import get_version
-from node.support.manual import MANUAL, locate_pages
+from folkmoot.support.build import get_version
+from folkmoot.support.manual import MANUAL, locate_pages
 from scripts.command_tree import walk_commands
 
 __all__ = ["build_man_pages"]

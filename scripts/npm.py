@@ -12,8 +12,8 @@ from importlib.metadata import version
 from pathlib import Path
 from typing import Final
 
-import node.web
-from node.web.static_files import find_static_file, list_scripts, read_script
+import folkmoot.web
+from folkmoot.web.static_files import find_static_file, list_scripts, read_script
 from scripts.javascript_kinds import generate_kinds
 from scripts.typescript_types import generate_types
 
@@ -21,7 +21,7 @@ __all__ = ["assemble", "pack"]
 
 _ROOT: Final = Path(__file__).parent.parent
 _SOURCE: Final = Path(__file__).parent / "javascript"
-_STATIC: Final = Path(node.web.__file__).parent / "static"
+_STATIC: Final = Path(folkmoot.web.__file__).parent / "static"
 _IMPORT: Final = re.compile(r'(?:from |import\()"\./([\w/-]+\.js)"')
 _WORD_LISTS: Final = ("english.txt", "languages.txt")
 

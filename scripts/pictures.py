@@ -15,9 +15,9 @@ from typing import Final
 from PIL import Image
 from playwright.sync_api import Browser, Page, ViewportSize, expect, sync_playwright
 
-from node.runtime.demo.mill_street import MillStreet
-from node.runtime.demo.village import DemoNetwork, Home, free_ports
-from node.views.schemas.hall import HallAnswer
+from folkmoot.runtime.demo.mill_street import MillStreet
+from folkmoot.runtime.demo.village import DemoNetwork, Home, free_ports
+from folkmoot.views.schemas.hall import HallAnswer
 
 __all__ = ["main"]
 

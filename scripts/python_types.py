@@ -14,7 +14,7 @@ from scripts.typescript_types import build_schema
 
 __all__ = ["MODULE", "list_result_types", "main"]
 
-MODULE: Final = Path(__file__).parents[1] / "node" / "top-level" / "folkmoot" / "_results.py"
+MODULE: Final = Path(__file__).parents[1] / "node" / "folkmoot" / "_results.py"
 
 
 def list_result_types() -> list[type]:
@@ -24,7 +24,7 @@ def list_result_types() -> list[type]:
     found = {
         one
         for one in _walk_subclasses(msgspec.Struct)
-        if one.__name__ in names and one.__module__.startswith(("node.api.", "node.views."))
+        if one.__name__ in names and one.__module__.startswith(("folkmoot.api.", "folkmoot.views."))
     }
     return sorted(add_contained_types(found), key=lambda one: (one.__module__, one.__name__))
 

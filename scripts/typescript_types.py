@@ -9,10 +9,10 @@ from typing import Any, Final, get_type_hints
 
 import msgspec
 
-from node.api.app import build_litestar_application
-from node.api.routes.openapi import complete_schema
-from node.views.schemas.events import EVENTS
-from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
+from folkmoot.api.app import build_litestar_application
+from folkmoot.api.routes.openapi import complete_schema
+from folkmoot.views.schemas.events import EVENTS
+from folkmoot_protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
 
 __all__ = ["TOOLS", "build_schema", "generate_types", "run_tool"]
 

@@ -1,4 +1,5 @@
-"""Write `protocol/unicode_tables.py`: `python -m scripts.unicode_tables`, with Python 3.11, which has Unicode 14.0.
+"""Write `protocol/folkmoot_protocol/unicode_tables.py`: `python -m scripts.unicode_tables`, with Python 3.11, which has
+Unicode 14.0.
 
 The tables never change, since nodes must agree on them. This script shows where they come from, and a test compares
 them with its output.
@@ -16,7 +17,7 @@ from typing import Final
 __all__ = ["TARGET", "VERSION", "build_module", "main"]
 
 VERSION: Final = "14.0.0"
-TARGET: Final = Path(__file__).parents[1] / "protocol" / "unicode_tables.py"
+TARGET: Final = Path(__file__).parents[1] / "protocol" / "folkmoot_protocol" / "unicode_tables.py"
 _HEAD: Final = f'''"""Properties of characters from the Unicode Character Database {VERSION}, written by `scripts/unicode_tables.py`.
 
 Each table has entries with spaces between them. An entry has hexadecimal numbers with colons between them.

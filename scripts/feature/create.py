@@ -8,7 +8,7 @@ from pathlib import Path
 from string import Template
 from typing import Final
 
-from node.plugins.own_kinds import OWN_KIND_HINT, is_own_kind
+from folkmoot.plugins.own_kinds import OWN_KIND_HINT, is_own_kind
 
 __all__ = ["create_plugin"]
 

@@ -17,7 +17,7 @@ from pathlib import Path
 from statistics import mean
 from typing import Any, Final
 
-from protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.rules import NEWEST_RULES
 from scripts.figures import SAVED_RUN
 from scripts.links import ROOT
 

@@ -67,7 +67,7 @@ function linkSignals(signals, delay = 0) {
 }
 
 // Return {port, token, proof} for the node of a data folder. The proof is null if responses cannot be checked.
-// `read_run_files` in node/engine/home/run_files.py does the same, and has the reasons.
+// `read_run_files` in node/folkmoot/engine/home/run_files.py does the same, and has the reasons.
 async function readAccess(home) {
   const read = (name) => readFile(join(home, name), "utf8");
   const running = await read("run.json");

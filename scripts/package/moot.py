@@ -6,12 +6,12 @@ import sys
 KNOWN = ()  # filled in when the package is made
 
 if sys.version_info[:2] in KNOWN:
-    import cli
+    from folkmoot import command_line as cli
 
     cli.main()
 else:
     # The package has no compiled libraries for this Python, so only a page that explains the problem can be shown.
     sys.path.append("/usr/lib/folkmoot/any")
-    from node.web.startup_page import exit_unsupported_python
+    from folkmoot.web.startup_page import exit_unsupported_python
 
     exit_unsupported_python(node=sys.argv[1:] == ["node", "run"])

@@ -1,4 +1,4 @@
-// Everyday words for the manual's terms. The hints of `moot` have their own table (node/cli/terminal/hint_words.py),
+// Everyday words for the manual's terms. The hints of `moot` have their own table (node/folkmoot/cli/terminal/hint_words.py),
 // because they translate the commands of other programs: there, "issue" means a proposal, and "request" means to admit.
 
 /** The manual's words -> what readers type for them. A word on either side finds all those on the left. */

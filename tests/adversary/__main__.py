@@ -11,8 +11,8 @@ from multiprocessing import Pool
 from textwrap import fill
 from time import process_time
 
-from protocol.council.operations.kinds import OPERATION_KINDS
-from protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS
+from folkmoot_protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION
 
 from .restores import play_restores
 from .stories import BEFORE_THE_DOOR, Outcome, play

@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from protocol.council.voting.endorsement import build_endorsement_question
-from protocol.log.operation import Content
+from folkmoot_protocol.council.voting.endorsement import build_endorsement_question
+from folkmoot_protocol.log.operation import Content
 from tests.support.councils.small_councils import Person, Teller, attachment, small_charter
 from tests.support.federations.federations import build_application, build_mandate, epochs_from, pack_epochs
 from tests.vectors.council_histories import replace_tellers

@@ -3,10 +3,17 @@
 from functools import cache
 from typing import Any, NamedTuple
 
-from node.engine.councils.voters_decide import build_voters_terms
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from protocol.council.charter import ASSEMBLY_RULES, GROUP_RULES, SECRET_RULES, SHARES_RULES, Charter, create_charter
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.voters_decide import build_voters_terms
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot_protocol.council.charter import (
+    ASSEMBLY_RULES,
+    GROUP_RULES,
+    SECRET_RULES,
+    SHARES_RULES,
+    Charter,
+    create_charter,
+)
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import Person
 

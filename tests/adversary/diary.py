@@ -5,8 +5,8 @@ from copy import copy
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from protocol.council.epoch.record import EpochState
-from protocol.log.operation import Operation
+from folkmoot_protocol.council.epoch.record import EpochState
+from folkmoot_protocol.log.operation import Operation
 
 
 class Act(NamedTuple):

@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from protocol.council.operations.members import leave_message, revocation_message
-from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
+from folkmoot_protocol.council.operations.members import leave_message, revocation_message
+from folkmoot_protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
 from tests.attacks.councils import new_tellers
 from tests.support.federations.federations import build_mandate
 

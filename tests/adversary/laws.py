@@ -9,9 +9,9 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
 
-from protocol.codec import encode
-from protocol.council.membership.roll import Member, SeatStatus
-from protocol.ids import digest, format_operation_id
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.membership.roll import Member, SeatStatus
+from folkmoot_protocol.ids import digest, format_operation_id
 
 from .diary import Act, Diary
 from .support import Support, count_backing, normalize, read_ballot, read_motion

@@ -4,8 +4,8 @@ import pickle
 from copy import copy
 from typing import Any
 
-from protocol.council.operation_outcomes import InsertedOperation, InsertOutcome
-from protocol.log.operation import Content, Envelope
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation, InsertOutcome
+from folkmoot_protocol.log.operation import Content, Envelope
 from tests.attacks.councils import QuorumWorld
 
 from .diary import Diary

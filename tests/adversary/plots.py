@@ -3,13 +3,13 @@
 from random import Random
 from typing import Any
 
-from node.features.assembly import queries
-from protocol.council.assembly.elections import ELECTION_RULE, build_election_choice
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.operations.kinds import OPERATION_KINDS
-from protocol.log.operation import Content, Draft
-from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
+from folkmoot.features.assembly import queries
+from folkmoot_protocol.council.assembly.elections import ELECTION_RULE, build_election_choice
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS
+from folkmoot_protocol.log.operation import Content, Draft
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import new_tellers
 from tests.support.councils.secret_ballots import encrypt_vote
 from tests.support.councils.small_councils import Person, attachment, build_epoch_operation, public_key

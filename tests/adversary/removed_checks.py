@@ -13,7 +13,7 @@ from pkgutil import resolve_name
 from typing import Any, NamedTuple
 from unittest.mock import patch
 
-from protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.rules import NEWEST_RULES
 
 from .councils import prepare
 from .stories import choose_setting, play
@@ -23,7 +23,9 @@ _MOST_STORIES = 20_000
 
 
 class Removal(NamedTuple):
-    """function: its path below `protocol.council`. instead: takes the real function, and then its arguments."""
+    """function: its path below `folkmoot_protocol.council`. instead: takes the real function, and then its
+    arguments.
+    """
 
     function: str
     instead: Callable[..., Any]
@@ -62,7 +64,7 @@ REMOVALS = {
 
 
 def _wrap(function: str, wrapper: Callable[..., Any]) -> Any:
-    real = resolve_name(path := f"protocol.council.{function}")
+    real = resolve_name(path := f"folkmoot_protocol.council.{function}")
     return patch(path, lambda *arguments, **named: wrapper(real, *arguments, **named))
 
 

@@ -7,8 +7,8 @@ from collections import Counter
 from random import Random
 from typing import Any, NamedTuple
 
-from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
-from protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.council.federation.epochs_to_carry import list_unreported_standpoints
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import new_tellers
 from tests.support.councils.arrival_orders import check_arrival_orders
 from tests.support.councils.restored_councils import carry_all, sign_effects

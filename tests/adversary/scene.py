@@ -6,9 +6,9 @@ from dataclasses import replace
 from random import Random
 from typing import Any, NamedTuple
 
-from protocol.codec import decode, encode
-from protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
-from protocol.log.operation import Content, Envelope
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
+from folkmoot_protocol.log.operation import Content, Envelope
 from tests.support.councils.secret_ballots import MemoryKeys
 from tests.support.councils.small_councils import Person, Teller
 from tests.vectors.council_histories import accept_anyway

@@ -5,7 +5,7 @@ They come last in a story, because the other laws assume that a quorum of severa
 
 from collections.abc import Iterator
 
-from protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.ballot import Ballot
 
 from .communes import apply_for_seat
 from .events import agree, join

@@ -4,7 +4,7 @@ from collections import Counter
 from random import Random
 from typing import NamedTuple
 
-from protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.rules import NEWEST_RULES
 
 from . import events, plots
 from .communes import ask_communes, choose_answers, instruct

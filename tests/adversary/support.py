@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 from fractions import Fraction
 from typing import Any
 
-from protocol.council.epoch.record import EpochState
+from folkmoot_protocol.council.epoch.record import EpochState
 
 from .diary import Act, Diary
 

@@ -5,9 +5,9 @@ from random import Random
 
 import pytest
 
-from protocol.council.operations.kinds import OPERATION_KINDS
-from protocol.council.rules import NEWEST_RULES
-from protocol.council.voting.all_ballots import BallotBox
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.voting.all_ballots import BallotBox
 from tests.support.harness.repetitions import repetitions
 
 from .councils import Setting, prepare

@@ -5,10 +5,10 @@ from textwrap import dedent
 
 import pytest
 
-from protocol.council.federation.carried_epochs import CarriedEpochPool, _is_signed_by_tellers
-from protocol.council.federation.seat_votes import Standpoints
-from protocol.council.federation.seats import absorb_carried_epochs
-from protocol.light_client.epoch_link import read_resumed_epochs
+from folkmoot_protocol.council.federation.carried_epochs import CarriedEpochPool, _is_signed_by_tellers
+from folkmoot_protocol.council.federation.seat_votes import Standpoints
+from folkmoot_protocol.council.federation.seats import absorb_carried_epochs
+from folkmoot_protocol.light_client.epoch_link import read_resumed_epochs
 from tests.support.harness.repetitions import repetitions
 
 from .restores import play_restores

@@ -9,10 +9,10 @@ from typing import Any, get_args
 from msgspec import inspect as types
 from msgspec import to_builtins
 
-from node.engine.councils.founding_rules import build_usual_charter
-from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
-from protocol.log.operation import PART, Content
+from folkmoot.engine.councils.founding_rules import build_usual_charter
+from folkmoot_protocol.council.operations.ballot_effects import read_effect
+from folkmoot_protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
+from folkmoot_protocol.log.operation import PART, Content
 from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import Invitation, attachment, public_key, seed
 from tests.support.federations.federations import make_delegate

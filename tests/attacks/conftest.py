@@ -11,7 +11,7 @@ from inspect import signature
 
 import pytest
 
-from protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION, Rules
+from folkmoot_protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION, Rules
 from tests.support.councils.ordinary_rules import ORDINARY_RULES
 from tests.support.councils.small_councils import default_rules
 from tests.support.harness.repetitions import repetitions

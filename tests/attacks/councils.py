@@ -5,16 +5,16 @@ from typing import Any
 
 import msgspec
 
-from protocol.council.charter import TELLER_PROFILES
-from protocol.council.council import Council
-from protocol.council.epoch.record import ComposedEpoch, EpochState, seal_epoch
-from protocol.council.epoch.signatures import sign_epoch, sign_replacement
-from protocol.council.operation_outcomes import InsertedOperation, InsertOutcome
-from protocol.council.operations.kinds import TellerKeys, TellersChange
-from protocol.council.operations.members import leave_message, revocation_message
-from protocol.ids import Membership
-from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.charter import TELLER_PROFILES
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.epoch.record import ComposedEpoch, EpochState, seal_epoch
+from folkmoot_protocol.council.epoch.signatures import sign_epoch, sign_replacement
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation, InsertOutcome
+from folkmoot_protocol.council.operations.kinds import TellerKeys, TellersChange
+from folkmoot_protocol.council.operations.members import leave_message, revocation_message
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.operation_delivery import build_replica, comparable_state
 from tests.support.councils.small_councils import Person, Teller, World, build_epoch_operation, small_charter
 

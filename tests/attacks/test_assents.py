@@ -7,12 +7,12 @@ from typing import Any
 
 import pytest
 
-from protocol.council.epoch.conclusion import MAX_LAPSES
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.kinds import enrolment_message
-from protocol.council.rules import FIRST_RULES, NEWEST_RULES, Rules
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
+from folkmoot_protocol.council.epoch.conclusion import MAX_LAPSES
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.council.rules import FIRST_RULES, NEWEST_RULES, Rules
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import decide
 

@@ -2,11 +2,11 @@
 decided since.
 """
 
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.operation_outcomes import InsertedOperation, RivalEpoch
-from protocol.council.rules import Rules
-from protocol.keys import derive_public_key
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation, RivalEpoch
+from folkmoot_protocol.council.rules import Rules
+from folkmoot_protocol.keys import derive_public_key
 from tests.support.councils.operation_delivery import deliver
 from tests.support.councils.small_councils import (
     Invitation,

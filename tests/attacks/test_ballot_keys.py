@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.council.charter import SECRET_RULES
+from folkmoot_protocol.council.charter import SECRET_RULES
 from tests.support.councils.real_charters import DAY, PLAIN
 from tests.support.councils.secret_ballots import SecretCouncil
 

@@ -2,13 +2,13 @@
 
 import pytest
 
-from node.engine.federation.endorsement_ballots import find_endorsement_ballot
-from protocol.council import lapse_reasons
-from protocol.council.epoch.consent import Consent
-from protocol.council.epoch.door import find_fault
-from protocol.council.federation.adopted_texts import EndorsementReply
-from protocol.council.operations.seats import Instruct, Suspend
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot.engine.federation.endorsement_ballots import find_endorsement_ballot
+from folkmoot_protocol.council import lapse_reasons
+from folkmoot_protocol.council.epoch.consent import Consent
+from folkmoot_protocol.council.epoch.door import find_fault
+from folkmoot_protocol.council.federation.adopted_texts import EndorsementReply
+from folkmoot_protocol.council.operations.seats import Instruct, Suspend
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import membership
 from tests.support.councils.former_tellers import copy_world
 from tests.support.councils.real_charters import EarlyWitness

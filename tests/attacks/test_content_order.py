@@ -8,18 +8,18 @@ from typing import Any
 
 import pytest
 
-from node.views.queries.councils import list_rival_epochs
-from protocol.codec import decode, encode
-from protocol.council.federation.trace_legs import _build_leg
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.voting.decision_record import decision_message
-from protocol.errors import Refusal
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.light_client.log_audit import LogAudit
-from protocol.light_client.survey_sums import read_certified_sums
-from protocol.light_client.trace_leg import read_traced_council
-from protocol.log.operation import MAX_PARTS, Content, Draft, Envelope, decode_envelope
-from protocol.tellers.signatures import pack_signatures
+from folkmoot.views.queries.councils import list_rival_epochs
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.federation.trace_legs import _build_leg
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.light_client.log_audit import LogAudit
+from folkmoot_protocol.light_client.survey_sums import read_certified_sums
+from folkmoot_protocol.light_client.trace_leg import read_traced_council
+from folkmoot_protocol.log.operation import MAX_PARTS, Content, Draft, Envelope, decode_envelope
+from folkmoot_protocol.tellers.signatures import pack_signatures
 from tests.support.councils.small_councils import World, attachment
 from tests.support.federations.certified_surveys import CHOICES, SURVEY, run_survey
 from tests.unit.engine.councils.test_branch_evidence import start_service

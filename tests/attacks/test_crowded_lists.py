@@ -2,9 +2,9 @@
 
 import pytest
 
-from protocol.council.teller_tasks.ballots import MAX_MEMBER_BALLOTS
-from protocol.council.teller_tasks.list_shares import select_reports
-from protocol.tellers import ballot_close
+from folkmoot_protocol.council.teller_tasks.ballots import MAX_MEMBER_BALLOTS
+from folkmoot_protocol.council.teller_tasks.list_shares import select_reports
+from folkmoot_protocol.tellers import ballot_close
 from tests.support.federations.federation_ballots import SIMPLE, YES, FederationBallot
 from tests.support.federations.federations import VALLEY, decide
 from tests.vectors.council_histories import list_node, run_tellers

@@ -3,11 +3,11 @@
 import pytest
 from msgspec.structs import replace
 
-from protocol.council.assembly.elections import ELECTION_RULE, build_election_choice
-from protocol.council.rules import NEWEST_RULES
-from protocol.council.teller_tasks.accepting_lots import find_lot_fault
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.assembly.elections import ELECTION_RULE, build_election_choice
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.teller_tasks.accepting_lots import find_lot_fault
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.ballot import Ballot
 from tests.support.assemblies.small_assemblies import CYD, DOV, MINUTE, AssemblyCouncil, build_item
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, Street, build_setup_charter
 from tests.support.federations.federation_ballots import FederationBallot

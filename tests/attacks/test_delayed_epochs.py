@@ -2,12 +2,12 @@
 
 import pytest
 
-from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
-from protocol.council.voting.decision_record import read_decision
-from protocol.ids import digest
-from protocol.log.operation import MAX_DEPS
-from protocol.tellers.agreement import NIL_VALUE
-from protocol.tellers.agreement_steps import PREVOTE, Timeouts
+from folkmoot_protocol.council.federation.epochs_to_carry import list_unreported_standpoints
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.log.operation import MAX_DEPS
+from folkmoot_protocol.tellers.agreement import NIL_VALUE
+from folkmoot_protocol.tellers.agreement_steps import PREVOTE, Timeouts
 from tests.support.councils.four_tellers import DAY, DELAY, HALLS, HOUR, MINUTE, Network, use_up_rounds
 from tests.support.federations.federation_ballots import NODE, SIMPLE, YES
 from tests.support.federations.federations import (

@@ -6,13 +6,13 @@ from typing import Any
 
 import pytest
 
-from protocol.codec import encode
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import epoch_message, pack_signatures, sign_epoch, unpack_signatures
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.errors import Malformed
-from protocol.keys import OPERATION_DOMAIN, REPLACEMENT_DOMAIN, sign
-from protocol.log.operation import Content
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import epoch_message, pack_signatures, sign_epoch, unpack_signatures
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.keys import OPERATION_DOMAIN, REPLACEMENT_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content
 from tests.support.councils.small_councils import Person, Teller, World, broken_rule, build_epoch_operation
 from tests.support.harness.table_tests import for_each_row
 

@@ -8,16 +8,21 @@ from typing import Any
 
 import pytest
 
-from protocol.codec import decode, encode
-from protocol.council import charter as charters
-from protocol.council.charter import UnknownRules
-from protocol.council.council import Council, Heads
-from protocol.council.epoch.record import ComposedEpoch, seal_epoch
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch
-from protocol.council.membership.roll import Member
-from protocol.council.operation_outcomes import EpochEntered, InsertedOperation, RefusedOperation, WaitingOperation
-from protocol.ids import Membership
-from protocol.log.operation import Content, Draft, Envelope
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council import charter as charters
+from folkmoot_protocol.council.charter import UnknownRules
+from folkmoot_protocol.council.council import Council, Heads
+from folkmoot_protocol.council.epoch.record import ComposedEpoch, seal_epoch
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch
+from folkmoot_protocol.council.membership.roll import Member
+from folkmoot_protocol.council.operation_outcomes import (
+    EpochEntered,
+    InsertedOperation,
+    RefusedOperation,
+    WaitingOperation,
+)
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.log.operation import Content, Draft, Envelope
 from tests.support.councils.operation_delivery import comparable_state, deliver
 from tests.support.councils.small_councils import Person, Teller, World, broken_rule, build_epoch_operation
 

@@ -4,11 +4,11 @@ from hashlib import sha256
 
 import pytest
 
-from protocol.codec import encode
-from protocol.council.teller_tasks.fair_closes import FairCloses
-from protocol.council.voting.decision_record import read_decision
-from protocol.log.operation import Content
-from protocol.tellers.agreement import NIL_VALUE
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.teller_tasks.fair_closes import FairCloses
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import found_with_members
 from tests.support.councils.four_tellers import DELAY, HALLS, HOUR, MINUTE, Network
 from tests.support.councils.small_councils import seed

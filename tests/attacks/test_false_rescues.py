@@ -4,15 +4,15 @@ from random import Random
 
 import pytest
 
-from node.views.messages.federation.referrals import ballot_needs_endorsement
-from node.views.queries.federation.unasked_votes import is_endorsed_later
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.federation.epochs_to_carry import build_seat_application
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.voting.endorsement import build_endorsement_question
-from protocol.log.operation import Content
+from folkmoot.views.messages.federation.referrals import ballot_needs_endorsement
+from folkmoot.views.queries.federation.unasked_votes import is_endorsed_later
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.federation.epochs_to_carry import build_seat_application
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.ballot_effects import read_effect
+from folkmoot_protocol.council.voting.endorsement import build_endorsement_question
+from folkmoot_protocol.log.operation import Content
 from tests.attacks.councils import new_tellers
 from tests.attacks.valleys import DELEGATE, Valley
 from tests.support.councils.arrival_orders import check_arrival_orders, check_moved_copies

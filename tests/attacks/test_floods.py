@@ -6,11 +6,11 @@ from typing import Any
 
 import pytest
 
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.rules import FIRST_RULES, NEWEST_RULES, Rules
-from protocol.council.teller_tasks.ballots import MAX_MEMBER_BALLOTS
-from protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
-from protocol.log.operation import MAX_DEPS, Content, Envelope
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.rules import FIRST_RULES, NEWEST_RULES, Rules
+from folkmoot_protocol.council.teller_tasks.ballots import MAX_MEMBER_BALLOTS
+from folkmoot_protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
+from folkmoot_protocol.log.operation import MAX_DEPS, Content, Envelope
 from tests.support.councils.small_councils import Person, Teller, World
 from tests.support.harness.step_counter import count_instructions
 

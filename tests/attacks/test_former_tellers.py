@@ -2,11 +2,11 @@
 
 import pytest
 
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.teller_tasks.withheld_epochs import is_next_epoch_withheld, list_ballots_out_of_term
-from protocol.log.operation import Content
-from protocol.tellers.agreement import NIL_VALUE
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.withheld_epochs import is_next_epoch_withheld, list_ballots_out_of_term
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import copy_council, new_tellers, revoke
 from tests.support.councils.former_tellers import LAST_WITHOUT_DOOR, GrownStreet, copy_world
 from tests.support.councils.operation_delivery import comparable_state

@@ -4,7 +4,7 @@ from itertools import product
 
 import pytest
 
-from protocol.council.charter import GROUP_RULES, NEWEST_RULES, TELLER_PROFILES
+from folkmoot_protocol.council.charter import GROUP_RULES, NEWEST_RULES, TELLER_PROFILES
 from tests.attacks.councils import new_tellers
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, AssemblyCouncil
 from tests.support.councils.former_tellers import copy_world

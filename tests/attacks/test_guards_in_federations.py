@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.charter import NEWEST_RULES
 from tests.attacks.councils import new_tellers
 from tests.attacks.valleys import Valley
 from tests.support.councils.real_charters import DAY, HOUR

@@ -7,13 +7,13 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from node.features.ideas import queries
-from node.features.ideas.messages import is_readable
-from node.features.ideas.pages import find_best
-from node.features.ideas.schemas import IdeaQuestionAnswer
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.rules import NEWEST_RULES
-from protocol.ids import parse_operation_id
+from folkmoot.features.ideas import queries
+from folkmoot.features.ideas.messages import is_readable
+from folkmoot.features.ideas.pages import find_best
+from folkmoot.features.ideas.schemas import IdeaQuestionAnswer
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.ids import parse_operation_id
 from tests.attacks.councils import leave, membership
 from tests.life.commune import MemoryService
 from tests.support.councils.idea_villages import add_idea, ask_for_ideas, found_village, mark_ideas

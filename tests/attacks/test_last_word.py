@@ -2,8 +2,8 @@
 
 import pytest
 
-from protocol.council.charter import UnknownRules
-from protocol.council.operations.seats import Join, Suspend
+from folkmoot_protocol.council.charter import UnknownRules
+from folkmoot_protocol.council.operations.seats import Join, Suspend
 from tests.attacks.councils import leave, membership, new_tellers
 from tests.support.councils.small_councils import Person, Teller
 from tests.support.federations.delegate_federations import DelegateFederation

@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.council.household.rota_lists import list_active_shift_lists
+from folkmoot_protocol.council.household.rota_lists import list_active_shift_lists
 from tests.vectors.door_cases import DoorCases
 from tests.vectors.rider_rules import adopt_by_twins, attach_riders, hold_assembly
 from tests.vectors.rule_cases import ADA, BEN, CYD, adoption_effect

@@ -2,11 +2,11 @@
 
 import pytest
 
-from protocol.council import lapse_reasons
-from protocol.council.assembly.elections import ELECTION_RULE, build_election_choice
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.teller_tasks import accepting_ballots
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council import lapse_reasons
+from folkmoot_protocol.council.assembly.elections import ELECTION_RULE, build_election_choice
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.teller_tasks import accepting_ballots
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave, new_tellers
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, MINUTE, AssemblyCouncil
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, Street, build_adoption, build_setup_charter

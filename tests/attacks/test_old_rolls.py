@@ -2,12 +2,12 @@
 
 import pytest
 
-from node.engine.councils.founding_rules import build_usual_charter
-from protocol.council import lapse_reasons
-from protocol.council.charter import GROUP_RULES, NEWEST_RULES, SECRET_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.teller_tasks.votes_in_time import VotesInTime
-from protocol.council.voting.roll_changes import RollChanges
+from folkmoot.engine.councils.founding_rules import build_usual_charter
+from folkmoot_protocol.council import lapse_reasons
+from folkmoot_protocol.council.charter import GROUP_RULES, NEWEST_RULES, SECRET_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.votes_in_time import VotesInTime
+from folkmoot_protocol.council.voting.roll_changes import RollChanges
 from tests.attacks.councils import copy_council, leave, membership, revoke
 from tests.support.councils.changing_rolls import readmit
 from tests.support.councils.former_tellers import BARN, LAST_WITHOUT_DOOR, GrownStreet, copy_world

@@ -2,8 +2,8 @@
 
 import pytest
 
-from protocol.council.epoch.motions import FLOORED_MATTERS
-from protocol.council.rules import RULES_BY_VERSION, Rules
+from folkmoot_protocol.council.epoch.motions import FLOORED_MATTERS
+from folkmoot_protocol.council.rules import RULES_BY_VERSION, Rules
 from tests.support.councils.small_councils import Person, World
 from tests.vectors.rules_v2 import effects_needing_minimum
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.views.messages.motions.frozen_labels import find_file_naming
-from node.views.queries.motions.rules_and_tasks import is_rule
+from folkmoot.views.messages.motions.frozen_labels import find_file_naming
+from folkmoot.views.queries.motions.rules_and_tasks import is_rule
 from tests.support.councils.real_charters import PLAIN, Street, build_setup_charter
 
 

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SHARES_RULES
-from protocol.council.epoch.signatures import count_needed_signers
-from protocol.council.membership.roll import SeatStatus
-from protocol.council.operation_outcomes import InsertedOperation, RivalEpoch
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SHARES_RULES
+from folkmoot_protocol.council.epoch.signatures import count_needed_signers
+from folkmoot_protocol.council.membership.roll import SeatStatus
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation, RivalEpoch
 from tests.attacks.councils import sign_new_teller
 from tests.support.councils.former_tellers import LAST_WITHOUT_DOOR
 from tests.support.councils.small_councils import broken_rule

@@ -4,8 +4,8 @@ readmitted person.
 
 from itertools import permutations
 
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.operation_delivery import build_replica, comparable_state
 from tests.support.councils.small_councils import Person, World
 

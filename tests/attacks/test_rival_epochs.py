@@ -4,12 +4,12 @@ and stores the other as proof.
 
 from dataclasses import replace
 
-from protocol.council.council import Council
-from protocol.council.epoch.record import ComposedEpoch, seal_epoch
-from protocol.council.epoch.signatures import sign_epoch, sign_replacement
-from protocol.council.operation_outcomes import InsertedOperation, RivalEpoch, WaitingOperation
-from protocol.ids import Digest
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.epoch.record import ComposedEpoch, seal_epoch
+from folkmoot_protocol.council.epoch.signatures import sign_epoch, sign_replacement
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation, RivalEpoch, WaitingOperation
+from folkmoot_protocol.ids import Digest
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.operation_delivery import comparable_state, deliver
 from tests.support.councils.small_councils import Person, Teller, World, broken_rule, build_epoch_operation
 

@@ -4,11 +4,18 @@ little.
 
 import pytest
 
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.kinds import enrolment_message, node_message
-from protocol.council.operations.members import revocation_message
-from protocol.council.rules import Rules
-from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, derive_public_key, sign
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.kinds import enrolment_message, node_message
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.council.rules import Rules
+from folkmoot_protocol.keys import (
+    ENROLMENT_DOMAIN,
+    NODE_DOMAIN,
+    POSSESSION_DOMAIN,
+    REVOCATION_DOMAIN,
+    derive_public_key,
+    sign,
+)
 from tests.support.councils.roll_changes import enrol, rekey, sign_due_changes, sign_lapse
 from tests.support.councils.small_councils import Person, Teller, attachment, broken_rule, seed
 

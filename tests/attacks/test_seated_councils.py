@@ -4,13 +4,13 @@ from typing import Any
 
 import pytest
 
-from protocol.codec import decode, encode
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.ids import Membership, digest
-from protocol.light_client.epoch_link import MAX_PARENTS, EpochLink
-from protocol.light_client.mandate import MAX_DELEGATES
-from protocol.light_client.roll import MAX_PEOPLE, read_roll
-from protocol.log.operation import MAX_PARTS
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.ids import Membership, digest
+from folkmoot_protocol.light_client.epoch_link import MAX_PARENTS, EpochLink
+from folkmoot_protocol.light_client.mandate import MAX_DELEGATES
+from folkmoot_protocol.light_client.roll import MAX_PEOPLE, read_roll
+from folkmoot_protocol.log.operation import MAX_PARTS
 from tests.attacks.councils import forge_epoch
 from tests.support.councils.small_councils import Person, World, seed
 from tests.support.federations.federations import (

@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
+from folkmoot_protocol.council.federation.epochs_to_carry import list_unreported_standpoints
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.federations.federation_ballots import SIMPLE, YES, FederationBallot
 from tests.support.federations.federations import VALLEY, decide

@@ -5,11 +5,11 @@ from fractions import Fraction
 import msgspec
 import pytest
 
-from node.formats.parsing.pledges import build_pledge_question
-from protocol.codec import encode
-from protocol.council.teller_tasks.ballot_queues import MAX_MEMBER_BALLOTS
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.teller_tasks.recounts import is_tally_due
+from folkmoot.formats.parsing.pledges import build_pledge_question
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.teller_tasks.ballot_queues import MAX_MEMBER_BALLOTS
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.recounts import is_tally_due
 from tests.attacks.councils import copy_council, leave, new_tellers
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness
 from tests.support.councils.small_councils import Teller

@@ -4,10 +4,10 @@ from typing import Any
 
 import pytest
 
-from protocol.council.operation_outcomes import InsertedOperation, KnownOperation
-from protocol.council.operations.kinds import enrolment_message
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
-from protocol.log.operation import Draft, Envelope
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation, KnownOperation
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
+from folkmoot_protocol.log.operation import Draft, Envelope
 from tests.support.councils.small_councils import Invitation, Person, World, broken_rule, seed
 
 from .councils import copy_council, found_with_members, leave, remove

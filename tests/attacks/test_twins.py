@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.council.rules import Rules
+from folkmoot_protocol.council.rules import Rules
 from tests.attacks.councils import found_with_members, membership, revoke
 from tests.support.councils.deciding_councils import V3World, cashier_effect
 from tests.support.federations.federations import build_mandate, decide, found_parent, found_test_commune

@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.council.operations import kinds
+from folkmoot_protocol.council.operations import kinds
 from tests.attacks.councils import copy_council, leave
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, Street
 from tests.support.councils.small_councils import small_charter

@@ -4,10 +4,10 @@ import random
 
 import pytest
 
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.federation.trace_legs import build_first_leg, build_next_leg
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.light_client.trace import TRACE_FORMAT, Trace, verify_leg
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg, build_next_leg
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.light_client.trace import TRACE_FORMAT, Trace, verify_leg
 from tests.attacks.tiers import ABSOLUTE, Tier, Vote
 from tests.attacks.valleys import DELEGATE
 from tests.support.councils.operation_delivery import build_replica, comparable_state

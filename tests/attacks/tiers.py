@@ -2,8 +2,8 @@
 
 from itertools import pairwise
 
-from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, TELLER_PROFILES, create_charter
-from protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, TELLER_PROFILES, create_charter
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import QuorumWorld, leave
 from tests.attacks.valleys import DELEGATE, Valley
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN

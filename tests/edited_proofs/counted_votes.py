@@ -4,11 +4,11 @@ from collections import Counter
 from functools import cache, partial
 from typing import NamedTuple
 
-from protocol.council.rules import NEWEST_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.certificate import build_certificate
-from protocol.log.operation import Content
-from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.certificate import build_certificate
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import found_with_members, membership
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import seed

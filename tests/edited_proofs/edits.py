@@ -2,8 +2,8 @@
 
 from typing import Any, NamedTuple
 
-from protocol.codec import encode
-from protocol.errors import Malformed
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed
 
 from . import stranger
 from .trees import GONE, Packed, change_any_leaf, change_leaf, find_role, format_path, is_envelope, put, unpack, walk

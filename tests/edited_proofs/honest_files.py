@@ -8,11 +8,11 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 import tests.vectors
-from protocol.council.assembly.assembly_file import build_assembly_file
-from protocol.council.federation.trace_legs import build_first_leg
-from protocol.council.voting.certificate import read_certificate
-from protocol.council.voting.seal import compute_seal
-from protocol.light_client.trace import TRACE_FORMAT, Trace
+from folkmoot_protocol.council.assembly.assembly_file import build_assembly_file
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg
+from folkmoot_protocol.council.voting.certificate import read_certificate
+from folkmoot_protocol.council.voting.seal import compute_seal
+from folkmoot_protocol.light_client.trace import TRACE_FORMAT, Trace
 from tests.attacks.councils import new_tellers
 from tests.support.assemblies.checked_files import MINUTE, SavingCouncil
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD

@@ -8,7 +8,7 @@ import re
 from collections import defaultdict
 from functools import cache
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 
 from .honest_files import list_honest_files
 from .reports import ask_command, ask_library

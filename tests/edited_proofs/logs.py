@@ -9,11 +9,11 @@ from functools import cache
 
 import msgspec
 
-from node.cli.actions.proofs.files import check_file
-from node.engine.serialization.log_export import LogHead, pack_envelope, pack_head
-from node.errors import Refused
-from protocol.errors import Malformed
-from protocol.log.operation import Envelope
+from folkmoot.cli.actions.proofs.files import check_file
+from folkmoot.engine.serialization.log_export import LogHead, pack_envelope, pack_head
+from folkmoot.errors import Refused
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.operation import Envelope
 
 from .counted_votes import SCENES
 

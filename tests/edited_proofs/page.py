@@ -7,8 +7,8 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
-from node.web import static_files
-from node.web.server.script_bundle import bundle_script
+from folkmoot.web import static_files
+from folkmoot.web.server.script_bundle import bundle_script
 from tests.support.pages.proof_checker import read_texts
 
 

@@ -3,8 +3,8 @@
 import json
 from base64 import b64encode
 
-from node.formats.documents.certificate_file import to_json
-from protocol.council.voting.certificate import read_certificate
+from folkmoot.formats.documents.certificate_file import to_json
+from folkmoot_protocol.council.voting.certificate import read_certificate
 
 from .edits import Edit, Editor
 from .trees import GONE, change_leaf, collect_parts, read_tree, walk, write_tree

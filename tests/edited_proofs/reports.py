@@ -6,13 +6,13 @@ import re
 from collections import Counter
 from typing import NamedTuple
 
-from node.cli.actions.proofs.files import check_file
-from node.cli.actions.proofs.report import report_to_json
-from node.errors import Refused
-from node.formats.documents.proof_limits import parse_seals
-from protocol.council.voting.certificate import NO_VOTES, read_certificate, verify_certificate
-from protocol.errors import Malformed
-from protocol.ids import digest
+from folkmoot.cli.actions.proofs.files import check_file
+from folkmoot.cli.actions.proofs.report import report_to_json
+from folkmoot.errors import Refused
+from folkmoot.formats.documents.proof_limits import parse_seals
+from folkmoot_protocol.council.voting.certificate import NO_VOTES, read_certificate, verify_certificate
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import digest
 
 _SIGNERS = re.compile(r"\d+ of (the|its) (?=\d+ counting)")
 _ABOUT_TEXTS = re.compile(r"not in the file\)|What was put to the vote had|titles shown|The text of the question:|^>")

@@ -8,15 +8,15 @@ from collections import Counter
 from contextlib import suppress
 from unittest.mock import patch
 
-from protocol.codec import encode
-from protocol.council.operations.kinds import enrolment_message
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.certificate import read_certificate, verify_certificate
-from protocol.council.voting.decision_record import decision_message
-from protocol.errors import Malformed
-from protocol.ids import digest
-from protocol.keys import DECISION_DOMAIN, ENROLMENT_DOMAIN, sign
-from protocol.log.operation import Content, Draft, decode_envelope
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.certificate import read_certificate, verify_certificate
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import DECISION_DOMAIN, ENROLMENT_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, Draft, decode_envelope
 
 from . import laws
 from .reports import ask_library

@@ -2,13 +2,13 @@
 
 from functools import cache
 
-from protocol.codec import encode
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.voting.decision_record import decision_message
-from protocol.ids import digest
-from protocol.keys import DECISION_DOMAIN, OPERATION_DOMAIN, sign
-from protocol.log.operation import decode_envelope
-from protocol.tellers.signatures import pack_signatures
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import DECISION_DOMAIN, OPERATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import decode_envelope
+from folkmoot_protocol.tellers.signatures import pack_signatures
 from tests.support.councils.small_councils import Person, Teller, World
 from tests.support.federations.federations import pack_seals
 

@@ -2,8 +2,8 @@
 
 from functools import cache
 
-from protocol.errors import Refusal
-from protocol.light_client.survey_sums import SumProof, read_certified_sums
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.light_client.survey_sums import SumProof, read_certified_sums
 from tests.support.federations.certified_surveys import CHOICES, SURVEY, run_survey
 
 from .edits import Editor

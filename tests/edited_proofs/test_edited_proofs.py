@@ -6,8 +6,8 @@ from unittest.mock import patch
 
 import pytest
 
-from node.cli.actions.proofs import traces
-from protocol.council.voting import certificate
+from folkmoot.cli.actions.proofs import traces
+from folkmoot_protocol.council.voting import certificate
 
 from . import laws
 from .counted_votes import SCENES

@@ -5,8 +5,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from protocol.codec import decode, encode
-from protocol.errors import Malformed
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.errors import Malformed
 
 GONE = object()
 """The new value of a place that is removed."""

@@ -11,8 +11,8 @@ from typing import Any, Final
 
 import cbor2
 
-from protocol.codec import encode
-from protocol.errors import Misuse
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Misuse
 
 __all__ = ["Mutator"]
 

@@ -6,8 +6,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from protocol.codec import decode, encode
-from protocol.errors import Malformed
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.errors import Malformed
 from tests.network.councils import HALL, keys_of
 from tests.support.councils.small_councils import Person, wire
 from tests.support.pages.page_client import PageClient, open_pages

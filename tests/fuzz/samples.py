@@ -5,8 +5,8 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from protocol.errors import Malformed
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.support.councils.small_councils import Person, World, wire
 
 __all__ = [

@@ -11,13 +11,13 @@ from typing import Any, Final
 
 import cbor2
 
-from protocol.codec import encode
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.errors import Malformed, Misuse, Refusal
-from protocol.ids import digest
-from protocol.keys import OPERATION_DOMAIN, derive_public_key, sign
-from protocol.light_client.epoch_link import EpochLink, follow_epoch
-from protocol.log.operation import Envelope, decode_envelope
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.errors import Malformed, Misuse, Refusal
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import OPERATION_DOMAIN, derive_public_key, sign
+from folkmoot_protocol.light_client.epoch_link import EpochLink, follow_epoch
+from folkmoot_protocol.log.operation import Envelope, decode_envelope
 from tests.attacks.councils import copy_council, forge_epoch
 from tests.support.councils.small_councils import Person, Teller, World, seed
 from tests.support.federations.endorsing_federations import TieredWorld

@@ -14,17 +14,17 @@ import h2.connection
 import trio
 from trio.testing import wait_all_tasks_blocked
 
-from node.engine.home.config import Config
-from node.engine.transport.events import Discovered
-from node.engine.transport.mdns import _tell, _texts
-from node.runtime.run import Node, serve
-from node.testing import LOOPBACK, QUICK, give_keys, node_at
-from protocol.codec import encode
-from protocol.council.operations.kinds import node_message
-from protocol.errors import Misuse, Refusal
-from protocol.ids import format_node_key
-from protocol.keys import NODE_DOMAIN, derive_public_key, sign
-from protocol.log.operation import Content, Draft
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.transport.events import Discovered
+from folkmoot.engine.transport.mdns import _tell, _texts
+from folkmoot.runtime.run import Node, serve
+from folkmoot.testing import LOOPBACK, QUICK, give_keys, node_at
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operations.kinds import node_message
+from folkmoot_protocol.errors import Misuse, Refusal
+from folkmoot_protocol.ids import format_node_key
+from folkmoot_protocol.keys import NODE_DOMAIN, derive_public_key, sign
+from folkmoot_protocol.log.operation import Content, Draft
 from tests.network.councils import HALL, keys_of
 from tests.support.councils.small_councils import Person, World, seed
 
@@ -54,7 +54,7 @@ def _refuse_connections() -> Iterator[None]:
             raise ValueError("embedded null character")
         raise ConnectionRefusedError(f"{host}:{port}")
 
-    with patch("node.engine.transport.connections.trio.open_tcp_stream", refuse):
+    with patch("folkmoot.engine.transport.connections.trio.open_tcp_stream", refuse):
         yield
 
 

@@ -21,9 +21,9 @@ if __name__ == "__main__":
     # The script can be started from any folder and still imports this checkout.
     sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from protocol.errors import FolkmootError, Misuse
-from protocol.log.reconciliation import Reconciliation
-from protocol.log.sorted_items import SortedItems
+from folkmoot_protocol.errors import FolkmootError, Misuse
+from folkmoot_protocol.log.reconciliation import Reconciliation
+from folkmoot_protocol.log.sorted_items import SortedItems
 
 __all__ = ["answer_commands"]
 

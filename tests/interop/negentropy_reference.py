@@ -16,7 +16,7 @@ from pathlib import Path
 from types import TracebackType
 from typing import Any, Self
 
-from protocol.log.sorted_items import encode_item_key
+from folkmoot_protocol.log.sorted_items import encode_item_key
 
 __all__ = ["LARGEST_TIMESTAMP", "PACKAGE", "Reference", "ReferenceUnavailable", "Replay", "install"]
 

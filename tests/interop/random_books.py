@@ -3,7 +3,7 @@
 from random import Random
 from typing import Any
 
-from protocol.log.operation import Draft, Operation
+from folkmoot_protocol.log.operation import Draft, Operation
 from tests.attacks.councils import membership
 from tests.support.councils.account_entries import account_balances, confirm_entries, record_bill, record_settlement
 from tests.support.councils.restored_accounts import (

@@ -3,7 +3,7 @@
 from random import Random
 from typing import Any, Final
 
-from protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.ballot import Ballot
 from tests.support.councils.small_councils import Person
 from tests.vectors.answer_rules import ANSWER_RULES
 from tests.vectors.door_cases import SIX, DoorCases

@@ -3,8 +3,8 @@
 from dataclasses import replace
 from random import Random
 
-from protocol.codec import encode
-from protocol.ids import digest
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import digest
 from tests.attacks.councils import forge_epoch, leave, revoke
 from tests.support.councils.roll_changes import enrol
 from tests.support.councils.small_councils import Person, seed

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from random import Random
 
-from protocol.ids import digest
+from folkmoot_protocol.ids import digest
 from tests.attacks.councils import forge_epoch
 from tests.interop.random_leads import RandomCommune
 from tests.support.councils.small_councils import Teller

@@ -22,8 +22,8 @@ SLOW = {"certificate", "count", "open votes", "secret vote", "trace"}
 
 CARELESS = """
 import json, sys
-from protocol.council.council import Council
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.log.operation import decode_envelope
 
 for line in sys.stdin:
     asked = json.loads(line)

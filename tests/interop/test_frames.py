@@ -9,11 +9,11 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.p2p.sync_messages import _READERS, MAX_FRAME, decode_frame, encode_frame
-from node.engine.transport import HostSettings, open_host
-from node.testing import connected
-from protocol.codec import decode, encode
-from protocol.errors import Malformed
+from folkmoot.engine.p2p.sync_messages import _READERS, MAX_FRAME, decode_frame, encode_frame
+from folkmoot.engine.transport import HostSettings, open_host
+from folkmoot.testing import connected
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.errors import Malformed
 from tests.network.councils import GUARD, run_node_of, submit, wait_until_in_sync
 from tests.support.councils.small_councils import Person
 

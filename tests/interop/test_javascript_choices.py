@@ -9,12 +9,12 @@ import msgspec
 import pytest
 from msgspec.structs import replace
 
-from node.errors import Refused
-from node.formats.parsing.choice import read_choice
-from node.formats.parsing.elections import TickedElection, is_election
-from node.formats.parsing.pledges import PledgeRound, build_pledge_question
-from protocol.counting.rules import COUNTING_RULES
-from protocol.tellers.question_fields import BallotQuestion
+from folkmoot.errors import Refused
+from folkmoot.formats.parsing.choice import read_choice
+from folkmoot.formats.parsing.elections import TickedElection, is_election
+from folkmoot.formats.parsing.pledges import PledgeRound, build_pledge_question
+from folkmoot_protocol.counting.rules import COUNTING_RULES
+from folkmoot_protocol.tellers.question_fields import BallotQuestion
 from scripts.npm import assemble
 
 pytestmark = pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the package is for it")

@@ -14,10 +14,10 @@ from random import Random
 
 import pytest
 
-from node.engine.serialization.log_export import LogHead, pack_content
-from protocol.council.council import Council
-from protocol.council.rules import RULES_BY_VERSION
-from protocol.log.operation import Envelope, decode_envelope, select_inline_contents
+from folkmoot.engine.serialization.log_export import LogHead, pack_content
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.rules import RULES_BY_VERSION
+from folkmoot_protocol.log.operation import Envelope, decode_envelope, select_inline_contents
 from tests.interop.random_books import RandomBook
 from tests.interop.random_decisions import play_council, play_federation, play_middle_tier
 from tests.interop.random_leads import RandomCommune, RandomTiers, play_false_leads

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from subprocess import PIPE, Popen
 
 import pytest
-from folkmoot import Person
-from folkmoot.testing import Clock, people
 
-from node.runtime.demo.village import Home
+from folkmoot import Person
+from folkmoot.runtime.demo.village import Home
+from folkmoot.testing import Clock, people
 from scripts.npm import assemble
 from tests.support.nodes.example_programs import QUICK, export_key
 

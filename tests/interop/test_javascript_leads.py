@@ -5,8 +5,8 @@ import shutil
 
 import pytest
 
-from node.formats.parsing.choice import normalize_choice
-from protocol.tellers.question_fields import BallotQuestion
+from folkmoot.formats.parsing.choice import normalize_choice
+from folkmoot_protocol.tellers.question_fields import BallotQuestion
 from scripts.npm import assemble
 from tests.support.federations.lead_laptops import BUDGET, ask, open_laptop, open_own_ballot
 from tests.support.nodes.example_programs import run_program

@@ -11,9 +11,9 @@ from pathlib import Path
 
 import pytest
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.testing import hall_at
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.testing import hall_at
 from scripts.npm import assemble
 
 pytestmark = pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; the package is for it")

@@ -4,8 +4,8 @@ from contextlib import closing
 from itertools import islice
 
 import msgspec
-from folkmoot.testing import federation
 
+from folkmoot.testing import federation
 from tests.interop import test_javascript_deciding as javascript
 
 pytestmark = javascript.pytestmark

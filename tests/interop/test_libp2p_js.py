@@ -15,13 +15,13 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.p2p.sync_initiator import SyncInitiator
-from node.engine.p2p.sync_session import SYNC_PROTOCOL
-from node.engine.serialization.invitation_ticket import Ticket, TicketNode, format_ticket
-from node.engine.transport import Connected, Host
-from node.runtime.run import Node
-from node.testing import address
-from protocol.ids import format_operation_id
+from folkmoot.engine.p2p.sync_initiator import SyncInitiator
+from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL
+from folkmoot.engine.serialization.invitation_ticket import Ticket, TicketNode, format_ticket
+from folkmoot.engine.transport import Connected, Host
+from folkmoot.runtime.run import Node
+from folkmoot.testing import address
+from folkmoot_protocol.ids import format_operation_id
 from tests.network.councils import (
     GUARD,
     HALL,

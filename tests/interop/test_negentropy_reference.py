@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from protocol.log.reconciliation import MIN_FRAME, Reconciliation
-from protocol.log.sorted_items import SortedItems
+from folkmoot_protocol.log.reconciliation import MIN_FRAME, Reconciliation
+from folkmoot_protocol.log.sorted_items import SortedItems
 from tests.support.harness.repetitions import repetitions
 from tests.unit.log.test_reconciliation import NOTHING, VECTORS, full_frame, vector_items, vector_name
 

@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 
 import scripts.npm
-from node.engine.serialization.key_offers import DeviceOffer
-from node.views.schemas import OperationAnswer
+from folkmoot.engine.serialization.key_offers import DeviceOffer
+from folkmoot.views.schemas import OperationAnswer
 from scripts.npm import assemble, pack
 from scripts.typescript_types import TOOLS, run_tool
 from tests.support.nodes.example_programs import EXAMPLES, check_delegate_app

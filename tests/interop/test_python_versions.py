@@ -22,7 +22,7 @@ OTHER_PYTHONS = sorted({min(PYTHONS), max(PYTHONS)} - {sys.version_info.minor})
 CANCEL_THREAD = """
 import asyncio, runpy
 
-check_cancelled = runpy.run_path("node/client/cancellation.py")["check_cancelled"]
+check_cancelled = runpy.run_path("node/folkmoot/client/cancellation.py")["check_cancelled"]
 
 async def cancel(task):
     task.cancel()

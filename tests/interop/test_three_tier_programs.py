@@ -1,10 +1,10 @@
 """Commands and both libraries take a text through a middle tier, and commands answer a vote above it."""
 
 import pytest
-from folkmoot import Refused
-from folkmoot.testing import people
 
-from node.runtime.demo.village import PASSPHRASE, Home
+from folkmoot import Refused
+from folkmoot.runtime.demo.village import PASSPHRASE, Home
+from folkmoot.testing import people
 from tests.interop import test_javascript_deciding as javascript
 from tests.support.nodes.example_programs import QUICK
 from tests.walkthroughs.terminal import Step, Terminal

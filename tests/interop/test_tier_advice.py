@@ -1,9 +1,9 @@
 """A middle tier's delegate reads her commune's advice in the terminal before she answers a vote above."""
 
 import pytest
-from folkmoot.testing import people
 
-from node.runtime.demo.village import PASSPHRASE, Home
+from folkmoot.runtime.demo.village import PASSPHRASE, Home
+from folkmoot.testing import people
 from tests.interop.test_three_tier_programs import found_tiers
 from tests.walkthroughs.terminal import Step, Terminal
 

@@ -11,15 +11,24 @@ from typing import Any
 
 import pytest
 
-import node.web
-from protocol.codec import encode
-from protocol.errors import Malformed
-from protocol.ids import format_operation_id
-from protocol.secret_ballots.elliptic_curve_group import decode_point, multiply_base, multiply_point, subtract_points
-from protocol.secret_ballots.threshold_encryption import compute_quorum_keys, create_ballot_key, verify_sealed_vote
-from protocol.secret_ballots.vote_encoding import count_points, decode_choice
-from protocol.tellers.ballot_question import BallotQuestion
-from protocol.tellers.secret_votes import get_choice_format
+import folkmoot.web
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import (
+    decode_point,
+    multiply_base,
+    multiply_point,
+    subtract_points,
+)
+from folkmoot_protocol.secret_ballots.threshold_encryption import (
+    compute_quorum_keys,
+    create_ballot_key,
+    verify_sealed_vote,
+)
+from folkmoot_protocol.secret_ballots.vote_encoding import count_points, decode_choice
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion
+from folkmoot_protocol.tellers.secret_votes import get_choice_format
 from tests.support.councils.secret_ballots import RULES
 from tests.support.councils.small_councils import small_charter
 from tests.unit.secret_ballots.test_nonces import numbers_of_its_own
@@ -28,7 +37,7 @@ from tests.vectors.rule_cases import BEN, FOUR_TELLERS
 from tests.vectors.secret_ballot_rules import SecretCases, prove_ballot_key
 
 NODE = shutil.which("node")
-SCRIPTS = Path(node.web.__file__).parent / "static"
+SCRIPTS = Path(folkmoot.web.__file__).parent / "static"
 MANY = tuple(f"Option {number}" for number in range(40))
 
 pytestmark = [

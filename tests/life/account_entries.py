@@ -5,11 +5,11 @@ confirmation.
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.features.accounts.bill_splitting import split_bill
-from node.features.accounts.common_fund import find_movement
-from node.features.money.debts_queries import group_debts_by_currency, list_debts, list_settlement_payments
-from protocol.council.accounting.accounts import MEMBER_ACCOUNT
-from protocol.ids import Membership, format_operation_id, parse_operation_id
+from folkmoot.features.accounts.bill_splitting import split_bill
+from folkmoot.features.accounts.common_fund import find_movement
+from folkmoot.features.money.debts_queries import group_debts_by_currency, list_debts, list_settlement_payments
+from folkmoot_protocol.council.accounting.accounts import MEMBER_ACCOUNT
+from folkmoot_protocol.ids import Membership, format_operation_id, parse_operation_id
 from tests.life.commune import Commune, ImpossibleAction, prefix_with_markup
 from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction, Settle
 
@@ -154,10 +154,10 @@ class AccountsFeature(Feature):
     """The simulated accounts: members record, confirm and dispute entries, and settle debts."""
 
     of = (
-        "node.features.accounts.entries_pending",
-        "node.features.money.pending",
-        "node.features.hours.pending",
-        "node.features.till.pending",
+        "folkmoot.features.accounts.entries_pending",
+        "folkmoot.features.money.pending",
+        "folkmoot.features.hours.pending",
+        "folkmoot.features.till.pending",
     )
     usual = (
         "Ada pay; Ben yes 1; Cyd yes 1; Dov yes 1",

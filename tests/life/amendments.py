@@ -1,7 +1,7 @@
 """How simulated members share drafts, rename files, and agree again after another amendment was decided."""
 
-from node.views.queries.discussion.proposals import build_proposal_answer
-from protocol.ids import format_operation_id
+from folkmoot.views.queries.discussion.proposals import build_proposal_answer
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.commune import ImpossibleAction
 from tests.life.feature import Feature, OfferedAction
 from tests.life.proposal_model import Words, get_proposal
@@ -45,7 +45,7 @@ def agree_to_merge(c, who, on, _):
 class AmendmentsFeature(Feature):
     """Drafts, frozen names, and amendments that survive each other. `text_laws.py` has their laws."""
 
-    of = ("node.views.pending.proposals",)
+    of = ("folkmoot.views.pending.proposals",)
     usual = (
         "Ada propose_fees; Ben agree 1; Cyd agree 1; Dov propose_other 1 2; Cyd agree 4; Ben propose_other 1 1; Ada agree 6; Cyd agree 6; Cyd agree_to_merge 4; Dov agree_to_merge 4; Ada agree_to_merge 4",
         "Ada share_draft; Ada rename_files 1; Ada call_rule 1; Cyd suggest_change 1 1; Ben agree 1; Ada call_draft 1; Ada rename_files 1 1; Ada call_task 1; Cyd agree 1; Dov agree 1",

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.features.app.queries import list_app_entries
+from folkmoot.features.app.queries import list_app_entries
 from tests.life.commune import Commune
 from tests.life.feature import Deed, Feature, OfferedAction
 from tests.life.proposal_model import find_text, get_proposal
@@ -25,7 +25,7 @@ def erase_cake(c: Commune, who: str, on: bytes, _: int) -> None:
 class AppsFeature(Feature):
     """The simulated use of apps that are attached to proposals: members write and delete entries in them."""
 
-    of = ("node.features.app",)
+    of = ("folkmoot.features.app",)
     usual = (
         "Ada propose; Ben bring_cake 1; Cyd bring_cake 1; Ben erase_cake 2",
         "Ada propose; Ben agree 1; Cyd agree 1; Ben bring_cake 1; Ada change 1; Dov bring_cake 1; Ben agree 5; Cyd agree 5; Dov bring_cake 1",

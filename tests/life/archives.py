@@ -3,8 +3,8 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.features.archive.queries import list_archives, list_entries, sort_entries
-from protocol.council.household.archives import Archive
+from folkmoot.features.archive.queries import list_archives, list_entries, sort_entries
+from folkmoot_protocol.council.household.archives import Archive
 from tests.life.commune import Commune
 from tests.life.feature import Deed, Feature, OfferedAction
 
@@ -35,7 +35,7 @@ def _write_page(c: Commune, who: str, archive: bytes, text: str) -> None:
 class ArchivesFeature(Feature):
     """The simulated archives of old texts: one member adds texts to them and removes them again."""
 
-    of = ("node.features.archive",)
+    of = ("folkmoot.features.archive",)
     usual = ("Ada archive_minutes; Ada clear_minutes 1",)
     back: ClassVar[Mapping[Deed, Deed]] = {archive_minutes: clear_minutes}
 

@@ -2,18 +2,18 @@
 
 from collections.abc import Iterator
 
-from node.features.assembly import queries
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.features.assembly.evening_pages import list_winners
-from node.views.messages.discussion.attachments import attachment_text
-from node.views.queries.ballots import proxies
-from node.views.queries.ballots.ballot_states import is_open
-from protocol.council.assembly.agenda import can_bar_members
-from protocol.council.assembly.assemblies import Assembly
-from protocol.council.assembly.elections import ELECTION_RULE
-from protocol.council.assembly.item_ballot import ItemBallot
-from protocol.council.charter import ASSEMBLY_RULES
-from protocol.ids import Membership
+from folkmoot.features.assembly import queries
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot.features.assembly.evening_pages import list_winners
+from folkmoot.views.messages.discussion.attachments import attachment_text
+from folkmoot.views.queries.ballots import proxies
+from folkmoot.views.queries.ballots.ballot_states import is_open
+from folkmoot_protocol.council.assembly.agenda import can_bar_members
+from folkmoot_protocol.council.assembly.assemblies import Assembly
+from folkmoot_protocol.council.assembly.elections import ELECTION_RULE
+from folkmoot_protocol.council.assembly.item_ballot import ItemBallot
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES
+from folkmoot_protocol.ids import Membership
 from tests.life.ballots import choose_answer
 from tests.life.commune import DAY, Commune, ImpossibleAction
 from tests.life.feature import ExpectedItem, Feature, OfferedAction, PlannedMember
@@ -170,7 +170,7 @@ def a_vote_ends(c: Commune, _: str, __: bytes, ___: int) -> None:
 class AssembliesFeature(Feature):
     """The simulated general assemblies: members call them, name proxies, and vote on the agenda."""
 
-    of = ("node.features.assembly.pending", "node.views.pending.old_assemblies")
+    of = ("folkmoot.features.assembly.pending", "folkmoot.views.pending.old_assemblies")
     usual = (
         "Ada allow_assemblies; Ben agree 1; Cyd agree 1; Ada gather; Dov name_proxy 4 1; Ada begin_evening 4; Ada open_item 4; "
         "Ada vote 7; Ben vote 7 1; Ben vote_for 7; Ada a_vote_ends; Ada open_item 4; Ada vote 12; Cyd vote 12; Ada a_vote_ends",

@@ -4,10 +4,10 @@ from collections.abc import Iterator, Mapping
 from datetime import timedelta
 from typing import ClassVar
 
-from node.formats.parsing.dates import day_start
-from node.views.queries.motions.assignments import get_assignment, list_assigned_decisions
-from node.views.queries.motions.rules_and_tasks import find_subject, is_rule
-from protocol.council.operations.annotations import Undertake
+from folkmoot.formats.parsing.dates import day_start
+from folkmoot.views.queries.motions.assignments import get_assignment, list_assigned_decisions
+from folkmoot.views.queries.motions.rules_and_tasks import find_subject, is_rule
+from folkmoot_protocol.council.operations.annotations import Undertake
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction
 
@@ -61,7 +61,7 @@ def call_task(c: Commune, who: str, on: bytes, how: int) -> None:
 class AssignmentsFeature(Feature):
     """The simulated assignments: members take on decided tasks, give them up, or report that they are done."""
 
-    of = ("node.views.pending.assignments",)
+    of = ("folkmoot.views.pending.assignments",)
     usual = (
         "Ada propose; Ada call_task 1; Ben agree 1; Cyd agree 1; Cyd take_on 1; Ada look_again 1; Ada a_day - 4; Cyd done 1",
         "Ada propose; Ben agree 1; Cyd agree 1; Cyd take_on 1; Ben call_rule 1; Ada a_day - 4",

@@ -4,13 +4,13 @@ from collections.abc import Iterator, Mapping
 from datetime import timedelta
 from typing import ClassVar
 
-from node.errors import Refused
-from node.features.year.bank_queries import compare_statement
-from node.features.year.queries import build_closing, build_reversal, get_period_sums
-from node.formats.file_formats.accounts.bank_statement import Payment, Statement
-from node.views.messages.people import PeopleNames
-from protocol.council.units import is_money
-from protocol.ids import parse_operation_id
+from folkmoot.errors import Refused
+from folkmoot.features.year.bank_queries import compare_statement
+from folkmoot.features.year.queries import build_closing, build_reversal, get_period_sums
+from folkmoot.formats.file_formats.accounts.bank_statement import Payment, Statement
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.units import is_money
+from folkmoot_protocol.ids import parse_operation_id
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.feature import Deed, Feature, OfferedAction
 from tests.life.motions import take_back
@@ -85,7 +85,7 @@ def close_year(c: Commune, who: str, _: bytes, how: int) -> bytes:
 class BankFeature(Feature):
     """The simulated bank statements and yearly reports: members import and correct payments, and close the accounts."""
 
-    of = ("node.features.year.pending",)
+    of = ("folkmoot.features.year.pending",)
     usual = (
         "Ada office Ben; Cyd agree 1; Ben agree 1; Ben read_file - 0; Ben read_file - 0; Ben put_right 4; Ben read_file - 1",
         "Ada pay; Ben yes 1; Ada close_year - 1; Ben agree 3; Cyd agree 3; Cyd yes 1",

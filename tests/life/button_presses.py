@@ -8,10 +8,10 @@ from contextlib import suppress
 from functools import partial
 from typing import Final, NamedTuple
 
-from node.features.month.queries import find_ballot_without_list
-from node.views.pending.feature import PendingItem
-from node.views.pending.registry import list_pending_items
-from protocol.ids import parse_operation_id
+from folkmoot.features.month.queries import find_ballot_without_list
+from folkmoot.views.pending.feature import PendingItem
+from folkmoot.views.pending.registry import list_pending_items
+from folkmoot_protocol.ids import parse_operation_id
 from tests.life import assignments, ballots, comments, idea_questions, meetings, motions, orders, quick_questions, rota
 from tests.life.amendments import agree_to_merge
 from tests.life.commune import Commune, ImpossibleAction, dry_run

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.views.queries.discussion.hidden_comments import list_appeals
+from folkmoot.views.queries.discussion.hidden_comments import list_appeals
 from tests.life.commune import Commune, ImpossibleAction, prefix_with_markup
 from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction
 
@@ -67,7 +67,7 @@ def untouch(c: Commune, who: str, on: bytes, _: int) -> None:
 class CommentsFeature(Feature):
     """The simulated discussions: members write, delete and hide comments, and say that a vote affects them strongly."""
 
-    of = ("node.views.pending.assignments", "node.views.pending.ballots")
+    of = ("folkmoot.views.pending.assignments", "folkmoot.views.pending.ballots")
     usual = (
         "Ada propose; Ben remark 1; Cyd fold 2; Ben unfold 2; Dov unfold 2",
         "Ada ask; Ben vote 1; Cyd touch 1; Ben vote 1 1",

@@ -3,10 +3,10 @@
 from collections import Counter
 from collections.abc import Iterator
 
-from node.views.queries.motions.committees import list_committees
-from protocol.council.council import Council
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.decision_record import read_decision
+from folkmoot.views.queries.motions.committees import list_committees
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.life.commune import Commune
 
 __all__ = ["find_wrong_representatives"]

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.views.queries.ballots.ballot_results import is_decision_in_force
+from folkmoot.views.queries.ballots.ballot_results import is_decision_in_force
 from tests.life.ballots import open_vote
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.feature import Deed, Feature, OfferedAction, PlannedMember

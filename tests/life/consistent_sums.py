@@ -4,18 +4,18 @@ from collections import Counter
 from collections.abc import Iterator
 from datetime import date, timedelta
 
-from node.features.hours.queries import build_hours
-from node.features.money.debts_queries import list_debts, list_settlement_payments
-from node.features.money.queries import build_money
-from node.features.order.queries import list_orders
-from node.features.rota.queries import build_rota, find_next_start, list_own_shifts
-from node.features.till.queries import build_common_fund
-from node.features.year.last_days_queries import list_adopted_reports
-from node.features.year.queries import get_period_sums, list_months
-from node.views.messages.people import PeopleNames
-from protocol.council.household.rota_draft import prepare_rota_draft
-from protocol.council.units import is_money
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.features.hours.queries import build_hours
+from folkmoot.features.money.debts_queries import list_debts, list_settlement_payments
+from folkmoot.features.money.queries import build_money
+from folkmoot.features.order.queries import list_orders
+from folkmoot.features.rota.queries import build_rota, find_next_start, list_own_shifts
+from folkmoot.features.till.queries import build_common_fund
+from folkmoot.features.year.last_days_queries import list_adopted_reports
+from folkmoot.features.year.queries import get_period_sums, list_months
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.household.rota_draft import prepare_rota_draft
+from folkmoot_protocol.council.units import is_money
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import Commune
 from tests.life.money_laws import find_wrong_money
 

@@ -5,11 +5,11 @@ from typing import ClassVar
 
 from msgspec import to_builtins
 
-from node.features.year.pledges_queries import get_next_contributions, list_pledges, list_waiting_households
-from node.features.year.queries import find_request_to_repeat, get_last_contributions
-from node.formats.parsing.pledges import build_pledge_question
-from node.views.messages.people import PeopleNames
-from protocol.ids import parse_operation_id
+from folkmoot.features.year.pledges_queries import get_next_contributions, list_pledges, list_waiting_households
+from folkmoot.features.year.queries import find_request_to_repeat, get_last_contributions
+from folkmoot.formats.parsing.pledges import build_pledge_question
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.ids import parse_operation_id
 from tests.life.ballots import open_vote
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.feature import Deed, Feature, OfferedAction, PlannedMember

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from node.web.rescue_uploads import list_late_entries
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.members import leave_message
-from protocol.keys import LEAVE_DOMAIN, sign
-from protocol.log.operation import Envelope
+from folkmoot.web.rescue_uploads import list_late_entries
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.members import leave_message
+from folkmoot_protocol.keys import LEAVE_DOMAIN, sign
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import new_tellers
 from tests.life.commune import DAY, Actor, Commune, ImpossibleAction
 from tests.life.feature import Feature, OfferedAction

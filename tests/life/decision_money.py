@@ -5,13 +5,13 @@ from typing import ClassVar
 
 from msgspec import to_builtins
 
-from node.features.accounts.schemas import EntryDraft
-from node.features.till.contributions_queries import list_open_contributions
-from node.features.till.decision_queries import list_decision_choices
-from node.features.year.drafts_queries import draft_assignment, draft_request, list_loose_payments
-from node.features.year.pledges_queries import list_pledges
-from node.views.messages.people import PeopleNames
-from protocol.ids import parse_operation_id
+from folkmoot.features.accounts.schemas import EntryDraft
+from folkmoot.features.till.contributions_queries import list_open_contributions
+from folkmoot.features.till.decision_queries import list_decision_choices
+from folkmoot.features.year.drafts_queries import draft_assignment, draft_request, list_loose_payments
+from folkmoot.features.year.pledges_queries import list_pledges
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.ids import parse_operation_id
 from tests.life.account_entries import _entry
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.feature import Deed, Feature, OfferedAction

@@ -9,14 +9,20 @@ from fractions import Fraction
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from node.engine.councils.founding_rules import build_usual_charter, is_founding_charter
-from protocol.council.council import Council
-from protocol.council.epoch.branch import BranchEpoch
-from protocol.council.epoch.motions import count_assents
-from protocol.council.lapse_reasons import NO_WINNER_BACKED, NOT_BY_LOT, TELLERS_REPLACED, TOO_FEW_AGREED, TOO_FEW_ASKED
-from protocol.council.member_classes import divide_roll
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.decision_record import read_decision
+from folkmoot.engine.councils.founding_rules import build_usual_charter, is_founding_charter
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.epoch.branch import BranchEpoch
+from folkmoot_protocol.council.epoch.motions import count_assents
+from folkmoot_protocol.council.lapse_reasons import (
+    NO_WINNER_BACKED,
+    NOT_BY_LOT,
+    TELLERS_REPLACED,
+    TOO_FEW_AGREED,
+    TOO_FEW_ASKED,
+)
+from folkmoot_protocol.council.member_classes import divide_roll
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.decision_record import read_decision
 
 __all__ = ["count_verdicts", "find_wrong_verdicts", "is_ended_by_upgrade"]
 

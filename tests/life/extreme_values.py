@@ -6,11 +6,11 @@ from typing import Any, Final
 
 from msgspec import inspect
 
-from node.support.calendar_time import LAST_CALENDAR_TIME
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.base import LATEST
-from protocol.council.operations.kinds import OPERATION_KINDS
-from protocol.log.operation import MAX_CONTENTS, Content
+from folkmoot.support.calendar_time import LAST_CALENDAR_TIME
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.base import LATEST
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS
+from folkmoot_protocol.log.operation import MAX_CONTENTS, Content
 from tests.life.commune import Commune, ImpossibleAction
 from tests.support.councils.small_councils import attachment
 
@@ -45,7 +45,9 @@ def list_stray_questions(question: dict[str, Any]) -> list[dict[str, Any]]:
 
 
 class Author:
-    """Signs operations whose fields have the most extreme values that `protocol/council/operations/` allows."""
+    """Signs operations whose fields have the most extreme values that
+    `protocol/folkmoot_protocol/council/operations/` allows.
+    """
 
     def __init__(self, c: Commune, chance: Random) -> None:
         self.c, self.chance = c, chance

@@ -10,8 +10,8 @@ from collections.abc import Callable
 from itertools import groupby
 from random import Random
 
-from node.formats.i18n.languages import list_languages
-from protocol.council.charter import NEWEST_RULES
+from folkmoot.formats.i18n.languages import list_languages
+from folkmoot_protocol.council.charter import NEWEST_RULES
 from tests.life.assemblies import AssembliesFeature
 from tests.life.ballots import BallotsFeature
 from tests.life.commune import DAY

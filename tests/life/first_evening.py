@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from node.engine.councils.founding_rules import VOTE_HOURS, build_usual_charter, is_founding_charter
+from folkmoot.engine.councils.founding_rules import VOTE_HOURS, build_usual_charter, is_founding_charter
 from tests.life.ballots import open_vote, vote
 from tests.life.commune import DAY, Commune, ImpossibleAction
 from tests.life.feature import Feature, OfferedAction

@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.features.accounts.corrected_entries_queries import list_corrected_entries
-from node.features.hours.queries import build_hours
-from node.features.money.queries import build_money
-from node.views.messages.people import PeopleNames
-from protocol.ids import format_operation_id
+from folkmoot.features.accounts.corrected_entries_queries import list_corrected_entries
+from folkmoot.features.hours.queries import build_hours
+from folkmoot.features.money.queries import build_money
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.account_entries import _entry
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.feature import Deed, Feature, OfferedAction

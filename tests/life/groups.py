@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from protocol.council.operations.kinds import Choose
+from folkmoot_protocol.council.operations.kinds import Choose
 from tests.life.commune import NAMES, Commune, ImpossibleAction
 from tests.life.feature import Feature, OfferedAction
 
@@ -30,7 +30,7 @@ def ask_no_more(c: Commune, who: str, on: bytes, _: int) -> None:
 class GroupsFeature(Feature):
     """A simulated group whose members choose neighbours. Those who accept join once enough members agree."""
 
-    of = ("node.features.group.pages",)
+    of = ("folkmoot.features.group.pages",)
     usual = (
         "Ada choose; Ben accept 1; Ada agree 2; Ben agree 2; Cyd agree 2",
         "Ada choose; Ben ask_no_more 1; Ben accept 1",

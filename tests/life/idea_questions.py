@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.features.ideas.queries import build_question, list_questions, read_state
-from node.features.ideas.schemas import IdeaQuestionAnswer
-from protocol.council.household.idea_questions import IdeaQuestion
-from protocol.ids import parse_operation_id
+from folkmoot.features.ideas.queries import build_question, list_questions, read_state
+from folkmoot.features.ideas.schemas import IdeaQuestionAnswer
+from folkmoot_protocol.council.household.idea_questions import IdeaQuestion
+from folkmoot_protocol.ids import parse_operation_id
 from tests.life.ballots import open_vote
 from tests.life.comments import erase_words
 from tests.life.commune import DAY, Commune, ImpossibleAction, prefix_with_markup
@@ -96,7 +96,7 @@ def _load_question(c: Commune, who: str, on: bytes) -> IdeaQuestionAnswer:
 class IdeasFeature(Feature):
     """The simulated idea questions: members add, judge, merge and hide ideas, and propose the best one."""
 
-    of = ("node.features.ideas.pending",)
+    of = ("folkmoot.features.ideas.pending",)
     usual = (
         "Ada seek; Ben suggest 1 1; Cyd suggest 1 2; Dov judge_ideas 1; Ada judge_ideas 1 1; Cyd merge 1; Dov judge_ideas 1; Ada propose_idea 1; Ben agree 8",
         "Ada seek; Ben suggest 1 1; Cyd suggest 1 2; Dov judge_ideas 1; Cyd merge 1; Ben leave; Ada judge_ideas 1; Dov vote_on_ideas 1; Cyd vote 8",

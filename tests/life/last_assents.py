@@ -17,9 +17,9 @@ from functools import cache
 from random import Random
 from typing import NamedTuple
 
-from node.views.pending.registry import list_answer_notes
-from node.views.queries.progress import build_progress
-from protocol.council.charter import NEWEST_RULES
+from folkmoot.views.pending.registry import list_answer_notes
+from folkmoot.views.queries.progress import build_progress
+from folkmoot_protocol.council.charter import NEWEST_RULES
 from tests.life import life_events, motions, parent_council
 from tests.life.commune import Actor, Commune, ImpossibleAction
 

@@ -2,21 +2,22 @@
 
 from functools import partial
 
-from node.views.pending.feature import CouncilSnapshot
-from node.views.pending.registry import list_pending_items, load_features
+from folkmoot.views.pending.feature import CouncilSnapshot
+from folkmoot.views.pending.registry import list_pending_items, load_features
 from tests.life.commune import DAY, Commune, dry_run
 from tests.life.life_events import leave
 
 __all__ = ["find_omitted_requests"]
 
-_ACCOUNTING_MODULES = frozenset({"node.features.accounts.entries_pending", "node.views.pending.motions"})
+_ACCOUNTING_MODULES = frozenset({"folkmoot.features.accounts.entries_pending", "folkmoot.views.pending.motions"})
 """The modules that warn a leaving member of unconfirmed entries in any account, and of her office as treasurer."""
 
 
 def find_omitted_requests(c: Commune, name: str) -> list[str]:
     """Return the kinds of request that others get because `name` leaves, and that her page for leaving omits.
 
-    Only the features in `node/features/` are checked: for votes and texts, the page names each agreement that is lost.
+    Only the features in `node/folkmoot/features/` are checked: for votes and texts, the page names each agreement that
+    is lost.
     """
     snapshot, me = CouncilSnapshot(c.shelf, c.council), c.member(name)
     announced = {
@@ -32,7 +33,7 @@ def find_omitted_requests(c: Commune, name: str) -> list[str]:
     unannounced = set[str]()
     for module, feature in load_features().items():
         if (
-            module.startswith("node.features.")
+            module.startswith("folkmoot.features.")
             and module not in announced
             and not (_ACCOUNTING_MODULES & announced and "book.entry" in feature.undo_operations)
         ):

@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.features.lists.messages import LISTS
-from node.features.lists.queries import ListedItem, list_items
-from node.views.messages.people import PeopleNames
-from protocol.ids import Membership, parse_operation_id
+from folkmoot.features.lists.messages import LISTS
+from folkmoot.features.lists.queries import ListedItem, list_items
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.ids import Membership, parse_operation_id
 from tests.life.commune import Commune
 from tests.life.feature import Deed, Feature, OfferedAction, PlannedMember
 
@@ -36,7 +36,7 @@ def clear(c: Commune, who: str, on: bytes, _: int) -> None:
 class ListsFeature(Feature):
     """The simulated ready-made lists, such as the shopping list: members add, take, give back and remove items."""
 
-    of = ("node.features.lists",)
+    of = ("folkmoot.features.lists",)
     usual = ("Ada need; Ben tick_off 1; Cyd clear 1", "Ada need - 3; Ben tick_off 1; Ben put_back 1; Cyd tick_off 1")
     back: ClassVar[Mapping[Deed, Deed]] = {need: clear, tick_off: put_back}
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from contextlib import suppress
 
-from protocol.council.charter import NEWEST_RULES, VERSIONS
+from folkmoot_protocol.council.charter import NEWEST_RULES, VERSIONS
 from tests.life.ballots import open_vote, vote
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.feature import Feature, OfferedAction

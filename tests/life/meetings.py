@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from node.features.meeting import queries
-from node.features.meeting.agenda_pending import build_agenda
-from node.formats.parsing.dates import today
-from node.views.messages.reader_context import Reader
-from node.views.queries.motions.redundant_actions import list_absent_members
-from protocol.council.household.meetings import compute_minutes_digest
-from protocol.council.operations.meetings import Hold
+from folkmoot.features.meeting import queries
+from folkmoot.features.meeting.agenda_pending import build_agenda
+from folkmoot.formats.parsing.dates import today
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.queries.motions.redundant_actions import list_absent_members
+from folkmoot_protocol.council.household.meetings import compute_minutes_digest
+from folkmoot_protocol.council.operations.meetings import Hold
 from tests.life.commune import DAY, Commune, ImpossibleAction, prefix_with_markup
 from tests.life.feature import ExpectedItem, Feature, OfferedAction, PlannedMember
 
@@ -95,7 +95,7 @@ def so_it_was(c: Commune, who: str, on: bytes, _: int) -> None:
 class MeetingsFeature(Feature):
     """The simulated meetings: members call, postpone, hold and cancel them, and confirm the minutes."""
 
-    of = ("node.features.meeting.pending",)
+    of = ("folkmoot.features.meeting.pending",)
     usual = (
         "Ada call_us; Ben bring_up; Ada a_day - 0; Ben begin 1; Cyd note 1; Ada end 1 1; Ben so_it_was 1",
         "Ada call_us - 2; Ben come 1; Cyd come 1 1; Ada put_off 1 1; Ben come 1 2; Ada cancel 1",

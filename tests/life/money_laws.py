@@ -3,16 +3,16 @@
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 
-from node.engine.councils.visitor_view import CouncilSource
-from node.features.till.contributions_queries import list_open_contributions
-from node.features.till.decision_queries import build_decision_money, build_spending, is_decided
-from node.features.till.queries import list_unpaid_claims
-from node.features.till.surplus_queries import build_effort
-from node.features.year.queries import get_period_sums
-from node.views.messages.people import PeopleNames
-from protocol.council.council import Council
-from protocol.council.operations.accounts import Entry
-from protocol.ids import parse_operation_id
+from folkmoot.engine.councils.visitor_view import CouncilSource
+from folkmoot.features.till.contributions_queries import list_open_contributions
+from folkmoot.features.till.decision_queries import build_decision_money, build_spending, is_decided
+from folkmoot.features.till.queries import list_unpaid_claims
+from folkmoot.features.till.surplus_queries import build_effort
+from folkmoot.features.year.queries import get_period_sums
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operations.accounts import Entry
+from folkmoot_protocol.ids import parse_operation_id
 from tests.life.commune import Commune
 
 __all__ = ["find_wrong_claims", "find_wrong_money"]

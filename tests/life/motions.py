@@ -3,16 +3,16 @@
 from collections.abc import Iterator, Mapping
 from typing import Any, ClassVar
 
-from node.views.messages.motions.objections import list_objections
-from node.views.queries import councils
-from node.views.queries.motions.obsolete_motions import find_superseded_reason
-from node.views.queries.motions.overtaken_rules import find_overtaken_change
-from node.views.queries.motions.twins import group_twins
-from protocol.council.discussion.proposals import Proposal
-from protocol.council.epoch.record import Motion
-from protocol.council.operations.kinds import Admit, Adopt
-from protocol.council.operations.seats import Instruct
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.views.messages.motions.objections import list_objections
+from folkmoot.views.queries import councils
+from folkmoot.views.queries.motions.obsolete_motions import find_superseded_reason
+from folkmoot.views.queries.motions.overtaken_rules import find_overtaken_change
+from folkmoot.views.queries.motions.twins import group_twins
+from folkmoot_protocol.council.discussion.proposals import Proposal
+from folkmoot_protocol.council.epoch.record import Motion
+from folkmoot_protocol.council.operations.kinds import Admit, Adopt
+from folkmoot_protocol.council.operations.seats import Instruct
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import DAY, NAMES, Commune, ImpossibleAction, prefix_with_markup
 from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction, PlannedMember
 from tests.life.proposal_model import (
@@ -185,10 +185,10 @@ class MotionsFeature(Feature):
     """The simulated proposals, motions and requests to join: members write them, agree, object and withdraw."""
 
     of = (
-        "node.views.pending.proposals",
-        "node.views.pending.motions",
-        "node.views.pending.join_requests",
-        "node.views.pending.unclear_assents",
+        "folkmoot.views.pending.proposals",
+        "folkmoot.views.pending.motions",
+        "folkmoot.views.pending.join_requests",
+        "folkmoot.views.pending.unclear_assents",
     )
     usual = (
         "Ada propose; Ben agree 1; Ada change 1; Ben agree 1; Cyd agree 1",

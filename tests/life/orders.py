@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.features.order import queries
-from protocol.council.operations.orders import Wants
-from protocol.ids import parse_operation_id
+from folkmoot.features.order import queries
+from folkmoot_protocol.council.operations.orders import Wants
+from folkmoot_protocol.ids import parse_operation_id
 from tests.life.commune import DAY, Commune, ImpossibleAction
 from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction, PlannedMember
 
@@ -85,7 +85,7 @@ def bill_back(c: Commune, who: str, on: bytes, _: int) -> None:
 class OrdersFeature(Feature):
     """The simulated group orders: members start, join, extend, send and cancel them, and share the bill."""
 
-    of = ("node.features.order.pending",)
+    of = ("folkmoot.features.order.pending",)
     usual = (
         "Ada offer; Ben join 1; Cyd join 1; Ada a_day - 3; Ada prolong 1; Ada send 1; Ada came 1; Ada bill 1; Ben yes 8; Cyd yes 8",
     )

@@ -6,18 +6,18 @@ They must also never mistake one person for another.
 from collections import Counter
 from collections.abc import Iterator
 
-from node.features.hours.queries import build_hours
-from node.features.money.queries import build_money
-from node.features.till.contributions_queries import list_open_contributions
-from node.features.till.queries import build_common_fund
-from node.views.messages.people import PeopleNames
-from node.views.pending.registry import list_debts, list_pending_items
-from node.views.queries.ballots.ballots import list_running_ballots
-from node.views.queries.discussion.proposal_status import ProposalStatuses
-from node.views.queries.discussion.proposals import list_open_proposals
-from node.views.queries.motions.motions import list_motions
-from protocol.council.units import MINUTES
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.features.hours.queries import build_hours
+from folkmoot.features.money.queries import build_money
+from folkmoot.features.till.contributions_queries import list_open_contributions
+from folkmoot.features.till.queries import build_common_fund
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.pending.registry import list_debts, list_pending_items
+from folkmoot.views.queries.ballots.ballots import list_running_ballots
+from folkmoot.views.queries.discussion.proposal_status import ProposalStatuses
+from folkmoot.views.queries.discussion.proposals import list_open_proposals
+from folkmoot.views.queries.motions.motions import list_motions
+from folkmoot_protocol.council.units import MINUTES
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import Commune
 
 __all__ = ["find_page_differences"]

@@ -6,7 +6,7 @@ from contextlib import asynccontextmanager
 from html import unescape
 from pathlib import Path
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.commune import Commune
 from tests.support.councils.small_councils import wire
 from tests.support.pages.page_client import PageClient, open_pages

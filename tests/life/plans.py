@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.errors import Refused
-from node.features.plan.queries import list_plans
-from node.features.plan.schemas import PlanStepAsked
-from node.features.plan.steps_queries import draft_step
-from protocol.ids import format_operation_id
+from folkmoot.errors import Refused
+from folkmoot.features.plan.queries import list_plans
+from folkmoot.features.plan.schemas import PlanStepAsked
+from folkmoot.features.plan.steps_queries import draft_step
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.feature import Deed, Feature, OfferedAction, PlannedMember
 from tests.support.councils.plan_drafts import unpack_draft
@@ -57,7 +57,7 @@ def forge_plan(c: Commune, who: str, on: bytes, _: int) -> None:
 class PlansFeature(Feature):
     """The simulated plans: members start, answer, revise and withdraw them."""
 
-    of = ("node.features.plan.pending",)
+    of = ("folkmoot.features.plan.pending",)
     usual = ("Ada start_plan; Ben give_figures 1; Ben forge_plan 1; Ada revise_plan 1; Ben give_figures 1 2",)
     back: ClassVar[Mapping[Deed, Deed]] = {start_plan: withdraw_plan}
 

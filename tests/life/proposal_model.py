@@ -6,11 +6,11 @@ Nothing here asks the product, except whether a ballot is open, so that the laws
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from node.views.queries.ballots.ballot_states import is_open
-from protocol.council.discussion.proposals import Proposal, Version
-from protocol.council.epoch.motions import MotionCount
-from protocol.council.epoch.reserved_subjects import is_text_reserved, list_holding_calls
-from protocol.council.operations.kinds import Adopt
+from folkmoot.views.queries.ballots.ballot_states import is_open
+from folkmoot_protocol.council.discussion.proposals import Proposal, Version
+from folkmoot_protocol.council.epoch.motions import MotionCount
+from folkmoot_protocol.council.epoch.reserved_subjects import is_text_reserved, list_holding_calls
+from folkmoot_protocol.council.operations.kinds import Adopt
 from tests.life.commune import DAY, Commune, ImpossibleAction
 
 __all__ = [

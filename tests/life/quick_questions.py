@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.features.quick.queries import list_questions
-from protocol.council.household.quick_questions import QuickQuestion
-from protocol.ids import parse_operation_id
+from folkmoot.features.quick.queries import list_questions
+from folkmoot_protocol.council.household.quick_questions import QuickQuestion
+from folkmoot_protocol.ids import parse_operation_id
 from tests.life.commune import DAY, Commune, ImpossibleAction
 from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction, PlannedMember
 
@@ -36,7 +36,7 @@ def know_enough(c: Commune, who: str, on: bytes, _: int) -> None:
 class QuickQuestionsFeature(Feature):
     """The simulated quick questions: members ask, answer, end and withdraw them."""
 
-    of = ("node.features.quick.pending",)
+    of = ("folkmoot.features.quick.pending",)
     usual = (
         "Ada wonder; Ben reply 1; Cyd reply 1; Ada know_enough 1",
         "Ada wonder - 1; Ben reply 1; Cyd reply 1 1; Dov reply 1; Ada reply 1",

@@ -4,11 +4,11 @@ from collections.abc import Iterator, Mapping
 from itertools import chain, pairwise
 from typing import Any
 
-from protocol.council.assembly.elections import ELECTION_RULE
-from protocol.council.assembly.item_ballot import ItemBallot
-from protocol.council.council import Council
-from protocol.council.epoch.branch import BranchEpoch
-from protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.council.assembly.elections import ELECTION_RULE
+from folkmoot_protocol.council.assembly.item_ballot import ItemBallot
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.epoch.branch import BranchEpoch
+from folkmoot_protocol.council.voting.decision_record import read_decision
 
 __all__ = ["find_wrongful_results"]
 

@@ -4,9 +4,9 @@ from collections.abc import Iterator, Mapping
 from datetime import date, timedelta
 from typing import ClassVar
 
-from node.features.rota.queries import count_needed_shifts, find_next_start, list_done_tasks, list_proposed_lists
-from protocol.council.household.rota_draft import RotaDraft, prepare_rota_draft
-from protocol.council.household.rota_lists import list_shifts
+from folkmoot.features.rota.queries import count_needed_shifts, find_next_start, list_done_tasks, list_proposed_lists
+from folkmoot_protocol.council.household.rota_draft import RotaDraft, prepare_rota_draft
+from folkmoot_protocol.council.household.rota_lists import list_shifts
 from tests.life.account_entries import no
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction
@@ -100,7 +100,7 @@ def write_hours(c: Commune, who: str, _: bytes, how: int) -> bytes:
 class RotaFeature(Feature):
     """The simulated rota: members propose it, swap shifts, and record their hours."""
 
-    of = ("node.features.rota.pending",)
+    of = ("folkmoot.features.rota.pending",)
     usual = (
         "Ada task; Ada list_; Ben agree 2; Cyd agree 2; Ada a_day; Ben swap; Cyd take; Ada a_day - 5; Ada write_hours",
         "Ada task; Ada not_there - 5; Ben list_; Ada agree 3; Cyd agree 3; Ben swap; Ben swap_back; Ada drop_task",

@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from node.views.messages.motions.objections import list_objections
-from node.views.queries.motions.overtaken_rules import find_overtaken_change, list_overtaken_changes
-from protocol.council.operations.kinds import CharterChange
-from protocol.ids import parse_operation_id
+from folkmoot.views.messages.motions.objections import list_objections
+from folkmoot.views.queries.motions.overtaken_rules import find_overtaken_change, list_overtaken_changes
+from folkmoot_protocol.council.operations.kinds import CharterChange
+from folkmoot_protocol.ids import parse_operation_id
 from tests.life.commune import DAY, Commune, ImpossibleAction
 from tests.life.feature import Feature, OfferedAction
 
@@ -70,7 +70,7 @@ def find_vanished_changes(c: Commune) -> Iterator[str]:
 class RuleChangesFeature(Feature):
     """Members agree again to a rule change, after another was decided first."""
 
-    of = ("node.views.pending.overtaken_rules",)
+    of = ("folkmoot.views.pending.overtaken_rules",)
     usual = (
         "Ada rules - 1; Ben rules - 5; Dov agree 2; Ben agree 1; Cyd agree 1; Dov carry_rules 2; Ben agree 6; Ada agree 6",
     )

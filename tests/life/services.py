@@ -2,12 +2,12 @@
 
 from collections.abc import Iterator
 
-from node.errors import Refused
-from node.features.services.draft_queries import draft_text, draft_vote
-from node.features.services.queries import build_service, list_service_ids
-from node.features.services.schemas import ServiceAnswer, ServiceAsked
-from node.views.messages.people import PeopleNames
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.errors import Refused
+from folkmoot.features.services.draft_queries import draft_text, draft_vote
+from folkmoot.features.services.queries import build_service, list_service_ids
+from folkmoot.features.services.schemas import ServiceAnswer, ServiceAsked
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.life.ballots import open_vote
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.feature import Feature, OfferedAction
@@ -83,7 +83,7 @@ def find_false_grades(c: Commune) -> Iterator[str]:
 class ServicesFeature(Feature):
     """The simulated services."""
 
-    of = ("node.features.services.pending",)
+    of = ("folkmoot.features.services.pending",)
     usual = (
         "Ada some_decide Ben; Cyd agree 1; Dov agree 1; Cyd commission; Ada agree 4; Dov agree 4; Ada assess 4; Ada vote 7; Ada a_day - 2; Cyd end_or_renew 4; Ada agree 10; Dov agree 10",
     )

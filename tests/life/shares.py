@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SHARES_RULES, VERSIONS
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SHARES_RULES, VERSIONS
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.feature import Feature, OfferedAction
 

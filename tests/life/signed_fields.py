@@ -3,9 +3,9 @@
 import copy
 from functools import cache
 
-from protocol.council.accounting.closed_periods import compute_balances_digest
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.councils.secret_ballots import RULES, MemoryKeys
 from tests.support.councils.small_councils import Person, Teller, seed

@@ -10,10 +10,10 @@ from typing import Final
 import msgspec
 import trio
 
-from node.features.meeting.queries import get_stage
-from node.views.schemas import AgreeingAnswer
-from protocol.council.discussion.proposals import Proposal
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.features.meeting.queries import get_stage
+from folkmoot.views.schemas import AgreeingAnswer
+from folkmoot_protocol.council.discussion.proposals import Proposal
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import Commune
 from tests.life.life_events import has_phone
 from tests.life.page_elements import Element, parse_page

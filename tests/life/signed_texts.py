@@ -6,17 +6,17 @@ from contextlib import redirect_stdout
 from io import StringIO
 from typing import Final
 
-from node.cli.actions.discussion.proposal_output import ProposalView, show_proposal
-from node.cli.actions.discussion.version_output import format_for_signing
-from node.errors import Refused
-from node.views.messages.people import PeopleNames
-from node.views.messages.reader_context import Reader
-from node.views.queries.ballots.ballot_texts import build_pinned_texts
-from node.views.queries.discussion.proposals import build_proposal_answer
-from node.views.queries.motions.assent_operations import build_version_plan
-from node.views.schemas import AgreeingAnswer, ProposalAnswer
-from protocol.council.discussion.proposals import Proposal
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.cli.actions.discussion.proposal_output import ProposalView, show_proposal
+from folkmoot.cli.actions.discussion.version_output import format_for_signing
+from folkmoot.errors import Refused
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.queries.ballots.ballot_texts import build_pinned_texts
+from folkmoot.views.queries.discussion.proposals import build_proposal_answer
+from folkmoot.views.queries.motions.assent_operations import build_version_plan
+from folkmoot.views.schemas import AgreeingAnswer, ProposalAnswer
+from folkmoot_protocol.council.discussion.proposals import Proposal
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import Commune
 from tests.life.proposal_model import find_text, list_choices, read_words
 

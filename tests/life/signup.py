@@ -4,9 +4,9 @@ from collections.abc import Iterator, Mapping
 from datetime import timedelta
 from typing import ClassVar
 
-from node.features.signup.offer import LoadedSignupList
-from node.features.signup.queries import list_coming_offers
-from protocol.council.operations.signup import SignupOffer
+from folkmoot.features.signup.offer import LoadedSignupList
+from folkmoot.features.signup.queries import list_coming_offers
+from folkmoot_protocol.council.operations.signup import SignupOffer
 from tests.life.commune import Commune, ImpossibleAction, prefix_with_markup
 from tests.life.feature import Deed, ExpectedItem, Feature, OfferedAction, PlannedMember
 
@@ -61,7 +61,7 @@ def cancel_places(c: Commune, who: str, on: bytes, _: int) -> None:
 class SignupFeature(Feature):
     """The simulated sign-up lists."""
 
-    of = ("node.features.signup.pending",)
+    of = ("folkmoot.features.signup.pending",)
     usual = (
         "Ada offer_places; Ben sign_up 1; Cyd sign_up 1; Dov sign_up 1; Ben give_up_place 1; Dov sign_up 1",
         "Ada offer_places - 1; Ben sign_up 1 1; Cyd sign_up 1 1; Ada change_places 1; Ada close_signups 1; Ada cancel_places 1",

@@ -4,10 +4,10 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import ClassVar
 
-from node.formats.texts.merge import merge_changes
-from node.formats.texts.paragraphs import quote_paragraph
-from protocol.council.discussion.proposals import Proposal
-from protocol.council.operations.annotations import Suggest
+from folkmoot.formats.texts.merge import merge_changes
+from folkmoot.formats.texts.paragraphs import quote_paragraph
+from folkmoot_protocol.council.discussion.proposals import Proposal
+from folkmoot_protocol.council.operations.annotations import Suggest
 from tests.life.ballots import open_vote
 from tests.life.commune import DAY, Commune, ImpossibleAction, prefix_with_markup
 from tests.life.feature import Deed, Feature, OfferedAction
@@ -229,7 +229,7 @@ def let_guests_read(c: Commune, who: str, _: bytes, __: int) -> None:
 class SuggestionsFeature(Feature):
     """The simulated work on a text: members suggest changes, take them in, and propose and agree to other versions."""
 
-    of = ("node.views.pending.proposals",)
+    of = ("folkmoot.views.pending.proposals",)
     usual = (
         "Ada propose_fees; Ben agree 1; Dov part; Cyd suggest_change 1 1; Ada take_in 1; Dov suggest_change 1 2; Dov meet; Ada take_in 1; Ben still_agree 1; Dov agree 1",
         "Ada propose_fees; Ben suggest_change 1 1; Cyd like 2; Ada answer_suggestion 2; Cyd propose_suggestion 2; Ben withdraw_suggestion 2; Ben agree 5; Dov agree 5",

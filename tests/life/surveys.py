@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.features.survey.queries import list_surveys
+from folkmoot.features.survey.queries import list_surveys
 from tests.life.commune import DAY, Commune
 from tests.life.feature import Deed, Feature, OfferedAction
 
@@ -24,7 +24,7 @@ def survey_no_more(c: Commune, who: str, on: bytes, _: int) -> None:
 class SurveysFeature(Feature):
     """The simulated surveys of member communes. The simulated council has none, so no one answers."""
 
-    of = ("node.features.survey.queries",)
+    of = ("folkmoot.features.survey.queries",)
     usual = ("Ada survey; Ada survey_no_more 1",)
     back: ClassVar[Mapping[Deed, Deed]] = {survey: survey_no_more}
 

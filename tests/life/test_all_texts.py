@@ -9,8 +9,8 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.web.member_texts import find_page
-from protocol.ids import format_operation_id
+from folkmoot.web.member_texts import find_page
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.page_links import serve_pages
 from tests.life.stories import commune_after
 

@@ -10,36 +10,36 @@ from typing import Any
 import msgspec
 import pytest
 
-from node.features.accounts import derived_values as of_book
-from node.features.app.changes_queries import get_app_changes
-from node.features.app.queries import list_app_entries
-from node.features.hours.queries import build_hours, list_hours_entries, list_years
-from node.features.money.debts_queries import group_debts_by_currency
-from node.features.money.queries import build_money
-from node.features.order.queries import list_orders
-from node.features.till.queries import build_common_fund
-from node.features.till.surplus_queries import build_effort
-from node.features.year.queries import get_last_contributions, get_period_sums
-from node.formats.i18n.languages import load_language
-from node.support.hook_registry import feature_modules
-from node.views.messages.people import PeopleNames
-from node.views.pending import proposals as pending_proposals
-from node.views.pending.feature import CouncilSnapshot
-from node.views.pending.inbox import list_inbox_items
-from node.views.pending.registry import list_debts, list_pending_items
-from node.views.queries import cache
-from node.views.queries.ballots import ballots
-from node.views.queries.ballots.votes import map_own_votes
-from node.views.queries.discussion import proposals
-from node.views.queries.members.signed_operations import build_signed_operations
-from node.views.queries.motions.assignments import list_assigned_decisions
-from node.views.queries.motions.decisions import list_decisions
-from node.views.queries.operations import resolve_operation
-from node.views.queries.tellers.tellers import has_abandoned_teller
-from protocol.council.council import Council
-from protocol.council.operation_outcomes import WaitingOperation
-from protocol.council.units import is_money
-from protocol.log.operation import decode_envelope
+from folkmoot.features.accounts import derived_values as of_book
+from folkmoot.features.app.changes_queries import get_app_changes
+from folkmoot.features.app.queries import list_app_entries
+from folkmoot.features.hours.queries import build_hours, list_hours_entries, list_years
+from folkmoot.features.money.debts_queries import group_debts_by_currency
+from folkmoot.features.money.queries import build_money
+from folkmoot.features.order.queries import list_orders
+from folkmoot.features.till.queries import build_common_fund
+from folkmoot.features.till.surplus_queries import build_effort
+from folkmoot.features.year.queries import get_last_contributions, get_period_sums
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.support.hook_registry import feature_modules
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.pending import proposals as pending_proposals
+from folkmoot.views.pending.feature import CouncilSnapshot
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.pending.registry import list_debts, list_pending_items
+from folkmoot.views.queries import cache
+from folkmoot.views.queries.ballots import ballots
+from folkmoot.views.queries.ballots.votes import map_own_votes
+from folkmoot.views.queries.discussion import proposals
+from folkmoot.views.queries.members.signed_operations import build_signed_operations
+from folkmoot.views.queries.motions.assignments import list_assigned_decisions
+from folkmoot.views.queries.motions.decisions import list_decisions
+from folkmoot.views.queries.operations import resolve_operation
+from folkmoot.views.queries.tellers.tellers import has_abandoned_teller
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operation_outcomes import WaitingOperation
+from folkmoot_protocol.council.units import is_money
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.life.commune import DAY, Commune, MemoryService, TranslatedService
 from tests.life.page_links import serve_pages
 from tests.life.stories import Start, _choose, _do, parse_steps

@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.views.queries.motions import committee_elections
+from folkmoot.views.queries.motions import committee_elections
 from tests.life.stories import Start, find_violations, parse_steps
 
 RECALL = (

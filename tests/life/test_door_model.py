@@ -4,8 +4,8 @@ from random import Random
 
 import pytest
 
-from protocol.council.epoch import door
-from protocol.council.federation import waiting_effects
+from folkmoot_protocol.council.epoch import door
+from folkmoot_protocol.council.federation import waiting_effects
 from tests.life.door_model import count_verdicts, find_wrong_verdicts
 from tests.life.parent_council import list_wrong_waits
 from tests.life.stories import commune_after, usual_start

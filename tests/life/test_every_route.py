@@ -11,10 +11,10 @@ from unittest import mock
 import pytest
 from litestar import get
 
-from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
-from node.web.app import _build_litestar_app, build_closed_litestar_app, build_litestar_app
-from node.web.route_access import OPEN_ROUTES
-from protocol.ids import format_operation_id
+from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from folkmoot.web.app import _build_litestar_app, build_closed_litestar_app, build_litestar_app
+from folkmoot.web.route_access import OPEN_ROUTES
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave, remove, revoke
 from tests.life import stories
 from tests.life.page_links import serve_pages

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.commune import Actor
 from tests.life.feature_registry import DEEDS
 from tests.life.page_elements import parse_page

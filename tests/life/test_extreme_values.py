@@ -8,18 +8,18 @@ from typing import Any, Final
 
 import pytest
 
-from node.support.calendar_time import LAST_CALENDAR_TIME
-from protocol.codec import encode
-from protocol.council.charter import SECRET_RULES
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.operations.assemblies import ASSEMBLY_KINDS
-from protocol.council.operations.base import LATEST, PostingBody
-from protocol.council.operations.kinds import OPERATION_KINDS, REQUEST_KINDS
-from protocol.council.teller_tasks.base import TellerAction
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
-from protocol.log.operation import Content
+from folkmoot.support.calendar_time import LAST_CALENDAR_TIME
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.charter import SECRET_RULES
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.operations.assemblies import ASSEMBLY_KINDS
+from folkmoot_protocol.council.operations.base import LATEST, PostingBody
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS, REQUEST_KINDS
+from folkmoot_protocol.council.teller_tasks.base import TellerAction
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Content
 from tests.attacks.councils import found_with_members, leave, membership, new_tellers, revoke
 from tests.life.commune import DAY, Actor, Commune, ImpossibleAction
 from tests.life.extreme_values import SIGNING_TIMES, Author, list_stray_questions

@@ -5,14 +5,14 @@ from itertools import chain
 
 import pytest
 
-from node.support.hook_registry import find_feature_packages
-from node.views.pending.registry import load_features
+from folkmoot.support.hook_registry import find_feature_packages
+from folkmoot.views.pending.registry import load_features
 from tests.life.feature_registry import FEATURES, list_deeds
 from tests.life.stories import _do, parse_steps, usual_start
 
 FILE_READERS = ("count", "invitation_list")
 """The folders that only read files, and have no operations of their own."""
-PLUGINS = "node.features.plugins"
+PLUGINS = "folkmoot.features.plugins"
 """The feature that does nothing unless a plug-in is installed."""
 
 
@@ -28,7 +28,7 @@ def test_every_feature_and_all_its_operations_occur_in_a_story() -> None:
     """If this fails for a new feature, add a file that simulates it to this folder, as `README.md` explains."""
     simulated = {of for feature in FEATURES if feature.usual for of in feature.of}
     packages = set(find_feature_packages())
-    packages -= {f"node.features.{name}" for name in FILE_READERS} | {PLUGINS}
+    packages -= {f"folkmoot.features.{name}" for name in FILE_READERS} | {PLUGINS}
     assert packages <= {".".join(of.split(".")[:3]) for of in simulated}, "a way of living together that nobody lives"
     assert load_features().keys() - {f"{PLUGINS}.pending"} <= simulated, "something is open there, and nobody plays it"
     signed = {"assembly.call"}  # the stories sign it in place of `assembly.convene` under older rules

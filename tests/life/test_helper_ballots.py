@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.busy.phones import sign, sign_motion
 from tests.life.predictions.terminal import build_listing, read_commands
 from tests.life.tiers.district_answers import FERRY, answer_as_delegate, answer_as_member, open_vote

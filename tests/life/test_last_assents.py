@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from node.views.pending.registry import list_answer_notes
-from node.views.queries.progress import build_progress
-from protocol.ids import format_operation_id
-from protocol.log.operation import MAX_DEPS
+from folkmoot.views.pending.registry import list_answer_notes
+from folkmoot.views.queries.progress import build_progress
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import MAX_DEPS
 from tests.life.commune import DAY
 from tests.life.last_assents import KINDS, TwoDevices, play
 from tests.support.federations.delegate_federations import read_part

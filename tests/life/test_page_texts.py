@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from node.formats.i18n.languages import list_languages
-from protocol.ids import format_operation_id
+from folkmoot.formats.i18n.languages import list_languages
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.page_links import find_broken_pages, serve_pages
 from tests.life.stories import commune_after, simulate_unchecked
 from tests.support.harness.repetitions import repetitions

@@ -4,19 +4,19 @@ from collections import Counter
 
 import pytest
 
-from node.features.meeting.agenda_pending import build_agenda
-from node.features.meeting.queries import get_stage
-from node.views.messages.discussion.proposal_status import describe_proposal_status
-from node.views.messages.members.consequences import list_absence_consequences
-from node.views.messages.overview import describe_pending_item
-from node.views.messages.people import PeopleNames
-from node.views.messages.reader_context import Reader
-from node.views.queries.ballots.ballot_results import build_result_line
-from node.views.queries.ballots.ballots import build_ballot_answer
-from node.views.queries.discussion.proposal_status import ProposalStatuses
-from node.views.queries.discussion.proposals import build_proposal_line
-from node.views.queries.motions.decision_status import find_end_reason
-from protocol.council.household.rota_lists import list_shifts
+from folkmoot.features.meeting.agenda_pending import build_agenda
+from folkmoot.features.meeting.queries import get_stage
+from folkmoot.views.messages.discussion.proposal_status import describe_proposal_status
+from folkmoot.views.messages.members.consequences import list_absence_consequences
+from folkmoot.views.messages.overview import describe_pending_item
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.queries.ballots.ballot_results import build_result_line
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer
+from folkmoot.views.queries.discussion.proposal_status import ProposalStatuses
+from folkmoot.views.queries.discussion.proposals import build_proposal_line
+from folkmoot.views.queries.motions.decision_status import find_end_reason
+from folkmoot_protocol.council.household.rota_lists import list_shifts
 from tests.life.ballots import ask
 from tests.life.commune import DAY
 from tests.life.life_events import leave

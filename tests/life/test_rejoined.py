@@ -1,7 +1,7 @@
 """Tests with simulated members who leave and rejoin with the same recovery words: earlier agreements are kept."""
 
-from node.features.money.debts_queries import list_debts
-from node.views.queries.ballots.ballot_results import build_ballot_result
+from folkmoot.features.money.debts_queries import list_debts
+from folkmoot.views.queries.ballots.ballot_results import build_ballot_result
 from tests.life.commune import Commune
 from tests.life.stories import commune_after
 

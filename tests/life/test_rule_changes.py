@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.views.pending import overtaken_rules
+from folkmoot.views.pending import overtaken_rules
 from tests.life.stories import Start, find_violations, parse_steps
 
 OVERTAKEN = "Ada rules - 1; Ben rules - 5; Dov agree 2; Ben agree 1; Cyd agree 1"

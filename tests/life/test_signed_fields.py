@@ -14,17 +14,17 @@ import msgspec.inspect as types
 import pytest
 import trio
 
-from node.views.messages.motions.effect_wording import word_effect
-from node.views.messages.people import PeopleNames
-from node.views.messages.tellers.key_checks import check_motion_keys
-from node.views.queries.motions.assent_operations import build_assent_plan
-from node.views.queries.motions.obsolete_motions import find_superseded_reason
-from protocol.council.operations.accounts import Close
-from protocol.council.operations.ballots import OpenBallot
-from protocol.council.operations.kinds import Effect, Elect
-from protocol.council.operations.rota import ShiftList
-from protocol.council.operations.seats import ElectDelegates
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.motions.effect_wording import word_effect
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.messages.tellers.key_checks import check_motion_keys
+from folkmoot.views.queries.motions.assent_operations import build_assent_plan
+from folkmoot.views.queries.motions.obsolete_motions import find_superseded_reason
+from folkmoot_protocol.council.operations.accounts import Close
+from folkmoot_protocol.council.operations.ballots import OpenBallot
+from folkmoot_protocol.council.operations.kinds import Effect, Elect
+from folkmoot_protocol.council.operations.rota import ShiftList
+from folkmoot_protocol.council.operations.seats import ElectDelegates
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.commune import MemoryService
 from tests.life.signed_fields import build_ballots, build_motions, build_riders, change, open_vote, replay
 from tests.support.councils.small_councils import Teller, default_rules
@@ -255,7 +255,9 @@ def test_endorsements_of_texts_with_one_title_read_differently(tmp_path, place):
 
 
 def test_a_copy_with_a_rider_reads_differently_to_the_delegate_who_takes_it_up(tmp_path, monkeypatch):
-    monkeypatch.setattr("node.engine.home.keystore.Secrets.delegate_seed", lambda *_: BEN.device_seed(DELEGATE_DEVICE))
+    monkeypatch.setattr(
+        "folkmoot.engine.home.keystore.Secrets.delegate_seed", lambda *_: BEN.device_seed(DELEGATE_DEVICE)
+    )
     with default_rules("folkmoot/8"):  # Newer rules give no effect to a closing on the text of another.
         start = Commune()
     start.decide(start.term(BEN))
@@ -276,25 +278,25 @@ def test_a_copy_with_a_rider_reads_differently_to_the_delegate_who_takes_it_up(t
 
 def test_the_law_finds_a_key_that_only_changes_the_check_code(monkeypatch):
     check_motions("tellers.tellers.key")
-    monkeypatch.setattr("node.views.messages.tellers.key_checks.judge_key", lambda *_: "confirmed")
+    monkeypatch.setattr("folkmoot.views.messages.tellers.key_checks.judge_key", lambda *_: "confirmed")
     with pytest.raises(AssertionError, match="read alike"):
         check_motions("tellers.tellers.key")
 
 
 def test_the_law_finds_hidden_marks(monkeypatch):
-    monkeypatch.setattr("node.views.messages.motions.charter_sentences.reveal_marks", str)
+    monkeypatch.setattr("folkmoot.views.messages.motions.charter_sentences.reveal_marks", str)
     with pytest.raises(AssertionError, match="read alike"):
         check_motions("form.remit")
 
 
 @pytest.mark.parametrize("place", PLACES)
 def test_the_law_finds_a_rider_without_its_dates(tmp_path, monkeypatch, place):
-    monkeypatch.setattr("node.features.rota.messages.format_span", lambda *_: "some days")
+    monkeypatch.setattr("folkmoot.features.rota.messages.format_span", lambda *_: "some days")
     with pytest.raises(AssertionError, match="read alike"):
         check_riders(tmp_path, "rota.list.days", place)
 
 
 def test_the_law_finds_an_unmentioned_term(tmp_path, monkeypatch):
-    monkeypatch.setattr("node.web.components.ballots.ballot_notes.describe_counting_choices", lambda *_: [])
+    monkeypatch.setattr("folkmoot.web.components.ballots.ballot_notes.describe_counting_choices", lambda *_: [])
     with pytest.raises(AssertionError, match="read alike"):
         check_ballots(tmp_path, "ballot.question.seats", "page")

@@ -2,20 +2,20 @@
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.formats.i18n.languages import Language
-from node.views.messages.ballots.ballot_status import describe_vote_status
-from node.views.messages.ballots.fate_lines import describe_fate
-from node.views.messages.reader_context import Reader
-from node.views.pending.registry import list_answer_notes
-from node.views.pending.unclear_assents import list_assent_notes
-from node.views.queries.ballots.ballots import build_ballot_answer
-from node.views.queries.ballots.vote_fate import BallotFacts, build_proxy_answer
-from node.views.queries.ineffective_operations import reason_without_effect
-from node.views.queries.progress import build_progress
-from protocol.council.teller_tasks.votes_in_time import VotesInTime
-from protocol.log.operation import MAX_DEPS
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.ballots.ballot_status import describe_vote_status
+from folkmoot.views.messages.ballots.fate_lines import describe_fate
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.registry import list_answer_notes
+from folkmoot.views.pending.unclear_assents import list_assent_notes
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer
+from folkmoot.views.queries.ballots.vote_fate import BallotFacts, build_proxy_answer
+from folkmoot.views.queries.ineffective_operations import reason_without_effect
+from folkmoot.views.queries.progress import build_progress
+from folkmoot_protocol.council.teller_tasks.votes_in_time import VotesInTime
+from folkmoot_protocol.log.operation import MAX_DEPS
 from tests.life.assemblies import name_proxy
 from tests.life.ballots import stop_vote
 from tests.life.commune import DAY, Actor

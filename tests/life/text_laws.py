@@ -1,9 +1,9 @@
 """Laws about drafts, frozen labels and surviving amendments. What they expect follows from signed operations alone."""
 
-from node.views.messages.motions.frozen_labels import find_file_naming
-from node.views.queries.discussion.proposals import build_proposal_answer
-from protocol.council.operations.kinds import Adopt
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.motions.frozen_labels import find_file_naming
+from folkmoot.views.queries.discussion.proposals import build_proposal_answer
+from folkmoot_protocol.council.operations.kinds import Adopt
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.proposal_model import is_draft, list_past, list_said, needs_assembly, read_words
 
 __all__ = ["find_text_faults"]

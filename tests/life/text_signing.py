@@ -1,9 +1,9 @@
 """Sign a version of a proposal, or an agreement to one, as `proposal_changes.js` and `agreement.js` do."""
 
-from node.errors import Refused
-from node.views.queries.motions.assent_operations import build_version_plan
-from node.views.schemas import AgreeingAnswer
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.errors import Refused
+from folkmoot.views.queries.motions.assent_operations import build_version_plan
+from folkmoot.views.schemas import AgreeingAnswer
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import Commune, ImpossibleAction
 from tests.life.proposal_model import (
     Words,

@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from node.features.accounts.period_totals import SHARES_HEADING
-from node.features.accounts.shares_queries import sum_stakes
-from node.features.till.queries import build_common_fund
-from node.views.messages.people import PeopleNames
+from folkmoot.features.accounts.period_totals import SHARES_HEADING
+from folkmoot.features.accounts.shares_queries import sum_stakes
+from folkmoot.features.till.queries import build_common_fund
+from folkmoot.views.messages.people import PeopleNames
 from tests.life.account_entries import _entry, no, yes
 from tests.life.bank_payments import put_right
 from tests.life.commune import Commune, ImpossibleAction

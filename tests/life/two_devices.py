@@ -2,14 +2,14 @@
 
 from typing import NamedTuple
 
-from node.views.queries.ballots import proxies
-from node.views.queries.ballots.appointment_fate import list_appointment_needs
-from node.views.queries.ballots.ballots import build_vote_draft
-from node.views.queries.ballots.vote_fate import list_proxy_votes, list_settling_needs
-from protocol.council.voting.decision_record import read_decision
-from protocol.ids import parse_did_key, parse_operation_id
-from protocol.log.operation import Content
-from protocol.tellers.votes_hidden_until_close import SALT_SIZE, compute_commitment, seal_boxes
+from folkmoot.views.queries.ballots import proxies
+from folkmoot.views.queries.ballots.appointment_fate import list_appointment_needs
+from folkmoot.views.queries.ballots.ballots import build_vote_draft
+from folkmoot.views.queries.ballots.vote_fate import list_proxy_votes, list_settling_needs
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.ids import parse_did_key, parse_operation_id
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.tellers.votes_hidden_until_close import SALT_SIZE, compute_commitment, seal_boxes
 from tests.life.commune import Actor
 from tests.life.life_events import revoke_device
 from tests.life.quick_questions import reply

@@ -4,9 +4,9 @@ import pickle
 from dataclasses import dataclass, field
 from functools import cache
 
-from protocol.council.charter import NEWEST_RULES, SECRET_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import Membership
+from folkmoot_protocol.council.charter import NEWEST_RULES, SECRET_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import Membership
 from tests.attacks.councils import found_with_members
 from tests.life.assemblies import allow_assemblies, begin_evening, gather, name_proxy, open_item
 from tests.life.ballots import open_vote

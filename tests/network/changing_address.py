@@ -8,7 +8,7 @@ import subprocess
 
 import trio
 
-from node.engine.transport import Discovered
+from folkmoot.engine.transport import Discovered
 
 from .libp2p_hosts import host_settings, run_hosts
 

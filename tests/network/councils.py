@@ -8,14 +8,14 @@ from typing import Any
 
 import trio
 
-from node.engine.councils.submission_result import Accepted, AlreadyStored
-from node.engine.home.keystore import NodeKeys
-from node.engine.p2p.retry_interval import RetryIntervals
-from node.runtime.run import Node
-from node.support.peer_addresses import parse_address
-from node.testing import QUICK, address, node_at, settled
-from protocol.council.council import Council
-from protocol.log.operation import Content, Draft, select_inline_contents
+from folkmoot.engine.councils.submission_result import Accepted, AlreadyStored
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.p2p.retry_interval import RetryIntervals
+from folkmoot.runtime.run import Node
+from folkmoot.support.peer_addresses import parse_address
+from folkmoot.testing import QUICK, address, node_at, settled
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.log.operation import Content, Draft, select_inline_contents
 from tests.support.councils.small_councils import Person, Teller, World, attachment, seed, wire
 
 __all__ = [

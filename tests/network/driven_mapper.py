@@ -9,10 +9,10 @@ from pathlib import Path
 
 import trio
 
-from node.engine.p2p.port_mapping import PortMapper
-from node.engine.transport import HostSettings, open_host
-from node.support.home_network import find_home_network
-from node.support.peer_addresses import parse_address
+from folkmoot.engine.p2p.port_mapping import PortMapper
+from folkmoot.engine.transport import HostSettings, open_host
+from folkmoot.support.home_network import find_home_network
+from folkmoot.support.peer_addresses import parse_address
 
 
 async def main(home: str, ip: str) -> None:

@@ -5,9 +5,9 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 from typing import Any
 
-from node.runtime.run import Node, read_clock
-from node.testing import settled
-from protocol.council.council import Council
+from folkmoot.runtime.run import Node, read_clock
+from folkmoot.testing import settled
+from folkmoot_protocol.council.council import Council
 from tests.support.councils.small_councils import Teller
 from tests.support.federations.endorsing_federations import TieredWorld
 from tests.support.federations.federations import VALLEY

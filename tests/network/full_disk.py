@@ -11,10 +11,10 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-from node.cli.actions.signing import Signer
-from node.engine.serialization.log_export import check_log
-from node.engine.storage.store import Store
-from node.errors import Refused
+from folkmoot.cli.actions.signing import Signer
+from folkmoot.engine.serialization.log_export import check_log
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
 from tests.network.killed_nodes import signer_of, start_node, write_until_stopped
 from tests.network.read_only_disk import run_on_worn_disk
 from tests.support.nodes.homes import Home

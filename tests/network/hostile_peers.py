@@ -12,9 +12,9 @@ from libp2p.crypto.x25519 import create_new_key_pair as create_noise_pair
 from libp2p.security.noise.transport import PROTOCOL_ID as NOISE
 from libp2p.security.noise.transport import Transport as Noise
 
-from node.engine.p2p.join_requests import JOIN_PROTOCOL
-from node.engine.p2p.push_queue import PUSH_PROTOCOL
-from node.engine.p2p.sync_messages import (
+from folkmoot.engine.p2p.join_requests import JOIN_PROTOCOL
+from folkmoot.engine.p2p.push_queue import PUSH_PROTOCOL
+from folkmoot.engine.p2p.sync_messages import (
     Comparison,
     Hello,
     NewOperations,
@@ -22,12 +22,12 @@ from node.engine.p2p.sync_messages import (
     decode_frame,
     encode_frame,
 )
-from node.engine.p2p.sync_session import SYNC_PROTOCOL
-from node.engine.transport import Host, HostError, HostSettings, Stream, StreamError, open_host
-from node.support.peer_addresses import PeerKey
-from protocol.ids import format_node_key
-from protocol.keys import OPERATION_DOMAIN, sign
-from protocol.log.operation import Draft, Envelope, decode_header
+from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL
+from folkmoot.engine.transport import Host, HostError, HostSettings, Stream, StreamError, open_host
+from folkmoot.support.peer_addresses import PeerKey
+from folkmoot_protocol.ids import format_node_key
+from folkmoot_protocol.keys import OPERATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Draft, Envelope, decode_header
 from tests.support.councils.small_councils import Person, seed
 
 from .libp2p_hosts import connect_intruder, encode_multistream, open_tcp

@@ -19,17 +19,17 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from node.cli.actions.signing import Signer, connect_to_node
-from node.cli.terminal.context import CommandContext
-from node.cli.terminal.selection import own_membership, pick_council
-from node.client import process_of
-from node.client.signer import AttachmentList
-from node.engine.home.keystore import Keystore
-from node.engine.serialization.log_export import check_log
-from node.engine.storage.store import Store
-from node.errors import Refused
-from protocol.council.operations.kinds import Comment
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.cli.actions.signing import Signer, connect_to_node
+from folkmoot.cli.terminal.context import CommandContext
+from folkmoot.cli.terminal.selection import own_membership, pick_council
+from folkmoot.client import process_of
+from folkmoot.client.signer import AttachmentList
+from folkmoot.engine.home.keystore import Keystore
+from folkmoot.engine.serialization.log_export import check_log
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot_protocol.council.operations.kinds import Comment
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home, MemberPair, RunningNode, found_together, run_in_thread
 from tests.warm_moot import PreloadedMoot
 

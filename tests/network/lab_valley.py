@@ -11,8 +11,8 @@ from typing import Any
 
 import msgspec
 
-from node.views.messages.ways import describe_single_points
-from node.views.schemas.ways import WaysAnswer
+from folkmoot.views.messages.ways import describe_single_points
+from folkmoot.views.schemas.ways import WaysAnswer
 
 from .lab import Computer, Lab, run_together
 from .lab_councils import QUICK, found_common_council, grant_seats, join_parent

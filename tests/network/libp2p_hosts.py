@@ -9,10 +9,10 @@ import trio
 from libp2p.stream_muxer.yamux.yamux import YamuxStream
 from nacl.signing import SigningKey
 
-from node.engine.transport import Connected, Disconnected, EventStream, Host, HostSettings, Stream, open_host
-from node.engine.transport.swarm import Libp2pNetwork
-from node.engine.transport.yamux import Muxer, YamuxTimeouts
-from node.support.peer_addresses import PeerKey, parse_address
+from folkmoot.engine.transport import Connected, Disconnected, EventStream, Host, HostSettings, Stream, open_host
+from folkmoot.engine.transport.swarm import Libp2pNetwork
+from folkmoot.engine.transport.yamux import Muxer, YamuxTimeouts
+from folkmoot.support.peer_addresses import PeerKey, parse_address
 
 LIMIT = 120.0
 """The time in seconds after which a test fails because it is stuck; nothing else depends on it."""

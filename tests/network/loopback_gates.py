@@ -9,12 +9,12 @@ from typing import Any
 import pytest
 import trio
 
-from node.engine.storage.store import Store
-from node.engine.transport import Host
-from node.runtime.demo.village import free_ports
-from node.runtime.gateway.name_registry import NameRegistry
-from node.runtime.gateway.server import GatewayServer
-from node.support.isolated_tasks import FaultCounter
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.transport import Host
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.runtime.gateway.name_registry import NameRegistry
+from folkmoot.runtime.gateway.server import GatewayServer
+from folkmoot.support.isolated_tasks import FaultCounter
 
 
 def lead_names_here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -8,12 +8,19 @@ import sys
 
 import trio
 
-from node.engine.p2p.sync_messages import Acknowledgement, Hello, Operations, RefusalFrame, decode_frame, encode_frame
-from node.engine.p2p.sync_session import SYNC_PROTOCOL
-from node.engine.transport import HostSettings, Stream, open_host
-from node.runtime.run import Node
-from node.testing import address
-from protocol.codec import decode, encode
+from folkmoot.engine.p2p.sync_messages import (
+    Acknowledgement,
+    Hello,
+    Operations,
+    RefusalFrame,
+    decode_frame,
+    encode_frame,
+)
+from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL
+from folkmoot.engine.transport import HostSettings, Stream, open_host
+from folkmoot.runtime.run import Node
+from folkmoot.testing import address
+from folkmoot_protocol.codec import decode, encode
 from tests.support.councils.small_councils import seed
 from tests.support.nodes.node_processes import ROOT
 

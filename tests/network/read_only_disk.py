@@ -9,7 +9,7 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-from node.client import process_of
+from folkmoot.client import process_of
 from tests.network.killed_nodes import start_node
 from tests.support.nodes.homes import Home
 from tests.warm_moot import PreloadedMoot

@@ -6,12 +6,12 @@ from pathlib import Path
 
 import trio
 
-from node.engine.p2p.push_queue import PUSH_PROTOCOL
-from node.engine.p2p.sync_messages import Frame, Hello, NewOperations, decode_frame, encode_frame
-from node.engine.transport import Host, HostSettings, Stream, open_host
-from node.runtime.run import Node
-from node.testing import connected
-from protocol.council.charter import Charter
+from folkmoot.engine.p2p.push_queue import PUSH_PROTOCOL
+from folkmoot.engine.p2p.sync_messages import Frame, Hello, NewOperations, decode_frame, encode_frame
+from folkmoot.engine.transport import Host, HostSettings, Stream, open_host
+from folkmoot.runtime.run import Node
+from folkmoot.testing import connected
+from folkmoot_protocol.council.charter import Charter
 from tests.support.councils.small_councils import Person, Teller, World, small_charter
 
 from .councils import GUARD, HALL, all_envelopes, make_people, run_node_of, submit

@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.p2p.peer_dialler import list_dial_targets
-from node.testing import connected
-from node.views.queries.councils import list_invitation_addresses
+from folkmoot.engine.p2p.peer_dialler import list_dial_targets
+from folkmoot.testing import connected
+from folkmoot.views.queries.councils import list_invitation_addresses
 from tests.support.councils.small_councils import Teller
 
 from .councils import GUARD, all_envelopes, connect_pairs, council_at, run_node_of, submit, wait_until_in_sync
@@ -25,7 +25,7 @@ async def test_peer_in_another_network_can_only_name_public_addresses(
 ) -> None:
     _, _, people, _ = build_valley()
     if is_far:
-        monkeypatch.setattr("node.engine.transport.connections.is_public_ip", lambda _: True)
+        monkeypatch.setattr("folkmoot.engine.transport.connections.is_public_ip", lambda _: True)
     async with run_hosts(host_settings(9, listen=(), announce=(NAME, PRIVATE))) as (peer,):
         async with run_node_of(tmp_path, people[0]) as node:
             await peer.dial(node.host.addresses[0])

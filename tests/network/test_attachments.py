@@ -8,16 +8,16 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.p2p.sync_initiator import AttachmentKey, SyncInitiator
-from node.engine.p2p.sync_messages import AttachmentChunk, AttachmentHeader, Frame
-from node.engine.p2p.sync_responder import SyncResponder
-from node.engine.p2p.sync_session import SYNC_PROTOCOL, SyncReport
-from node.engine.storage.store import Store
-from node.engine.transport import HostSettings, Stream, StreamReset
-from node.runtime.run import Node
-from node.testing import QUICK, settled
-from protocol.log.operation import Content
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.p2p.sync_initiator import AttachmentKey, SyncInitiator
+from folkmoot.engine.p2p.sync_messages import AttachmentChunk, AttachmentHeader, Frame
+from folkmoot.engine.p2p.sync_responder import SyncResponder
+from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL, SyncReport
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.transport import HostSettings, Stream, StreamReset
+from folkmoot.runtime.run import Node
+from folkmoot.testing import QUICK, settled
+from folkmoot_protocol.log.operation import Content
 from tests.support.councils.small_councils import Person, World, attachment, wire
 
 from .councils import GUARD, all_envelopes, connect_pairs, make_people, run_node_of, submit

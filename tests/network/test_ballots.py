@@ -15,23 +15,32 @@ from typing import Any
 
 import pytest
 
-from node.cli.terminal.formatting import now_ms
-from node.client.waiting import require, retry
-from node.engine.home.config import Config
-from node.engine.home.keystore import NodeKeys
-from node.runtime.demo.village import Home, free_ports
-from node.testing import give_keys
-from node.views.schemas import Accepted, AddPeer, AwayAsked, DraftAnswer, DraftAsked, EpochAnswer, NodeAnswer, Outcome
-from node.views.schemas.ballots import BallotAnswer
-from node.views.schemas.votes import CastAsked, CastDraft
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import sign_epoch
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.voting.certificate import read_certificate, verify_certificate
-from protocol.ids import format_did_key, format_node_key, format_operation_id, parse_operation_id
-from protocol.keys import derive_public_key
-from protocol.log.operation import Content, Draft, Envelope
-from protocol.tellers.agreement import order_proposers
+from folkmoot.cli.terminal.formatting import now_ms
+from folkmoot.client.waiting import require, retry
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.runtime.demo.village import Home, free_ports
+from folkmoot.testing import give_keys
+from folkmoot.views.schemas import (
+    Accepted,
+    AddPeer,
+    AwayAsked,
+    DraftAnswer,
+    DraftAsked,
+    EpochAnswer,
+    NodeAnswer,
+    Outcome,
+)
+from folkmoot.views.schemas.ballots import BallotAnswer
+from folkmoot.views.schemas.votes import CastAsked, CastDraft
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import sign_epoch
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.voting.certificate import read_certificate, verify_certificate
+from folkmoot_protocol.ids import format_did_key, format_node_key, format_operation_id, parse_operation_id
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Content, Draft, Envelope
+from folkmoot_protocol.tellers.agreement import order_proposers
 from tests.support.councils.small_councils import (
     Person,
     Teller,

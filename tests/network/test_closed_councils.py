@@ -7,12 +7,12 @@ from typing import Any
 
 import pytest
 
-from node.engine.storage.store import Store
-from node.runtime.gateway.name_registry import NameRegistry
-from node.runtime.hosting.room_registry import RoomRegistry
-from node.runtime.hosting.wake_record import WakeRecord, save_wake_record
-from protocol.ids import format_operation_id
-from protocol.time_units import DAY_MS, DAY_SECONDS
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.gateway.name_registry import NameRegistry
+from folkmoot.runtime.hosting.room_registry import RoomRegistry
+from folkmoot.runtime.hosting.wake_record import WakeRecord, save_wake_record
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.time_units import DAY_MS, DAY_SECONDS
 from tests.support.councils.small_councils import World, small_charter
 from tests.support.harness.clocks import Clock
 from tests.support.nodes.hosted_rooms import ADA, BEN, LANE, MILL, find_process, find_sleep

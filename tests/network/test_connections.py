@@ -8,7 +8,7 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.transport import (
+from folkmoot.engine.transport import (
     Connected,
     DialTarget,
     Disconnected,
@@ -18,10 +18,10 @@ from node.engine.transport import (
     Unreachable,
     WrongPeer,
 )
-from node.engine.transport.listeners import describe_error
-from node.runtime.demo.village import free_ports
-from node.support.peer_addresses import parse_address, peer_id_text
-from protocol.errors import Malformed
+from folkmoot.engine.transport.listeners import describe_error
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.support.peer_addresses import parse_address, peer_id_text
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.clocks import use_clock
 
 from .libp2p_hosts import (

@@ -8,14 +8,14 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.tellers import witness_questions
-from node.engine.transport import Stream
-from node.engine.transport.identify import IDENTIFY
-from node.runtime.run import read_clock
-from node.testing import connected, settled
-from protocol.council.teller_tasks.proposed_closes import get_latest_end
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.decision_record import read_decision
+from folkmoot.engine.tellers import witness_questions
+from folkmoot.engine.transport import Stream
+from folkmoot.engine.transport.identify import IDENTIFY
+from folkmoot.runtime.run import read_clock
+from folkmoot.testing import connected, settled
+from folkmoot_protocol.council.teller_tasks.proposed_closes import get_latest_end
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Teller
 

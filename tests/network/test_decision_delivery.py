@@ -5,12 +5,12 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.federation import tracing
-from node.engine.federation.decision_delivery import DecisionCarrier
-from node.engine.storage.store import Store
-from node.testing import settled
-from protocol.light_client.trace import VerifiedTrace, verify_trace
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.federation import tracing
+from folkmoot.engine.federation.decision_delivery import DecisionCarrier
+from folkmoot.engine.storage.store import Store
+from folkmoot.testing import settled
+from folkmoot_protocol.light_client.trace import VerifiedTrace, verify_trace
 from tests.support.councils.small_councils import Teller
 from tests.support.federations.federations import decide
 from tests.support.federations.traced_decisions import ChainLevel, CouncilChain

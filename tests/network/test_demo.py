@@ -13,12 +13,12 @@ from pathlib import Path
 
 import pytest
 
-import cli
-from node.cli.commands.demo import verify_at
-from node.errors import Refused
-from node.runtime.demo.deadlines import MissedDeadline, keep_deadline
-from node.runtime.demo.federation_story import play_ferry_story
-from node.runtime.demo.village import DemoNetwork
+from folkmoot import command_line as cli
+from folkmoot.cli.commands.demo import verify_at
+from folkmoot.errors import Refused
+from folkmoot.runtime.demo.deadlines import MissedDeadline, keep_deadline
+from folkmoot.runtime.demo.federation_story import play_ferry_story
+from folkmoot.runtime.demo.village import DemoNetwork
 from tests.support.harness.clocks import Clock
 from tests.support.harness.repetitions import covered_by
 from tests.warm_moot import PreloadedMoot
@@ -48,7 +48,7 @@ def test_proposal_of_a_commune_is_in_force_once_two_endorse_it(
         return facts
 
     def run_demo(story, *options: str) -> str:
-        monkeypatch.setattr("node.runtime.demo.federation_story.play_ferry_story", story)
+        monkeypatch.setattr("folkmoot.runtime.demo.federation_story.play_ferry_story", story)
         with pytest.raises(SystemExit) as end:
             cli.main(["demo", *options])
         printed = capsys.readouterr()
@@ -56,7 +56,9 @@ def test_proposal_of_a_commune_is_in_force_once_two_endorse_it(
         return printed.out
 
     monkeypatch.setenv("MOOT_HOME", str(tmp_path / "own"))
-    monkeypatch.setattr("node.runtime.demo.village.interrupt_on_termination", lambda: None)  # This is pytest's process.
+    monkeypatch.setattr(
+        "folkmoot.runtime.demo.village.interrupt_on_termination", lambda: None
+    )  # This is pytest's process.
     with village_clock.hurrying():
         facts = json.loads(run_demo(play, "--json", "--keep", str(tmp_path / "homes")))
     check_short_story(run_demo(replay))

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.runtime.run import read_clock
-from node.testing import settled
-from node.views.queries.federation.endorsements import find_proposal_endorsement
+from folkmoot.runtime.run import read_clock
+from folkmoot.testing import settled
+from folkmoot.views.queries.federation.endorsements import find_proposal_endorsement
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF, TieredWorld, found_commune
 from tests.support.federations.federations import VALLEY, found_parent
 from tests.support.harness.clocks import HASTE, Clock

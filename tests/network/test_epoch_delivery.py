@@ -11,11 +11,11 @@ from typing import Any
 import pytest
 import trio
 
-from node.engine.serialization.key_offers import CouncilAddress
-from node.runtime.run import Node, read_clock
-from node.testing import QUICK, connected, settled
-from protocol.council.federation.carried_epochs import MAX_CARRIED
-from protocol.council.federation.epochs_to_carry import count_missing_epochs
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot.runtime.run import Node, read_clock
+from folkmoot.testing import QUICK, connected, settled
+from folkmoot_protocol.council.federation.carried_epochs import MAX_CARRIED
+from folkmoot_protocol.council.federation.epochs_to_carry import count_missing_epochs
 from tests.support.councils.small_councils import Person, Teller, World
 from tests.support.federations.federations import (
     VALLEY,

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.config import load_config
+from folkmoot.engine.home.config import load_config
 from tests.support.nodes.node_processes import InvariantError, NodeProcess
 from tests.warm_moot import PreloadedMoot
 

@@ -6,15 +6,15 @@ from typing import Any
 
 import pytest
 
-from node.client import Client
-from node.engine.councils.founding_rules import VOTE_HOURS, build_usual_charter, is_founding_charter
-from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
-from node.views.schemas import DraftAnswer, Outcome
-from protocol.council.charter import parse_charter
-from protocol.council.council import Council
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.keys import derive_public_key
-from protocol.log.operation import Draft
+from folkmoot.client import Client
+from folkmoot.engine.councils.founding_rules import VOTE_HOURS, build_usual_charter, is_founding_charter
+from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from folkmoot.views.schemas import DraftAnswer, Outcome
+from folkmoot_protocol.council.charter import parse_charter
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Draft
 from tests.support.councils.small_councils import Person, attachment, seed
 from tests.support.harness.clocks import use_clock
 from tests.support.nodes.homes import run_in_thread

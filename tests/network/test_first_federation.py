@@ -6,10 +6,10 @@ from contextlib import ExitStack
 from unittest import mock
 
 import pytest
-from folkmoot import Person
-from folkmoot.testing import people
 
-from node.engine.home.config import load_config
+from folkmoot import Person
+from folkmoot.engine.home.config import load_config
+from folkmoot.testing import people
 from tests.support.nodes.homes import PASSPHRASE, Home
 from tests.support.nodes.two_computers import wait_until
 

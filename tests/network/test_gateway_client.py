@@ -14,24 +14,24 @@ from typing import Any
 import pytest
 import trio
 
-from node.api.http_connection_limits import ConnectionLimits
-from node.engine.home.config import Config, Settings
-from node.engine.transport import Host
-from node.engine.transport.errors import HostError, Unreachable, WrongPeer
-from node.engine.transport.gateway_dial import request_node
-from node.engine.transport.public_dial import Connect
-from node.errors import Refused
-from node.runtime.gateway.byte_relay import PHONE_PROTOCOL
-from node.runtime.gateway.client import GatewayClient
-from node.runtime.gateway.gate_request import ask_gateway
-from node.runtime.gateway.invitation import parse_invitation
-from node.runtime.maintenance.gate_doctor import examine_gate_connection
-from node.support.isolated_tasks import FaultCounter
-from node.support.peer_addresses import peer_id_text
-from node.testing import LOOPBACK, node_at
-from node.views.schemas.gate import LookAnswer
-from node.web.server.address import load_certificate
-from protocol.codec import encode
+from folkmoot.api.http_connection_limits import ConnectionLimits
+from folkmoot.engine.home.config import Config, Settings
+from folkmoot.engine.transport import Host
+from folkmoot.engine.transport.errors import HostError, Unreachable, WrongPeer
+from folkmoot.engine.transport.gateway_dial import request_node
+from folkmoot.engine.transport.public_dial import Connect
+from folkmoot.errors import Refused
+from folkmoot.runtime.gateway.byte_relay import PHONE_PROTOCOL
+from folkmoot.runtime.gateway.client import GatewayClient
+from folkmoot.runtime.gateway.gate_request import ask_gateway
+from folkmoot.runtime.gateway.invitation import parse_invitation
+from folkmoot.runtime.maintenance.gate_doctor import examine_gate_connection
+from folkmoot.support.isolated_tasks import FaultCounter
+from folkmoot.support.peer_addresses import peer_id_text
+from folkmoot.testing import LOOPBACK, node_at
+from folkmoot.views.schemas.gate import LookAnswer
+from folkmoot.web.server.address import load_certificate
+from folkmoot_protocol.codec import encode
 from tests.support.services.tls_certificates import create_certificate
 
 from .libp2p_hosts import host_settings, run_hosts
@@ -236,7 +236,7 @@ async def test_meeting_point_can_get_pages_and_then_keeps_them(tmp_path: Path) -
 async def test_nodes_from_one_address_cannot_take_all_places_of_a_name(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("node.runtime.gateway.server._MAX_NODES_PER_SOURCE", 3)
+    monkeypatch.setattr("folkmoot.runtime.gateway.server._MAX_NODES_PER_SOURCE", 3)
     async with (
         run_hosts(host_settings(1)) as (gate_host,),
         run_gateway(tmp_path, gate_host) as gateway,

@@ -11,16 +11,16 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.storage.store import Store
-from node.engine.transport import Host, Stream
-from node.errors import Refused
-from node.runtime.demo.village import free_ports
-from node.runtime.gateway.byte_relay import CALL_PREFIX, PHONE_PROTOCOL
-from node.runtime.gateway.invitation import parse_invitation
-from node.runtime.gateway.name_registry import NameRegistry
-from node.runtime.gateway.server import GatewayServer
-from node.support.isolated_tasks import FaultCounter
-from protocol.codec import decode
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.transport import Host, Stream
+from folkmoot.errors import Refused
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.runtime.gateway.byte_relay import CALL_PREFIX, PHONE_PROTOCOL
+from folkmoot.runtime.gateway.invitation import parse_invitation
+from folkmoot.runtime.gateway.name_registry import NameRegistry
+from folkmoot.runtime.gateway.server import GatewayServer
+from folkmoot.support.isolated_tasks import FaultCounter
+from folkmoot_protocol.codec import decode
 from tests.unit.runtime.gateway.test_tls_client_hello import client_hello
 
 from .libp2p_hosts import host_settings, run_hosts
@@ -164,7 +164,7 @@ async def test_phones_of_a_sleeping_hall_are_disconnected(home: Path, monkeypatc
     async with run_gateway_with_hall(home) as setup, await setup.phone() as phone:
         assert len(await phone.receive_some(100)) == 16
         with monkeypatch.context() as patch:
-            patch.setattr("node.runtime.gateway.server._RECONNECT_SECONDS", 0.1)
+            patch.setattr("folkmoot.runtime.gateway.server._RECONNECT_SECONDS", 0.1)
             await setup.gate._host.disconnect(setup.hall.peer)
             assert await phone.receive_some(100) == b""
         await setup.hall.dial(setup.gate._host.addresses[0])
@@ -181,7 +181,7 @@ async def test_hall_that_never_connects_does_not_affect_others(home: Path, monke
         setup.names.redeem_invitation("ash", setup.names.invite("ash"), silent.peer)
         async with await setup.phone("ash.gate.test"):
             assert len(await setup.visit()) == 16
-        monkeypatch.setattr("node.runtime.gateway.server._RECONNECT_SECONDS", 0.1)
+        monkeypatch.setattr("folkmoot.runtime.gateway.server._RECONNECT_SECONDS", 0.1)
         assert await setup.visit("ash.gate.test") == b""
 
 
@@ -205,7 +205,7 @@ async def test_removed_hall_is_disconnected_at_once(home: Path) -> None:
 
 
 async def test_connections_of_halls_use_no_slots_of_phones(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("node.runtime.gateway.server._MAX_CONNECTIONS", 20)
+    monkeypatch.setattr("folkmoot.runtime.gateway.server._MAX_CONNECTIONS", 20)
     async with run_gateway_with_hall(home) as setup:
         inside = [await setup.phone() for _ in range(20)]
         for phone in inside:
@@ -217,8 +217,8 @@ async def test_connections_of_halls_use_no_slots_of_phones(home: Path, monkeypat
 
 async def test_phone_on_plain_http_is_redirected_to_https(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     https, http = free_ports(2)
-    monkeypatch.setattr("node.runtime.gateway.server._HTTPS", https)
-    monkeypatch.setattr("node.runtime.gateway.server._HTTP", http)
+    monkeypatch.setattr("folkmoot.runtime.gateway.server._HTTPS", https)
+    monkeypatch.setattr("folkmoot.runtime.gateway.server._HTTP", http)
 
     async def fetch(name: bytes) -> bytes:
         async with await trio.open_tcp_stream("127.0.0.1", http) as phone:
@@ -234,7 +234,7 @@ async def test_phone_on_plain_http_is_redirected_to_https(home: Path, monkeypatc
 async def test_phones_from_one_address_cannot_take_all_places_of_a_name(
     home: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("node.runtime.gateway.server._MAX_PHONES_PER_SOURCE", 3)
+    monkeypatch.setattr("folkmoot.runtime.gateway.server._MAX_PHONES_PER_SOURCE", 3)
     async with run_gateway_with_hall(home) as setup, AsyncExitStack() as phones:
         while True:
             phone = await phones.enter_async_context(await setup.phone(source="127.0.0.2"))

@@ -10,11 +10,11 @@ from libp2p.peer.peerstore import env_to_send_in_RPC
 from libp2p.pubsub.pb import rpc_pb2
 from libp2p.utils.varint import encode_varint_prefixed
 
-from node.engine.transport import Connected, Host, MessageTooLarge, open_host
-from node.engine.transport.gossipsub import MAX_MESSAGE, Subscription, TopicGossip, _Pubsub
-from node.engine.transport.swarm import encode_peer_id
-from node.engine.transport.yamux import Muxer
-from node.support.peer_addresses import PeerKey
+from folkmoot.engine.transport import Connected, Host, MessageTooLarge, open_host
+from folkmoot.engine.transport.gossipsub import MAX_MESSAGE, Subscription, TopicGossip, _Pubsub
+from folkmoot.engine.transport.swarm import encode_peer_id
+from folkmoot.engine.transport.yamux import Muxer
+from folkmoot.support.peer_addresses import PeerKey
 
 from .libp2p_hosts import (
     ECHO,

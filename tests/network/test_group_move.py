@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.p2p.group_move import FOLLOW_PROTOCOL, answer_server, ask_to_follow, save_move_origin
-from protocol.council.operations.kinds import node_message
-from protocol.keys import NODE_DOMAIN, verify
+from folkmoot.engine.p2p.group_move import FOLLOW_PROTOCOL, answer_server, ask_to_follow, save_move_origin
+from folkmoot_protocol.council.operations.kinds import node_message
+from folkmoot_protocol.keys import NODE_DOMAIN, verify
 from tests.network.councils import all_envelopes, connect_pairs, make_people, run_node_of, submit
 from tests.support.councils.small_councils import World
 

@@ -12,11 +12,11 @@ import trio.testing
 from libp2p.io.exceptions import ConnectionClosedError
 from libp2p.stream_muxer.yamux.yamux import FLAG_SYN, TYPE_PING, YAMUX_HEADER_FORMAT
 
-from node.engine.transport import Connected, ListenFailed, Stream, open_host
-from node.engine.transport.swarm import Libp2pNetwork
-from node.engine.transport.yamux import Muxer, YamuxTimeouts
-from node.support.peer_addresses import parse_address
-from protocol.errors import Malformed
+from folkmoot.engine.transport import Connected, ListenFailed, Stream, open_host
+from folkmoot.engine.transport.swarm import Libp2pNetwork
+from folkmoot.engine.transport.yamux import Muxer, YamuxTimeouts
+from folkmoot.support.peer_addresses import parse_address
+from folkmoot_protocol.errors import Malformed
 
 from .libp2p_hosts import (
     ECHO,

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.transport import HostSettings
+from folkmoot.engine.transport import HostSettings
 
 ROOT = Path(__file__).parents[2]
 
@@ -22,7 +22,7 @@ def test_libp2p_is_imported_when_a_host_opens_and_not_before() -> None:
     done = run_script(
         """
         import sys
-        import node.engine.transport, node.support.peer_addresses
+        import folkmoot.engine.transport, folkmoot.support.peer_addresses
         heavy = {name.split(".")[0] for name in sys.modules} & {"libp2p", "zeroconf", "multiaddr", "nacl", "google"}
         assert not heavy, heavy
         """
@@ -36,7 +36,7 @@ def test_host_prints_nothing_and_does_not_change_the_root_logger() -> None:
     done = run_script(
         """
         import logging, trio
-        from node.engine.transport import HostSettings, open_host
+        from folkmoot.engine.transport import HostSettings, open_host
 
         LOOPBACK = ("/ip4/127.0.0.1/tcp/0",)
 

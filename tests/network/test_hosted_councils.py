@@ -10,12 +10,12 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.client.cancellation import pace_attempts
-from node.engine.storage.store import Store
-from node.runtime.demo.hosted_phone import HostedPhone
-from node.runtime.demo.people import Neighbour
-from node.runtime.hosting.room_registry import RoomRegistry
-from protocol.ids import format_operation_id
+from folkmoot.client.cancellation import pace_attempts
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.demo.hosted_phone import HostedPhone
+from folkmoot.runtime.demo.people import Neighbour
+from folkmoot.runtime.hosting.room_registry import RoomRegistry
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.nodes.hosts import HostHome, host_council
 from tests.warm_moot import PreloadedMoot

@@ -9,14 +9,14 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.p2p.peer_contacts import CHECK_SECONDS
-from node.engine.serialization.key_offers import CouncilAddress
-from node.engine.storage.store import Store
-from node.runtime.run import read_clock
-from protocol.council.council import Council
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.keys import derive_public_key
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.p2p.peer_contacts import CHECK_SECONDS
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.run import read_clock
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.keys import derive_public_key
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import Person, World
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF

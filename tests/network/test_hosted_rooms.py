@@ -11,12 +11,12 @@ from pathlib import Path
 
 import pytest
 
-from node.client.cancellation import pace_attempts
-from node.runtime.hosting.wake_record import WakeRecord, load_wake_record
-from node.testing import node_at
-from protocol.council.voting.ballot import Ballot
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.log.operation import Draft
+from folkmoot.client.cancellation import pace_attempts
+from folkmoot.runtime.hosting.wake_record import WakeRecord, load_wake_record
+from folkmoot.testing import node_at
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import Draft
 from tests.support.assemblies.small_assemblies import AssemblyCouncil
 from tests.support.councils.small_councils import World
 from tests.support.harness.clocks import Clock

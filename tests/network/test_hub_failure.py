@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.runtime.run import Node
-from node.testing import settled
+from folkmoot.runtime.run import Node
+from folkmoot.testing import settled
 from tests.support.federations.endorsing_federations import TieredWorld, found_commune
 from tests.support.federations.federations import VALLEY, found_parent
 
@@ -23,7 +23,7 @@ async def test_communes_connect_directly_when_the_federation_node_is_offline(
 ) -> None:
     """Two communes whose nodes know each other only through the federation's node connect when that is offline."""
     if is_large:  # The communes' nodes are then only each other's neighbours.
-        monkeypatch.setattr("node.engine.p2p.neighbours.SMALL_COUNCIL", 0)
+        monkeypatch.setattr("folkmoot.engine.p2p.neighbours.SMALL_COUNCIL", 0)
     above = TieredWorld(found_parent(visibility="seats"), VALLEY, [found_commune("mill"), found_commune("barn", 4)])
     with trio.fail_after(GUARD):
         async with run_federation_nodes(tmp_path, above) as (hall, (mill, barn)):

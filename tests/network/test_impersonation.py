@@ -19,7 +19,7 @@ from libp2p.security.secio.transport import ID as SECIO
 from libp2p.security.secio.transport import Transport as Secio
 from libp2p.security.security_multistream import SecurityMultistream
 
-from node.engine.transport.swarm import encode_peer_id
+from folkmoot.engine.transport.swarm import encode_peer_id
 
 from .libp2p_hosts import RemoteHost, host_settings, open_tcp, request_echo, run_host_pair, run_hosts
 

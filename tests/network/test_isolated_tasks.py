@@ -11,8 +11,8 @@ from typing import Any, Final
 import pytest
 import trio
 
-from node.support.isolated_tasks import IsolatedNursery
-from node.testing import settled
+from folkmoot.support.isolated_tasks import IsolatedNursery
+from folkmoot.testing import settled
 from tests.support.councils.small_councils import World, small_charter
 from tests.support.files.source_files import find_files, parse_file
 

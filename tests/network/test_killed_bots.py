@@ -16,13 +16,13 @@ from random import Random
 
 import pytest
 
-from node.client import Client, process_of
-from node.engine.home.config import load_config
-from node.testing import Hall, hall_at
-from node.views.schemas import DraftAnswer, DraftAsked, OperationAnswer, Outcome
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.keys import derive_public_key
-from protocol.log.operation import Draft, Envelope
+from folkmoot.client import Client, process_of
+from folkmoot.engine.home.config import load_config
+from folkmoot.testing import Hall, hall_at
+from folkmoot.views.schemas import DraftAnswer, DraftAsked, OperationAnswer, Outcome
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Draft, Envelope
 from scripts.npm import assemble
 from tests.support.councils.small_councils import attachment
 from tests.support.harness.repetitions import repetitions
@@ -34,7 +34,7 @@ _LAUNCHER = """
 import os, runpy, signal, sys
 file = sys.argv[1]
 if file.endswith(".py"):
-    import node.client.program
+    import folkmoot.client.program
 while sys.stdin.readline():
     if (bot := os.fork()) == 0:
         runpy.run_path(file) if file.endswith(".py") else os.execvp("node", ["node", file])

@@ -10,15 +10,15 @@ import pytest
 import trio
 
 from bench._village import BenchCouncil
-from node.engine.home.config import Settings
-from node.engine.p2p.gossip import Gossip
-from node.engine.p2p.neighbours import NEIGHBOURS
-from node.engine.p2p.retry_interval import RetryIntervals
-from node.engine.p2p.sync_messages import NewOperations
-from node.runtime.demo.village import free_ports
-from node.runtime.run import Node, read_clock
-from node.testing import QUICK, node_at
-from protocol.council.charter import FIRST_RULES
+from folkmoot.engine.home.config import Settings
+from folkmoot.engine.p2p.gossip import Gossip
+from folkmoot.engine.p2p.neighbours import NEIGHBOURS
+from folkmoot.engine.p2p.retry_interval import RetryIntervals
+from folkmoot.engine.p2p.sync_messages import NewOperations
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.runtime.run import Node, read_clock
+from folkmoot.testing import QUICK, node_at
+from folkmoot_protocol.council.charter import FIRST_RULES
 
 from .councils import GUARD, submit, wait_until_in_sync
 from .large_councils import keys_of_member, run_dishonest_node, write_comment
@@ -77,7 +77,7 @@ def has_synced_with_all_peers(node: Node) -> bool:
 @pytest.mark.slow
 async def test_each_node_gets_one_copy(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        "node.engine.p2p.push_queue._NAMING_SECONDS", (3600, 3600)
+        "folkmoot.engine.p2p.push_queue._NAMING_SECONDS", (3600, 3600)
     )  # Ids cannot overtake a slow teller.
     copies, take = Counter[bytes](), Gossip._take
 
@@ -145,19 +145,19 @@ async def test_survey_renews_known_rules_and_visit_ends_only_after_a_sync(
         ben = village.node(last)
         connections.handle_known_rules(ben, ("folkmoot/0",))
         # Ben's node dials no one, so only a survey can find out that it was upgraded.
-        monkeypatch.setattr("node.engine.p2p.connection_keeper.ConnectionKeeper._dial", never_dial)
+        monkeypatch.setattr("folkmoot.engine.p2p.connection_keeper.ConnectionKeeper._dial", never_dial)
         await stack.enter_async_context(run_members(tmp_path, village, [last]))
         await connections.survey([ben])
         await wait_for(lambda: FIRST_RULES in connections._routes[ben].known_rules)
 
         # A regular visit passes over members that do not sync, and ends at one that does.
-        monkeypatch.setattr("node.engine.p2p.peer_visits.order_members", lambda _, members: list(members.values()))
-        monkeypatch.setattr("node.engine.p2p.peer_visits._SYNC_SECONDS", 0.0)
+        monkeypatch.setattr("folkmoot.engine.p2p.peer_visits.order_members", lambda _, members: list(members.values()))
+        monkeypatch.setattr("folkmoot.engine.p2p.peer_visits._SYNC_SECONDS", 0.0)
         await connections.disconnect(ben)
         silent = await stack.enter_async_context(run_dishonest_node(village, first[NEIGHBOURS]))
         await connections._keeper.visits._visit_any(village.id, {b"1": {silent.peer}, b"2": {ben}})
         assert ben in node.host.list_connected_peers()
-        monkeypatch.setattr("node.engine.p2p.peer_visits._SYNC_SECONDS", 3600.0)
+        monkeypatch.setattr("folkmoot.engine.p2p.peer_visits._SYNC_SECONDS", 3600.0)
         for peer in (silent.peer, ben):
             await connections.disconnect(peer)
         await connections._keeper.visits._visit_any(village.id, {b"1": {ben}, b"2": {silent.peer}})

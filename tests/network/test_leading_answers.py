@@ -6,13 +6,13 @@ from itertools import pairwise
 import pytest
 import trio
 
-from node.engine.councils.passed_questions import list_accepted_answers
-from node.engine.federation.endorsement_ballots import list_running_endorsements
-from node.engine.federation.lead_conditions import does_lead_count, get_lead_question
-from node.engine.federation.tracing import index_brought, read_delivered_trace
-from node.runtime.run import read_clock
-from node.testing import settled
-from protocol.council.voting.decision_record import is_decision_adopted, read_decision
+from folkmoot.engine.councils.passed_questions import list_accepted_answers
+from folkmoot.engine.federation.endorsement_ballots import list_running_endorsements
+from folkmoot.engine.federation.lead_conditions import does_lead_count, get_lead_question
+from folkmoot.engine.federation.tracing import index_brought, read_delivered_trace
+from folkmoot.runtime.run import read_clock
+from folkmoot.testing import settled
+from folkmoot_protocol.council.voting.decision_record import is_decision_adopted, read_decision
 from tests.attacks.councils import leave
 from tests.support.councils.real_charters import PLAIN
 from tests.support.councils.small_councils import default_rules

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from protocol.time_units import DAY_SECONDS
+from folkmoot_protocol.time_units import DAY_SECONDS
 from tests.support.backups.home_scenes import ADA, MILL, ids, new_world, ok, spoil, start, store, talk
 from tests.support.councils.small_councils import World
 from tests.support.harness.clocks import Clock

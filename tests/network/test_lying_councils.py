@@ -6,16 +6,16 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.cli.actions.federation.seats import show_seat
-from node.runtime.run import Node, read_clock
-from node.testing import settled
-from node.views.queries.councils import build_council_answer
-from node.views.queries.federation.seats import build_seats
-from protocol.council.epoch.signatures import sign_epoch
-from protocol.council.voting.ballot import Ballot
-from protocol.ids import Membership, format_operation_id
-from protocol.keys import derive_public_key
-from protocol.log.operation import Content, Draft
+from folkmoot.cli.actions.federation.seats import show_seat
+from folkmoot.runtime.run import Node, read_clock
+from folkmoot.testing import settled
+from folkmoot.views.queries.councils import build_council_answer
+from folkmoot.views.queries.federation.seats import build_seats
+from folkmoot_protocol.council.epoch.signatures import sign_epoch
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.ids import Membership, format_operation_id
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Content, Draft
 from tests.attacks.councils import forge_epoch
 from tests.attacks.test_seated_councils import encode_claimed_roll
 from tests.attacks.test_seated_councils import forge_child_epoch as made_up

@@ -25,10 +25,10 @@ from libp2p.stream_muxer.yamux.yamux import (
 )
 from trio.testing import MockClock
 
-from node.engine.transport import Connected, Disconnected, Host, Stream
-from node.engine.transport.libp2p_patches import MAX_WINDOW
-from node.engine.transport.swarm import Libp2pNetwork
-from node.engine.transport.yamux import YamuxTimeouts
+from folkmoot.engine.transport import Connected, Disconnected, Host, Stream
+from folkmoot.engine.transport.libp2p_patches import MAX_WINDOW
+from folkmoot.engine.transport.swarm import Libp2pNetwork
+from folkmoot.engine.transport.yamux import YamuxTimeouts
 
 from .libp2p_hosts import (
     ECHO,

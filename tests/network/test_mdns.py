@@ -14,7 +14,7 @@ from zeroconf._dns import DNSPointer
 from zeroconf._protocol.incoming import DNSIncoming
 from zeroconf._protocol.outgoing import DNSOutgoing
 
-from node.engine.transport import Discovered, Host, HostSettings
+from folkmoot.engine.transport import Discovered, Host, HostSettings
 
 from .libp2p_hosts import LIMIT, LOOPBACK, host_settings, open_files, run_hosts
 
@@ -119,7 +119,7 @@ async def test_invalid_answers_do_not_end_the_search(monkeypatch: pytest.MonkeyP
             super().__init__(*args, **more)
             instances.append(self)
 
-    monkeypatch.setattr("node.engine.transport.mdns.Zeroconf", Kept)
+    monkeypatch.setattr("folkmoot.engine.transport.mdns.Zeroconf", Kept)
     names = (
         "a._folkmoot._udp.example.",
         "._folkmoot._udp.local.",

@@ -11,15 +11,15 @@ from typing import Any
 import pytest
 import trio
 
-from node.features.meeting.gestures import Gesture, GestureKind
-from node.features.meeting.room import MeetingRoom
-from node.features.meeting.room_peers import ROOM_PROTOCOL, exchange_with_peers
-from node.features.meeting.room_registry import get_rooms
-from node.runtime.run import Node
-from protocol.codec import encode
-from protocol.ids import Membership
-from protocol.keys import ROOM_DOMAIN as DOMAIN
-from protocol.keys import sign
+from folkmoot.features.meeting.gestures import Gesture, GestureKind
+from folkmoot.features.meeting.room import MeetingRoom
+from folkmoot.features.meeting.room_peers import ROOM_PROTOCOL, exchange_with_peers
+from folkmoot.features.meeting.room_registry import get_rooms
+from folkmoot.runtime.run import Node
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.keys import ROOM_DOMAIN as DOMAIN
+from folkmoot_protocol.keys import sign
 from tests.attacks.councils import revoke
 from tests.support.councils.small_councils import Person, World, small_charter
 

@@ -10,16 +10,16 @@ from typing import Any
 import pytest
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.runtime.hosting.peer_exchange import PeerExchange
-from node.testing import node_at
-from protocol.codec import decode, encode
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.operations.kinds import enrolment_message
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.keys import POSSESSION_DOMAIN, REPLACEMENT_DOMAIN, sign
-from protocol.log.operation import Draft
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.hosting.peer_exchange import PeerExchange
+from folkmoot.testing import node_at
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.keys import POSSESSION_DOMAIN, REPLACEMENT_DOMAIN, sign
+from folkmoot_protocol.log.operation import Draft
 from tests.attacks.councils import membership
 from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
 from tests.support.councils.small_councils import Person, World, attachment, small_charter, wire

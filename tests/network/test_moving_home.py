@@ -15,10 +15,10 @@ from urllib.parse import unquote
 import pytest
 import trio
 
-from node.engine.home.keystore import NodeKeys
-from node.engine.storage.store import Store
-from node.runtime.demo.village import free_ports
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.gateways import moot as run_moot
 from tests.support.councils.small_councils import Person, World, seed, small_charter
 from tests.support.harness.clocks import use_clock

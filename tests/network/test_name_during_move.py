@@ -9,11 +9,11 @@ from urllib.parse import unquote
 import pytest
 import trio
 
-from node.engine.transport.gateway_dial import request_node
-from node.runtime.gateway.gate_request import ask_gateway
-from node.runtime.gateway.invitation import GatewayInvitation, parse_invitation
-from node.web.council_move import MovingCouncil, parse_move_text
-from protocol.ids import format_node_key
+from folkmoot.engine.transport.gateway_dial import request_node
+from folkmoot.runtime.gateway.gate_request import ask_gateway
+from folkmoot.runtime.gateway.invitation import GatewayInvitation, parse_invitation
+from folkmoot.web.council_move import MovingCouncil, parse_move_text
+from folkmoot_protocol.ids import format_node_key
 from tests.network.libp2p_hosts import host_settings, run_hosts
 from tests.network.test_moving_home import ADA, BEN, CLEO, MoveScenario
 from tests.support.councils.small_councils import World, small_charter

@@ -12,10 +12,10 @@ from itertools import groupby
 from pathlib import Path
 
 import pytest
-from folkmoot.testing import ReadyFederation, federation
 
-from node.runtime.demo.village import DemoNetwork, Home
-from node.views.schemas import NodeAnswer
+from folkmoot.runtime.demo.village import DemoNetwork, Home
+from folkmoot.testing import ReadyFederation, federation
+from folkmoot.views.schemas import NodeAnswer
 from tests.support.nodes.example_programs import EXAMPLES
 
 MILLERS = [f"miller{letter}" for letter in "abcdefghij"]

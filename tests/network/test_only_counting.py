@@ -5,14 +5,14 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.p2p.above import ask_teller
-from node.runtime.maintenance.council_doctor import examine_stray_tellers
-from node.testing import settled
-from node.views.queries.councils import build_council_answer
-from node.views.queries.federation.report_exchange import ReportExchange
-from protocol.council.operations.kinds import node_message
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.keys import NODE_DOMAIN, sign
+from folkmoot.engine.p2p.above import ask_teller
+from folkmoot.runtime.maintenance.council_doctor import examine_stray_tellers
+from folkmoot.testing import settled
+from folkmoot.views.queries.councils import build_council_answer
+from folkmoot.views.queries.federation.report_exchange import ReportExchange
+from folkmoot_protocol.council.operations.kinds import node_message
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.keys import NODE_DOMAIN, sign
 from tests.attacks.councils import found_with_members, leave, membership
 from tests.support.councils.small_councils import Person, Teller, World, small_charter
 from tests.support.nodes.homes import open_service

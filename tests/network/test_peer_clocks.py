@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.runtime.run import read_clock
-from node.views.pending.feature import CouncilSnapshot
+from folkmoot.runtime.run import read_clock
+from folkmoot.views.pending.feature import CouncilSnapshot
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Teller, World, small_charter
 

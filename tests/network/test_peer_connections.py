@@ -6,16 +6,16 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.home.config import Settings
-from node.engine.transport import DialTarget, Discovered, Host
-from node.errors import Refused
-from node.runtime.demo.village import free_ports
-from node.runtime.run import Node
-from node.support.peer_addresses import parse_address
-from node.testing import address, connected
-from protocol.council.operations.kinds import node_message
-from protocol.ids import format_node_key
-from protocol.keys import NODE_DOMAIN, sign
+from folkmoot.engine.home.config import Settings
+from folkmoot.engine.transport import DialTarget, Discovered, Host
+from folkmoot.errors import Refused
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.runtime.run import Node
+from folkmoot.support.peer_addresses import parse_address
+from folkmoot.testing import address, connected
+from folkmoot_protocol.council.operations.kinds import node_message
+from folkmoot_protocol.ids import format_node_key
+from folkmoot_protocol.keys import NODE_DOMAIN, sign
 from tests.support.councils.small_councils import Person, World
 
 from .councils import (
@@ -170,7 +170,7 @@ async def test_request_to_join_is_delivered_once_the_hall_is_online(tmp_path: Pa
 
 async def test_all_peers_are_dialled_at_once_after_an_outage(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The first connection after an outage shows that the network is back, so retry delays no longer apply."""
-    monkeypatch.setattr("node.engine.p2p.connection_keeper.FIRST_DELAY", 3600.0)
+    monkeypatch.setattr("folkmoot.engine.p2p.connection_keeper.FIRST_DELAY", 3600.0)
     (port,) = free_ports(1)
     with trio.fail_after(GUARD):
         async with run_node_of(tmp_path, BEN) as ben:
@@ -206,7 +206,7 @@ async def test_peer_that_is_added_again_is_dialled_at_once(
 
     by: how the peer is added.
     """
-    monkeypatch.setattr("node.engine.p2p.connection_keeper.FIRST_DELAY", 3600.0)
+    monkeypatch.setattr("folkmoot.engine.p2p.connection_keeper.FIRST_DELAY", 3600.0)
     (port,) = free_ports(1)
     with trio.fail_after(GUARD):
         async with run_node_of(tmp_path, BEN) as ben:

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.tellers.clock import is_clock_synchronised
-from protocol.ids import format_operation_id
+from folkmoot.engine.tellers.clock import is_clock_synchronised
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.hosted_rooms import MILL

@@ -5,11 +5,11 @@ from functools import partial
 import pytest
 import trio
 
-from node.engine.p2p.call_back import CALL_PROTOCOL, CallLimits, answer_call, request_call
-from node.engine.p2p.reachability import PROOF_MS, Reachability
-from node.engine.transport import Host
-from node.support.isolated_tasks import FaultCounter
-from node.support.peer_addresses import parse_address
+from folkmoot.engine.p2p.call_back import CALL_PROTOCOL, CallLimits, answer_call, request_call
+from folkmoot.engine.p2p.reachability import PROOF_MS, Reachability
+from folkmoot.engine.transport import Host
+from folkmoot.support.isolated_tasks import FaultCounter
+from folkmoot.support.peer_addresses import parse_address
 
 from .libp2p_hosts import host_settings, run_hosts
 

@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.p2p.join_requests import JOIN_PROTOCOL
-from node.engine.p2p.push_queue import PUSH_PROTOCOL
-from node.engine.p2p.sync_messages import (
+from folkmoot.engine.p2p.join_requests import JOIN_PROTOCOL
+from folkmoot.engine.p2p.push_queue import PUSH_PROTOCOL
+from folkmoot.engine.p2p.sync_messages import (
     Acknowledgement,
     AttachmentRequest,
     Comparison,
@@ -25,15 +25,15 @@ from node.engine.p2p.sync_messages import (
     decode_frame,
     encode_frame,
 )
-from node.engine.p2p.sync_session import CLOSED_REFUSAL, SYNC_PROTOCOL
-from node.engine.transport import HostSettings, Stream, StreamError, StreamReset, open_host
-from node.testing import QUICK, connected, settled
-from protocol.codec import encode
-from protocol.errors import Malformed
-from protocol.ids import format_node_key
-from protocol.log.operation import decode_envelope, decode_header
-from protocol.log.reconciliation import Reconciliation
-from protocol.log.sorted_items import SortedItems
+from folkmoot.engine.p2p.sync_session import CLOSED_REFUSAL, SYNC_PROTOCOL
+from folkmoot.engine.transport import HostSettings, Stream, StreamError, StreamReset, open_host
+from folkmoot.testing import QUICK, connected, settled
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import format_node_key
+from folkmoot_protocol.log.operation import decode_envelope, decode_header
+from folkmoot_protocol.log.reconciliation import Reconciliation
+from folkmoot_protocol.log.sorted_items import SortedItems
 from tests.support.councils.small_councils import Teller, World
 
 from .councils import GUARD, all_envelopes, council_at, make_people, run_node_of, submit, write_operation
@@ -317,7 +317,7 @@ async def test_peer_without_our_protocols_is_logged_once_and_stays_connected(
 ) -> None:
     """Ben's libp2p host supports none of Folkmoot's protocols: Ada's node logs that once, and continues."""
     # A scheduled sync would log it too, if it began before the first answer.
-    monkeypatch.setattr("node.engine.p2p.sync.Syncer._is_worth_asking", lambda *_: False)
+    monkeypatch.setattr("folkmoot.engine.p2p.sync.Syncer._is_worth_asking", lambda *_: False)
     async with run_scripted_peer(tmp_path) as on:
         for _ in range(2):
             assert await on.ada.syncer.sync_now(on.ben.peer, on.id) is None

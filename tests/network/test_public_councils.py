@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.p2p.gossip import format_topic
-from node.engine.p2p.retry_interval import RetryIntervals
-from node.runtime.run import Node
-from node.testing import settled
+from folkmoot.engine.p2p.gossip import format_topic
+from folkmoot.engine.p2p.retry_interval import RetryIntervals
+from folkmoot.runtime.run import Node
+from folkmoot.testing import settled
 from tests.support.councils.small_councils import World, small_charter
 
 from .councils import (

@@ -10,11 +10,11 @@ from signal import SIGKILL
 import pytest
 import trio
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.engine.p2p.join_requests import JOIN_PROTOCOL
-from node.engine.p2p.push_queue import PUSH_PROTOCOL
-from node.engine.p2p.sync_messages import (
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.p2p.join_requests import JOIN_PROTOCOL
+from folkmoot.engine.p2p.push_queue import PUSH_PROTOCOL
+from folkmoot.engine.p2p.sync_messages import (
     AttachmentRequest,
     Comparison,
     Frame,
@@ -27,12 +27,12 @@ from node.engine.p2p.sync_messages import (
     decode_frame,
     encode_frame,
 )
-from node.engine.p2p.sync_messages import OperationRangeRequest as Everything
-from node.engine.p2p.sync_session import SYNC_PROTOCOL
-from node.engine.transport import Host, HostSettings, ProtocolUnsupported, Stream, StreamReset, open_host
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.log.operation import Draft, Envelope
-from protocol.log.reconciliation import Reconciliation
+from folkmoot.engine.p2p.sync_messages import OperationRangeRequest as Everything
+from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL
+from folkmoot.engine.transport import Host, HostSettings, ProtocolUnsupported, Stream, StreamReset, open_host
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import Draft, Envelope
+from folkmoot_protocol.log.reconciliation import Reconciliation
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire
 from tests.support.federations.federations import decide
 from tests.support.nodes.node_processes import NodeProcess

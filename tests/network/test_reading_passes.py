@@ -7,14 +7,14 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from node.engine.p2p.above import ask_teller
-from node.engine.p2p.pass_exchange import PASS_PROTOCOL
-from node.engine.p2p.sync_session import CLOSED_REFUSAL
-from node.runtime.run import read_clock
-from node.support.reading_pass import MAX_FRAME_BYTES, encode_frame, parse_frame
-from node.testing import settled
-from node.views.queries.federation.reading_passes import list_readings
-from protocol.log.operation import Draft
+from folkmoot.engine.p2p.above import ask_teller
+from folkmoot.engine.p2p.pass_exchange import PASS_PROTOCOL
+from folkmoot.engine.p2p.sync_session import CLOSED_REFUSAL
+from folkmoot.runtime.run import read_clock
+from folkmoot.support.reading_pass import MAX_FRAME_BYTES, encode_frame, parse_frame
+from folkmoot.testing import settled
+from folkmoot.views.queries.federation.reading_passes import list_readings
+from folkmoot_protocol.log.operation import Draft
 from tests.support.councils.small_councils import wire
 from tests.support.federations.reading_passes import list_states, read_upwards, sign_pass
 from tests.support.federations.towers import DAY, build_tower

@@ -7,14 +7,14 @@ from functools import partial
 import pytest
 import trio
 
-from node.engine.home.config import Config
-from node.engine.serialization.key_offers import CouncilAddress
-from node.runtime.run import serve
-from node.testing import LOOPBACK, QUICK, give_keys
-from node.views.queries.federation.seat_repair import build_repair
-from node.views.queries.federation.seats import build_seats
-from protocol.codec import decode, encode
-from protocol.log.operation import Content
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot.runtime.run import serve
+from folkmoot.testing import LOOPBACK, QUICK, give_keys
+from folkmoot.views.queries.federation.seat_repair import build_repair
+from folkmoot.views.queries.federation.seats import build_seats
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.log.operation import Content
 from tests.support.councils.restored_councils import back_up
 from tests.support.councils.small_councils import Teller, wire
 from tests.support.federations.federations import (

@@ -6,10 +6,10 @@ from contextlib import ExitStack
 
 import pytest
 
-from node.views.schemas.pending import TurnAnswer
-from protocol.council.rules import NEWEST_RULES
-from protocol.ids import parse_operation_id
-from protocol.time_units import DAY_MS
+from folkmoot.views.schemas.pending import TurnAnswer
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.ids import parse_operation_id
+from folkmoot_protocol.time_units import DAY_MS
 from tests.network.test_federation_start import NAMES, START, Valley, open_person
 from tests.support.harness.clocks import use_clock
 from tests.support.harness.repetitions import covered_by

@@ -10,11 +10,11 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.runtime.run import Node
-from node.testing import QUICK, address, settled
-from node.views.queries.councils import list_rival_epochs
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import sign_replacement
+from folkmoot.runtime.run import Node
+from folkmoot.testing import QUICK, address, settled
+from folkmoot.views.queries.councils import list_rival_epochs
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
 from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import Person, Teller, World, build_epoch_operation
 from tests.support.nodes.homes import PATIENCE, Home, MemberPair, found_together, run_in_thread

@@ -8,12 +8,12 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.runtime.run import read_clock
-from node.testing import settled
-from node.views.queries.federation.reviews import find_review
-from protocol.council.federation.reviews import list_open_questions
-from protocol.ids import format_operation_id
-from protocol.light_client.reviews import compute_question_id
+from folkmoot.runtime.run import read_clock
+from folkmoot.testing import settled
+from folkmoot.views.queries.federation.reviews import find_review
+from folkmoot_protocol.council.federation.reviews import list_open_questions
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.light_client.reviews import compute_question_id
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF, TieredWorld, found_commune
 from tests.support.federations.federations import VALLEY, found_parent
 from tests.support.harness.clocks import HASTE, Clock

@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.runtime.hosting.privileges import become_user, is_room_user
+from folkmoot.runtime.hosting.privileges import become_user, is_room_user
 from tests.support.councils.small_councils import World
 from tests.support.nodes.hosts import HostHome, host_council
 from tests.warm_moot.launcher import ROOT

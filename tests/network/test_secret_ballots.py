@@ -9,24 +9,24 @@ from typing import Any
 import msgspec
 import pytest
 
-from node.cli.terminal.formatting import now_ms
-from node.engine.home.config import Config
-from node.engine.home.keystore import NodeKeys
-from node.views.schemas import DraftAnswer, DraftAsked, EpochAnswer, Outcome
-from node.views.schemas.ballots import BallotAnswer
-from node.views.schemas.maintenance import BundleTaken
-from node.views.schemas.votes import CastAsked, CastDraft, SecrecyAnswer
-from protocol.codec import encode
-from protocol.council.operations.ballots import CloseBody
-from protocol.council.operations.kinds import parse_body
-from protocol.council.voting.certificate import read_certificate, verify_certificate
-from protocol.counting.rules import COUNTING_RULES, CountingRule
-from protocol.counting.ties import compute_lot_seed
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.log.operation import Content, Draft, decode_envelope
-from protocol.secret_ballots.threshold_encryption import seal_vote
-from protocol.tellers.ballot_question import BallotQuestion, check_question, tally_votes
-from protocol.tellers.secret_votes import encode_secret_choice, get_choice_format, get_choice_type
+from folkmoot.cli.terminal.formatting import now_ms
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.views.schemas import DraftAnswer, DraftAsked, EpochAnswer, Outcome
+from folkmoot.views.schemas.ballots import BallotAnswer
+from folkmoot.views.schemas.maintenance import BundleTaken
+from folkmoot.views.schemas.votes import CastAsked, CastDraft, SecrecyAnswer
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operations.ballots import CloseBody
+from folkmoot_protocol.council.operations.kinds import parse_body
+from folkmoot_protocol.council.voting.certificate import read_certificate, verify_certificate
+from folkmoot_protocol.counting.rules import COUNTING_RULES, CountingRule
+from folkmoot_protocol.counting.ties import compute_lot_seed
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import Content, Draft, decode_envelope
+from folkmoot_protocol.secret_ballots.threshold_encryption import seal_vote
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion, check_question, tally_votes
+from folkmoot_protocol.tellers.secret_votes import encode_secret_choice, get_choice_format, get_choice_type
 from tests.network.test_ballots import FourTellerWorld, NodeCluster
 from tests.support.councils.secret_ballots import RULES as ALLOWED
 from tests.support.councils.small_councils import Person, Teller, seed, small_charter

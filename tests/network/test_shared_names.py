@@ -7,22 +7,22 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.home.config import Config, Settings
-from node.engine.storage.store import Store
-from node.engine.transport import HostSettings
-from node.engine.transport.errors import StreamReset
-from node.errors import Refused
-from node.runtime.gateway.byte_relay import PHONE_PROTOCOL, TICKET_BYTES
-from node.runtime.gateway.circles import derive_circle
-from node.runtime.gateway.client import GatewayClient
-from node.runtime.gateway.gate_request import ask_gateway
-from node.runtime.gateway.invitation import parse_invitation
-from node.runtime.gateway.lease import NameLease
-from node.runtime.gateway.name_offers import MEET_PROTOCOL, Offer, encode_offers
-from node.runtime.run import open_node, read_clock
-from node.support.peer_addresses import parse_address, peer_id_text
-from node.testing import LOOPBACK, QUICK, give_keys
-from protocol.codec import encode
+from folkmoot.engine.home.config import Config, Settings
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.transport import HostSettings
+from folkmoot.engine.transport.errors import StreamReset
+from folkmoot.errors import Refused
+from folkmoot.runtime.gateway.byte_relay import PHONE_PROTOCOL, TICKET_BYTES
+from folkmoot.runtime.gateway.circles import derive_circle
+from folkmoot.runtime.gateway.client import GatewayClient
+from folkmoot.runtime.gateway.gate_request import ask_gateway
+from folkmoot.runtime.gateway.invitation import parse_invitation
+from folkmoot.runtime.gateway.lease import NameLease
+from folkmoot.runtime.gateway.name_offers import MEET_PROTOCOL, Offer, encode_offers
+from folkmoot.runtime.run import open_node, read_clock
+from folkmoot.support.peer_addresses import parse_address, peer_id_text
+from folkmoot.testing import LOOPBACK, QUICK, give_keys
+from folkmoot_protocol.codec import encode
 from tests.support.councils.small_councils import World
 
 from .councils import GUARD, HALL, all_envelopes, keys_of, make_people, submit
@@ -189,7 +189,7 @@ async def test_member_gets_two_names_tried_at_public_addresses_and_a_stranger_no
         sender.send_nowait(host)
         raise OSError("not public")
 
-    monkeypatch.setattr("node.runtime.startup.network.connect_to_public", refuse)
+    monkeypatch.setattr("folkmoot.runtime.startup.network.connect_to_public", refuse)
     member = listen_as(ADA)
     async with run_hosts(host_settings(1), member) as hosts, run_home(tmp_path, BEN, world, connect=None) as (_, ben):
         for host, domain in zip(hosts, ("stranger", "ada"), strict=True):
@@ -213,7 +213,7 @@ async def test_member_cannot_put_her_own_domain_in_front_of_a_gate(tmp_path, wor
             sender.send_nowait("asked")
         return await ask_gateway(host, gateway, request)
 
-    monkeypatch.setattr("node.runtime.gateway.shared_names.ask_gateway", ask)
+    monkeypatch.setattr("folkmoot.runtime.gateway.shared_names.ask_gateway", ask)
     async with (
         run_hosts(host_settings(1), listen_as(ADA)) as (gate, ada),
         run_gateway(tmp_path, gate) as gateway,

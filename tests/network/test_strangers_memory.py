@@ -17,14 +17,14 @@ from libp2p.pubsub.pb import rpc_pb2
 from libp2p.pubsub.validators import PUBSUB_SIGNING_PREFIX
 from nacl.signing import SigningKey
 
-from node.engine.p2p.gossip import format_topic
-from node.engine.p2p.sync import SYNC_PROTOCOL
-from node.engine.p2p.sync_messages import Hello, encode_frame
-from node.engine.transport import Connected, Disconnected, Host, gossipsub, open_host
-from node.engine.transport.errors import HostError
-from node.engine.transport.swarm import encode_peer_id
-from node.engine.transport.yamux import Muxer
-from node.runtime.run import Node
+from folkmoot.engine.p2p.gossip import format_topic
+from folkmoot.engine.p2p.sync import SYNC_PROTOCOL
+from folkmoot.engine.p2p.sync_messages import Hello, encode_frame
+from folkmoot.engine.transport import Connected, Disconnected, Host, gossipsub, open_host
+from folkmoot.engine.transport.errors import HostError
+from folkmoot.engine.transport.swarm import encode_peer_id
+from folkmoot.engine.transport.yamux import Muxer
+from folkmoot.runtime.run import Node
 from tests.support.councils.small_councils import World, small_charter
 
 from .councils import GUARD, all_envelopes, make_people, run_node_of, submit, wait_until_in_sync

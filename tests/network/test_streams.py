@@ -13,7 +13,7 @@ from libp2p.security.noise.io import NoiseTransportReadWriter
 from libp2p.stream_muxer.yamux.yamux import HEADER_SIZE, TYPE_PING
 from trio.testing import MockClock
 
-from node.engine.transport import (
+from folkmoot.engine.transport import (
     MAX_FRAME,
     Connected,
     FrameRejected,
@@ -22,8 +22,8 @@ from node.engine.transport import (
     StreamReset,
     StreamStalled,
 )
-from node.engine.transport.connection import StreamChannel
-from node.engine.transport.yamux import MuxedStream
+from folkmoot.engine.transport.connection import StreamChannel
+from folkmoot.engine.transport.yamux import MuxedStream
 
 from .libp2p_hosts import (
     ECHO,

@@ -5,9 +5,9 @@ import socket
 import pytest
 import trio
 
-from node.engine.transport import Disconnected, Host, Unreachable
-from node.engine.transport.dial_race import DialTarget, HandshakeTurns
-from node.support.peer_addresses import parse_address
+from folkmoot.engine.transport import Disconnected, Host, Unreachable
+from folkmoot.engine.transport.dial_race import DialTarget, HandshakeTurns
+from folkmoot.support.peer_addresses import parse_address
 
 from .libp2p_hosts import ECHO, echo, host_settings, request_echo, run_hosts, wait_for_peer_event
 
@@ -40,7 +40,7 @@ async def wait_for_one_connection(host: Host, other: Host) -> bool:
 
 @pytest.fixture(autouse=True)
 def ping_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("node.engine.transport.yamux._ANSWER_SECONDS", 0.01)
+    monkeypatch.setattr("folkmoot.engine.transport.yamux._ANSWER_SECONDS", 0.01)
 
 
 @pytest.mark.slow

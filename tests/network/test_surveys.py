@@ -13,13 +13,13 @@ from typing import Any
 import pytest
 import trio
 
-from node.engine.serialization.log_export import LogHead
-from node.features.survey.queries import build_proof, build_survey, get_survey, read_statements
-from node.runtime.run import Node, read_clock
-from node.testing import settled
-from protocol.council.council import Council
-from protocol.light_client.survey_sums import SumProof, build_survey_question
-from protocol.log.operation import Content
+from folkmoot.engine.serialization.log_export import LogHead
+from folkmoot.features.survey.queries import build_proof, build_survey, get_survey, read_statements
+from folkmoot.runtime.run import Node, read_clock
+from folkmoot.testing import settled
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.light_client.survey_sums import SumProof, build_survey_question
+from folkmoot_protocol.log.operation import Content
 from tests.support.federations.endorsing_federations import TieredWorld, found_commune
 from tests.support.federations.federations import VALLEY, found_parent
 from tests.support.harness.clocks import HASTE, Clock

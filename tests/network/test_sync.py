@@ -9,25 +9,25 @@ import msgspec
 import pytest
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted, Rejected
-from node.engine.home.keystore import NodeKeys
-from node.engine.p2p.join_requests import JOIN_PROTOCOL
-from node.engine.p2p.retry_interval import RetryIntervals
-from node.engine.p2p.sync import CROWDED
-from node.engine.p2p.sync_initiator import SyncInitiator
-from node.engine.p2p.sync_messages import MAX_FRAME, MAX_JOIN, Acknowledgement, Hello, Operations, encode_frame
-from node.engine.p2p.sync_responder import SyncResponder
-from node.engine.p2p.sync_session import SYNC_PROTOCOL
-from node.engine.storage.store import Store
-from node.engine.transport import HostSettings, Stream, open_host
-from node.runtime.run import Node
-from node.testing import LOOPBACK, QUICK, connected, node_at, settled
-from protocol.council.charter import KNOWN_RULES, Charter
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.errors import Refusal
-from protocol.keys import derive_public_key
-from protocol.log.operation import Content, Draft, Envelope
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Accepted, Rejected
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.p2p.join_requests import JOIN_PROTOCOL
+from folkmoot.engine.p2p.retry_interval import RetryIntervals
+from folkmoot.engine.p2p.sync import CROWDED
+from folkmoot.engine.p2p.sync_initiator import SyncInitiator
+from folkmoot.engine.p2p.sync_messages import MAX_FRAME, MAX_JOIN, Acknowledgement, Hello, Operations, encode_frame
+from folkmoot.engine.p2p.sync_responder import SyncResponder
+from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.transport import HostSettings, Stream, open_host
+from folkmoot.runtime.run import Node
+from folkmoot.testing import LOOPBACK, QUICK, connected, node_at, settled
+from folkmoot_protocol.council.charter import KNOWN_RULES, Charter
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Content, Draft, Envelope
 from tests.support.councils.small_councils import Invitation, Person, Teller, World, seed, small_charter
 from tests.vectors.council_histories import PunctualWitness, open_ballot, run_tellers
 

@@ -6,14 +6,14 @@ from contextlib import AsyncExitStack, ExitStack, asynccontextmanager
 import pytest
 from trio.testing import wait_all_tasks_blocked
 
-from node.engine.councils.seat_applications import ReceivedApplication
-from node.formats.i18n.languages import Language
-from node.views.messages.federation.waiting_details import describe_asked_effect
-from node.views.messages.federation.waiting_effects import AskedEffect, build_sheet
-from node.views.queries.tellers.teller_exchange import plan_own_change, plan_teller_exchange
-from protocol.council.epoch.signatures import pack_signatures, sign_replacement
-from protocol.council.federation.carried_epochs import CarriedEpochPool
-from protocol.council.operations.kinds import TellerKeys, TellersChange
+from folkmoot.engine.councils.seat_applications import ReceivedApplication
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.federation.waiting_details import describe_asked_effect
+from folkmoot.views.messages.federation.waiting_effects import AskedEffect, build_sheet
+from folkmoot.views.queries.tellers.teller_exchange import plan_own_change, plan_teller_exchange
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_replacement
+from folkmoot_protocol.council.federation.carried_epochs import CarriedEpochPool
+from folkmoot_protocol.council.operations.kinds import TellerKeys, TellersChange
 from tests.network.councils import connect_pairs, keys_of
 from tests.support.councils.small_councils import Teller
 from tests.support.federations.federations import (

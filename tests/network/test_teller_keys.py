@@ -7,15 +7,15 @@ from functools import partial
 import pytest
 import trio
 
-from node.client.person import Person
-from node.engine.home.keystore import Keystore
-from node.engine.p2p.peer_routes import strip_peer_id
-from node.engine.p2p.teller_keys import TELLER_KEY_PROTOCOL
-from node.testing import address, settled
-from protocol.council.operations.kinds import TellerKeys, TellersChange, teller_message
-from protocol.ids import format_operation_id
-from protocol.keys import TELLER_DOMAIN, sign
-from protocol.log.operation import Content
+from folkmoot.client.person import Person
+from folkmoot.engine.home.keystore import Keystore
+from folkmoot.engine.p2p.peer_routes import strip_peer_id
+from folkmoot.engine.p2p.teller_keys import TELLER_KEY_PROTOCOL
+from folkmoot.testing import address, settled
+from folkmoot_protocol.council.operations.kinds import TellerKeys, TellersChange, teller_message
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import TELLER_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content
 from tests.network.councils import GUARD, HALL, all_envelopes, connect_pairs, keys_of, run_node_of, submit
 from tests.support.councils.small_councils import Teller, World, small_charter
 from tests.support.federations.federation_starts import (

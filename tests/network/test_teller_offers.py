@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.testing import address
+from folkmoot.testing import address
 from tests.support.nodes.homes import PATIENCE, run_in_thread
 
 

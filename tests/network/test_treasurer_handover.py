@@ -5,11 +5,11 @@ from typing import TypeVar
 
 import pytest
 
-from node.cli.terminal.formatting import now_ms
-from node.features.accounts.schemas import ClosingAnswer, YearAnswer
-from node.formats.parsing.dates import today
-from node.views.schemas import CouncilLine
-from node.views.schemas.maintenance import HeadsAnswer
+from folkmoot.cli.terminal.formatting import now_ms
+from folkmoot.features.accounts.schemas import ClosingAnswer, YearAnswer
+from folkmoot.formats.parsing.dates import today
+from folkmoot.views.schemas import CouncilLine
+from folkmoot.views.schemas.maintenance import HeadsAnswer
 from tests.support.nodes.homes import PATIENCE, Home, two_members
 
 pytestmark = [pytest.mark.long]

@@ -30,13 +30,20 @@ PACKAGES = ("pref_voting==1.18.2", "abcvoting==2.19.2", "pabutools==1.2.3")
 
 sys.path.insert(0, str(ROOT))
 
-from protocol.counting.approval import approval, score  # noqa: E402  # the line above finds it
-from protocol.counting.elections import ApprovalElection, BudgetElection, Project, RankedElection, Result, ScoreElection  # noqa: E402
-from protocol.counting.equal_shares import convert_to_budget, equal_shares_cardinality, equal_shares_cost  # noqa: E402
-from protocol.counting.irv import instant_run_off  # noqa: E402
-from protocol.counting.majority_judgement import majority_judgement  # noqa: E402
-from protocol.counting.schulze import schulze_margins, schulze_winning  # noqa: E402
-from protocol.counting.stv import stv_scottish  # noqa: E402
+from folkmoot_protocol.counting.approval import approval, score  # noqa: E402  # the line above finds it
+from folkmoot_protocol.counting.elections import (  # noqa: E402
+    ApprovalElection,
+    BudgetElection,
+    Project,
+    RankedElection,
+    Result,
+    ScoreElection,
+)
+from folkmoot_protocol.counting.equal_shares import convert_to_budget, equal_shares_cardinality, equal_shares_cost  # noqa: E402
+from folkmoot_protocol.counting.irv import instant_run_off  # noqa: E402
+from folkmoot_protocol.counting.majority_judgement import majority_judgement  # noqa: E402
+from folkmoot_protocol.counting.schulze import schulze_margins, schulze_winning  # noqa: E402
+from folkmoot_protocol.counting.stv import stv_scottish  # noqa: E402
 
 Case = dict[str, Any]
 

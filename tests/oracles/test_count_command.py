@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-import cli
+from folkmoot import command_line as cli
 from tests.oracles.published_elections import BUDGETS, TIDEMAN, WARDS, needs_budgets, needs_tideman, needs_wards
 from tests.support.harness.repetitions import repetitions
 

@@ -9,10 +9,10 @@ from pathlib import Path
 
 import pytest
 
-from node.formats.file_formats.elections import read_election
-from protocol.counting.elections import RankedElection
-from protocol.counting.schulze import schulze_margins, schulze_winning
-from protocol.counting.stv import VOTE_UNIT, format_votes, stv_scottish
+from folkmoot.formats.file_formats.elections import read_election
+from folkmoot_protocol.counting.elections import RankedElection
+from folkmoot_protocol.counting.schulze import schulze_margins, schulze_winning
+from folkmoot_protocol.counting.stv import VOTE_UNIT, format_votes, stv_scottish
 from tests.oracles.published_elections import TIDEMAN, WARDS, needs_tideman, needs_wards
 
 pytestmark = pytest.mark.oracle

@@ -52,8 +52,8 @@ remove(socket, "TCP_KEEPIDLE TCP_USER_TIMEOUT TCP_INFO TCP_QUICKACK TCP_CORK SO_
 sys.addaudithook(hide_linux_folders)
 imitate_full_sync()
 
-from node.engine.home import kernel_keyring  # noqa: E402  # It must load without all that.
-from node.support import system  # noqa: E402  # So must this.
+from folkmoot.engine.home import kernel_keyring  # noqa: E402  # It must load without all that.
+from folkmoot.support import system  # noqa: E402  # So must this.
 
 system.sys = SimpleNamespace(platform="darwin", byteorder=sys.byteorder)
 kernel_keyring.sys = SimpleNamespace(platform="darwin", maxsize=sys.maxsize)

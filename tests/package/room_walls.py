@@ -10,7 +10,7 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from node.runtime.hosting.privileges import become_user
+from folkmoot.runtime.hosting.privileges import become_user
 
 
 def main(home: Path, own: str, other: str) -> None:

@@ -16,8 +16,8 @@ from pathlib import Path
 
 import pytest
 
-from node.runtime.demo.hosted_phone import HostedPhone
-from node.runtime.demo.people import Neighbour
+from folkmoot.runtime.demo.hosted_phone import HostedPhone
+from folkmoot.runtime.demo.people import Neighbour
 from tests.package.disposable_computer import ROOT, Computer, create_computer
 from tests.package.systemd_computer import SystemdComputer
 from tests.support.harness.child_processes import run_child

@@ -22,13 +22,13 @@ PIP = [sys.executable, "-m", "pip", "--disable-pip-version-check"]
 OFFLINE = ["-q", "--no-deps", "--no-build-isolation", "--no-index"]
 DEMO_COMMAND = """
 from pathlib import Path
-from node.runtime.demo.village import Home
+from folkmoot.runtime.demo.village import Home
 
 print(Home("Ana", Path("home")).moot_text("--version"), end="")
 """
 MYPY_SETTINGS = """
 [mypy]
-[mypy-node.embedding,node.runtime.*,node.engine.p2p.*,libp2p.*,litestar.*]
+[mypy-node.embedding,folkmoot.runtime.*,folkmoot.engine.p2p.*,libp2p.*,litestar.*]
 follow_imports = skip
 """
 """The examples use no types of a running node, which are most of what mypy would read."""
@@ -105,7 +105,7 @@ def test_demo_runs_from_the_installed_wheel(repository: Path, tmp_path: Path) ->
 
 
 def test_help_names_the_manual_in_the_installed_wheel(python: Path, tmp_path: Path) -> None:
-    (manual,) = python.parents[1].glob("lib/*/site-packages/node/manual")
+    (manual,) = python.parents[1].glob("lib/*/site-packages/folkmoot/manual")
     for line in ("--help", "ballot open --help", "upgrade"):
         result = run_program(python, python.with_name("moot"), *line.split(), folder=tmp_path, home=tmp_path / "home")
         pages = [Path(page) for page in re.findall(r"\S+\.md", result.stdout + result.stderr)]
@@ -113,7 +113,9 @@ def test_help_names_the_manual_in_the_installed_wheel(python: Path, tmp_path: Pa
         assert all(page.is_file() and page.is_relative_to(manual) for page in pages), pages
     for file in [*list_linked_files(ROOT / "docs/index.md"), *ROOT.glob("docs/pictures/*")]:
         assert (manual / file.relative_to(ROOT)).read_bytes() == file.read_bytes()
-    code = "from node.formats.documents.specification import read_specification as read; assert 'lot-seed' in read()"
+    code = (
+        "from folkmoot.formats.documents.specification import read_specification as read; assert 'lot-seed' in read()"
+    )
     assert run_program(python, "-c", code, folder=tmp_path, home=tmp_path / "home").stderr == ""
 
 

@@ -8,14 +8,14 @@ from typing import Any
 
 from msgspec import to_builtins
 
-from node.engine.home.recovery_words import seed_to_words
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.formats.parsing.dates import day_start, today
-from node.formats.parsing.pledges import build_pledge_question
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.time_units import DAY_MS, HOUR_MS
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot.formats.parsing.dates import day_start, today
+from folkmoot.formats.parsing.pledges import build_pledge_question
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.time_units import DAY_MS, HOUR_MS
 from tests.attacks.councils import membership
 from tests.pages.halls import ADA, BEN, CLEO, RunningHall, admit_member
 from tests.pages.raw_requests import post_json, sign_in_headers

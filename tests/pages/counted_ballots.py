@@ -5,8 +5,8 @@ without waiting for a deadline.
 from collections.abc import Sequence
 from typing import Any
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import OperationId
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import OperationId
 from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers
 

@@ -11,8 +11,8 @@ import sys
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
-from node.engine.home.keystore import NodeKeys
-from node.runtime.demo.village import free_ports
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.runtime.demo.village import free_ports
 from tests.pages.halls import SETTINGS, RunningHall, run_hall
 from tests.pages.other_councils import found_kiln_lane
 from tests.support.councils.small_councils import World, seed

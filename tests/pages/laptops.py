@@ -9,7 +9,7 @@ from pathlib import Path
 
 from playwright.sync_api import Page
 
-from node.engine.home.recovery_words import seed_to_words
+from folkmoot.engine.home.recovery_words import seed_to_words
 from tests.support.nodes.homes import PASSPHRASE, Home
 from tests.warm_moot import PreloadedMoot
 

@@ -10,16 +10,16 @@ from datetime import date, timedelta
 from pathlib import Path
 from typing import Any
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.engine.home.keystore import NodeKeys
-from node.formats.parsing.dates import day_start, today
-from node.views.schemas import CouncilAnswer
-from node.views.schemas.ballots import BallotAnswer
-from protocol.council.voting.certificate import read_certificate, verify_certificate
-from protocol.ids import format_operation_id
-from protocol.keys import derive_public_key
-from protocol.log.operation import Draft
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.formats.parsing.dates import day_start, today
+from folkmoot.views.schemas import CouncilAnswer
+from folkmoot.views.schemas.ballots import BallotAnswer
+from folkmoot_protocol.council.voting.certificate import read_certificate, verify_certificate
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Draft
 from tests.pages.halls import ADA, BEN, CLEO, SETTINGS
 from tests.pages.signatures import sign_assents, sign_votes
 from tests.support.councils.small_councils import Person, World, attachment, seed, template_charter, wire

@@ -6,7 +6,7 @@ Some are small and growing, and the votes of one are counted on another computer
 import time
 from typing import Any
 
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.halls import admit_member, request_to_join
 from tests.support.councils.small_councils import Person, Teller, World, small_charter

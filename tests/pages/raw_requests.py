@@ -8,11 +8,11 @@ from dataclasses import dataclass
 from hashlib import sha256
 from typing import Any
 
-from node.errors import Refused
-from node.support.tls import create_unverified_context
-from protocol.codec import encode
-from protocol.ids import format_did_key, parse_operation_id
-from protocol.keys import OPERATION_DOMAIN, SESSION_DOMAIN, sign
+from folkmoot.errors import Refused
+from folkmoot.support.tls import create_unverified_context
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import format_did_key, parse_operation_id
+from folkmoot_protocol.keys import OPERATION_DOMAIN, SESSION_DOMAIN, sign
 from tests.pages.halls import RunningHall
 from tests.support.councils.small_councils import Person, attachment
 

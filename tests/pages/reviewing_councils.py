@@ -5,13 +5,13 @@ They are Reed Lane; the Glen, a federation to which it belongs; and Civic Row, w
 
 import time
 
-from node.engine.home.keystore import Secrets
-from protocol.council.operations.base import LATEST
-from protocol.council.operations.seats import Mandated
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
-from protocol.light_client.mandate import Delegate, delegate_message
+from folkmoot.engine.home.keystore import Secrets
+from folkmoot_protocol.council.operations.base import LATEST
+from folkmoot_protocol.council.operations.seats import Mandated
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
+from folkmoot_protocol.light_client.mandate import Delegate, delegate_message
 from tests.attacks.councils import membership
 from tests.pages.halls import admit_member, request_to_join
 from tests.support.councils.small_councils import Person, World, small_charter, template_charter

@@ -6,7 +6,7 @@ from typing import Any
 
 from playwright.sync_api import Page
 
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import Phones, RunningHall
 from tests.pages.signatures import split_address
 from tests.support.councils.small_councils import Person

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable
 from typing import Any
 
-from protocol.ids import parse_operation_id
+from folkmoot_protocol.ids import parse_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.node_processes import NodeProcess
 

@@ -20,7 +20,7 @@ from tests.support.harness.repetitions import covered_by, repetitions
 from tests.warm_moot import PreloadedMoot
 
 GUIDES = Path(__file__).parents[2] / "docs/guides"
-EXAMPLES = GUIDES.parents[1] / "node/features/app/examples"
+EXAMPLES = GUIDES.parents[1] / "node/folkmoot/features/app/examples"
 
 pytestmark = [pytest.mark.slow, pytest.mark.long]
 

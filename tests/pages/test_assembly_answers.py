@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.engine.home.recovery_words import seed_to_words
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
-from protocol.ids import parse_operation_id
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
+from folkmoot_protocol.ids import parse_operation_id
 from tests.pages.halls import find_barriers, intercept_next, put_phone_away, wait_until_idle
 from tests.pages.test_assembly_evening import (
     ANA,

@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.views.schemas import CouncilAnswer
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SECRET_RULES
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot.views.schemas import CouncilAnswer
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SECRET_RULES
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import find_barriers, hide_pages, wait_until_idle
 from tests.pages.test_assembly_evening import ANA, BEN, CLEO, DOV, EVA, PhoneAssembly
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune

@@ -12,14 +12,14 @@ from typing import Any
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.engine.home.recovery_words import seed_to_words
-from node.engine.tellers.presence import REDIAL_MS
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.views.schemas import MemberAnswer
-from node.views.schemas.ballots import BallotLine
-from protocol.council.assembly.assembly_file import read_assembly_file, verify_assembly
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
-from protocol.ids import parse_operation_id
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.engine.tellers.presence import REDIAL_MS
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot.views.schemas import MemberAnswer
+from folkmoot.views.schemas.ballots import BallotLine
+from folkmoot_protocol.council.assembly.assembly_file import read_assembly_file, verify_assembly
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
+from folkmoot_protocol.ids import parse_operation_id
 from tests.pages.halls import SETTINGS, find_barriers, hide_pages, put_phone_away, wait_until_idle
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune
 from tests.support.councils.small_councils import Person

@@ -7,12 +7,12 @@ import pytest
 import trio
 from playwright.sync_api import Browser, Page, expect
 
-from protocol.council.assembly.assembly_file import build_assembly_file, read_assembly_file
-from protocol.council.assembly.charter_rules import Counted
-from protocol.council.voting.certificate import read_certificate
-from protocol.council.voting.seal import compute_seal
-from protocol.ids import format_operation_id
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.assembly.assembly_file import build_assembly_file, read_assembly_file
+from folkmoot_protocol.council.assembly.charter_rules import Counted
+from folkmoot_protocol.council.voting.certificate import read_certificate
+from folkmoot_protocol.council.voting.seal import compute_seal
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Envelope
 from tests.pages.halls import find_barriers
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, MINUTE, AssemblyCouncil
 from tests.support.pages.page_client import open_pages

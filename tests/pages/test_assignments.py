@@ -6,7 +6,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from playwright.sync_api import expect
 
-from protocol.ids import parse_operation_id
+from folkmoot_protocol.ids import parse_operation_id
 from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_done
 from tests.pages.tabs import open_tab
 from tests.support.harness.repetitions import covered_by

@@ -5,8 +5,8 @@ from contextlib import ExitStack, closing
 import pytest
 from playwright.sync_api import Request, expect
 
-from node.errors import Refused
-from protocol.log.operation import MAX_ATTACHMENT
+from folkmoot.errors import Refused
+from folkmoot_protocol.log.operation import MAX_ATTACHMENT
 from tests.pages.halls import ADA, BEN, Phones, RunningHall
 from tests.pages.raw_requests import encode_upload, open_connection, propose_with_files, send_request, sign_in_headers
 

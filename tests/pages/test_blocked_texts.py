@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.editor import sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, run_hall
 from tests.pages.shortcuts import open_phone

@@ -10,10 +10,10 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Browser, Playwright
 
-from node.engine.home.recovery_words import seed_to_words
-from node.web.notifications.web_push import encrypt_message
-from protocol.ids import parse_operation_id
-from protocol.keys import derive_public_key
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.web.notifications.web_push import encrypt_message
+from folkmoot_protocol.ids import parse_operation_id
+from folkmoot_protocol.keys import derive_public_key
 from tests.pages.conftest import ENGINES
 from tests.pages.halls import ADA, BEN, CLEO, PhonePool, Phones, RunningHall, expect, launch_firefox, unfold
 from tests.pages.idle_waits import NothingLeftToDo, idle_limit

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.editor import sign_text
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, wait_until_idle
 from tests.pages.shortcuts import open_phone, sign_in_phone, sign_text_on

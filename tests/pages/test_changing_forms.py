@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, Request, Route, expect
 
-from protocol.codec import decode
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.log.operation import Operation, decode_envelope
-from protocol.time_units import DAY_MS
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import Operation, decode_envelope
+from folkmoot_protocol.time_units import DAY_MS
 from tests.attacks.councils import membership
 from tests.life.predictions.law import Fault
 from tests.life.predictions.signing_law import Press, judge_presses

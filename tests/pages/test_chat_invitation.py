@@ -5,7 +5,7 @@ import re
 import pytest
 from playwright.sync_api import Browser, expect
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
 from tests.support.harness.repetitions import covered_by
 

@@ -7,10 +7,10 @@ import pytest
 from msgspec import to_builtins
 from playwright.sync_api import Browser, expect
 
-from node.formats.parsing.dates import today
-from node.formats.parsing.pledges import build_pledge_question
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot.formats.parsing.dates import today
+from folkmoot.formats.parsing.pledges import build_pledge_question
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.pages.co_op.committees import tick
 from tests.pages.co_op.fixture import CHARTER, CoOp

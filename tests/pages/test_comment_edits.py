@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, expect, find_barriers
 from tests.pages.shortcuts import fetch_text, open_phone, sign_text_on
 

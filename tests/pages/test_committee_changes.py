@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from protocol.council.charter import NEWEST_RULES, SECRET_RULES
+from folkmoot_protocol.council.charter import NEWEST_RULES, SECRET_RULES
 from tests.pages.co_op.committees import ROLES, tick
 from tests.pages.co_op.fixture import CHARTER, CoOp
 from tests.pages.halls import find_barriers

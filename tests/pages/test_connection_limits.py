@@ -9,8 +9,8 @@ from contextlib import ExitStack, contextmanager, suppress
 import pytest
 from playwright.sync_api import expect
 
-from protocol.codec import encode
-from protocol.ids import format_operation_id
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, set_page_hidden
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.support.councils.small_councils import World, wire

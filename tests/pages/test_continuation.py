@@ -8,8 +8,8 @@ from urllib.parse import urlsplit
 import pytest
 from playwright.sync_api import Locator, expect
 
-from node.engine.home.recovery_words import seed_to_words
-from protocol.council.charter import create_charter
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot_protocol.council.charter import create_charter
 from tests.attacks.councils import leave
 from tests.pages.halls import find_barriers, hide_pages, open_pending_item, put_phone_away
 from tests.pages.valleys import (

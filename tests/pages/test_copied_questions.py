@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import expect
 
-from node.runtime.run import read_clock
-from protocol.ids import format_operation_id
+from folkmoot.runtime.run import read_clock
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import Phones, find_barriers, run_hall
 from tests.support.federations.relaying_towers import OLD_TITLE, TEXT, TITLE, AskingTower
 from tests.support.harness.repetitions import covered_by

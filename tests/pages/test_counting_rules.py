@@ -6,11 +6,11 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.client import Client
-from node.engine.home.config import load_config
-from protocol.council.operations.kinds import TellersChange
-from protocol.ids import format_operation_id
-from protocol.keys import derive_public_key
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot_protocol.council.operations.kinds import TellersChange
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import derive_public_key
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, hide_pages, run_adas_node
 from tests.pages.shortcuts import fetch_text, open_phone, sign_in_phone
 from tests.pages.signatures import sign_votes, split_address

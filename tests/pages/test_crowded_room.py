@@ -9,9 +9,9 @@ from urllib.parse import urlsplit
 import pytest
 from playwright.sync_api import Browser, Page, Route, expect
 
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
-from protocol.ids import parse_operation_id
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
+from folkmoot_protocol.ids import parse_operation_id
 from tests.pages.halls import ADA, Phones, run_hall, wait_until_idle
 from tests.pages.test_assembly_evening import ANA, BEN, CLEO, DOV, EVA, ITEMS, PhoneAssembly, paste_agenda
 from tests.pages.valleys import press_button, run_commune

@@ -3,10 +3,10 @@
 import pytest
 from playwright.sync_api import expect
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.engine.home.recovery_words import seed_to_words
-from protocol.ids import format_operation_id
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.reviewing_councils import PIA, QUIN, RAE, SAM
 from tests.pages.tabs import open_us_row

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.runtime.demo.mill_street import get_next_evening
+from folkmoot.runtime.demo.mill_street import get_next_evening
 from tests.pages.crawl import crawl
 from tests.pages.halls import PATIENCE, Phones, close_phone, fetch_pass, put_phone_away
 from tests.pages.tabs import open_tab, open_us_row

@@ -9,13 +9,13 @@ from contextlib import ExitStack
 import pytest
 from msgspec.structs import replace
 
-from node.client import Client
-from node.client.invitations import create_seat_invitation
-from node.engine.home.config import load_config
-from node.engine.serialization.key_offers import CouncilAddress
-from node.runtime.demo.village import free_ports
-from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, create_charter
-from protocol.ids import format_node_key, format_operation_id, parse_operation_id
+from folkmoot.client import Client
+from folkmoot.client.invitations import create_seat_invitation
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot_protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, create_charter
+from folkmoot_protocol.ids import format_node_key, format_operation_id, parse_operation_id
 from tests.attacks.councils import QuorumWorld, leave, new_tellers
 from tests.network.councils import keys_of
 from tests.pages.halls import Phones, admit_member, expect, find_barriers, open_pending_item, wait_until_done

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from node.engine.home.recovery_words import seed_to_words
+from folkmoot.engine.home.recovery_words import seed_to_words
 from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away, set_page_hidden, unfold
 from tests.pages.other_councils import LEA, MAX, NOA
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers

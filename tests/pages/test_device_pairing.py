@@ -5,7 +5,7 @@ import json
 import pytest
 from playwright.sync_api import Route, expect
 
-from protocol.ids import format_did_key
+from folkmoot_protocol.ids import format_did_key
 from tests.pages.hall_commands import run_moot
 from tests.pages.halls import BEN, CLEO, Phones, RunningHall, find_barriers, intercept_next, store_keys
 from tests.pages.signing_out import HAS_PIN, LOCK_ANOTHER_KEY, choose_pin

@@ -5,7 +5,7 @@ from urllib.parse import urlsplit
 import pytest
 from playwright.sync_api import Page
 
-from protocol.ids import parse_operation_id
+from folkmoot_protocol.ids import parse_operation_id
 from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, expect, find_barriers
 from tests.pages.shortcuts import sign_in_phone

@@ -5,7 +5,7 @@ from contextlib import contextmanager
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, Phones, expect, intercept_next, run_hall
 from tests.pages.test_apps import CAKES, propose_app
 from tests.pages.votes import expect_queued

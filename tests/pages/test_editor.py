@@ -5,7 +5,7 @@ import re
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.clipboards import SAMPLES, WITH_PLAIN_TEXT, WORD, WORD_TEXT, generate_document
 from tests.pages.editor import open_preview, sign_text
 from tests.pages.halls import (

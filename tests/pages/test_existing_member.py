@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from node.engine.home.recovery_words import seed_to_words
+from folkmoot.engine.home.recovery_words import seed_to_words
 from tests.pages.halls import find_barriers
 from tests.pages.test_first_council import ANA, open_browsers
 from tests.support.councils.small_councils import Person

@@ -7,9 +7,9 @@ from itertools import count
 import pytest
 from playwright.sync_api import expect
 
-from node.engine.home.recovery_words import seed_to_words
-from node.runtime.run import read_clock
-from protocol.ids import format_operation_id
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.runtime.run import read_clock
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import find_barriers, open_pending_item, unfold, wait_until_done
 from tests.pages.valleys import press_button, run_hall

@@ -6,11 +6,11 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.formats.i18n.languages import list_languages, load_language
-from node.web.components.federation.federation_picture import PictureCommune, UpperTier, draw_federation
-from node.web.rendering import _build_environment
-from node.web.static_files import get_static_path
-from protocol.ids import format_operation_id
+from folkmoot.formats.i18n.languages import list_languages, load_language
+from folkmoot.web.components.federation.federation_picture import PictureCommune, UpperTier, draw_federation
+from folkmoot.web.rendering import _build_environment
+from folkmoot.web.static_files import get_static_path
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers, run_hall, wait_until_idle
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune

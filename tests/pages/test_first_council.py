@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, Route, expect
 
-from node.engine.home.recovery_words import words_to_seed
+from folkmoot.engine.home.recovery_words import words_to_seed
 from tests.pages.halls import BROKEN, Phones, drop_response, find_barriers, intercept_next
 from tests.pages.tabs import open_tab
 from tests.support.councils.small_councils import Person

@@ -5,9 +5,9 @@ import time
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from node.formats.texts.changes import MAX_SHORT_LENGTH
-from node.views.schemas.hall import HallAnswer
-from protocol.time_units import DAY_MS
+from folkmoot.formats.texts.changes import MAX_SHORT_LENGTH
+from folkmoot.views.schemas.hall import HallAnswer
+from folkmoot_protocol.time_units import DAY_MS
 from tests.pages.halls import Phones, find_barriers, request_to_join, run_hall, store_keys
 from tests.support.councils.small_councils import Person, World
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune

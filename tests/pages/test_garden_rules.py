@@ -6,8 +6,8 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from protocol.council.charter import NEWEST_RULES
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.editor import propose_text
 from tests.pages.halls import (
     BEN,

@@ -10,12 +10,12 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.client import Client
-from node.client.cancellation import pace_attempts
-from node.engine.home.config import load_config
-from node.views.schemas.ballots import BallotAnswer
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.log.operation import Draft
+from folkmoot.client import Client
+from folkmoot.client.cancellation import pace_attempts
+from folkmoot.engine.home.config import load_config
+from folkmoot.views.schemas.ballots import BallotAnswer
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import Draft
 from tests.pages.gateways import moot, run_gateway_and_hall, run_moot
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers

@@ -15,11 +15,11 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.client import Client
-from node.client.cancellation import pace_attempts
-from node.engine.home.config import load_config
-from node.engine.serialization.key_offers import CouncilAddress
-from protocol.ids import format_operation_id
+from folkmoot.client import Client
+from folkmoot.client.cancellation import pace_attempts
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.gateways import moot, offer_name, run_gateway, run_gateway_and_hall
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.laptops import open_laptop

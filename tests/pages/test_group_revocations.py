@@ -3,9 +3,9 @@
 import pytest
 from playwright.sync_api import expect
 
-from node.engine.home.recovery_words import seed_to_words
-from protocol.council.charter import GROUP_RULES, NEWEST_RULES
-from protocol.ids import format_did_key, format_operation_id
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot_protocol.council.charter import GROUP_RULES, NEWEST_RULES
+from folkmoot_protocol.ids import format_did_key, format_operation_id
 from tests.attacks.councils import revoke
 from tests.pages.halls import put_phone_away, store_keys
 from tests.pages.valleys import LEA, MAX, UMA, found_commune, press_button, run_hall

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.pages.shortcuts import fetch_text, open_phone, sign_text_on

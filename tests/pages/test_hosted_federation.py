@@ -9,9 +9,9 @@ import pytest
 import trio
 from playwright.sync_api import Browser, Page, expect
 
-from node.engine.home.recovery_words import seed_to_words
-from node.engine.storage.store import Store
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import PhonePool, Phones, open_pending_item, put_phone_away, wait_until_done, wait_until_idle
 from tests.pages.signatures import split_address

@@ -2,11 +2,11 @@
 
 from typing import Any
 
-from protocol.council.operations.kinds import enrolment_message
-from protocol.council.operations.members import revocation_message
-from protocol.ids import format_did_key, format_operation_id
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
-from protocol.log.operation import Draft
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.ids import format_did_key, format_operation_id
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Draft
 from tests.attacks.councils import membership
 from tests.pages.halls import ADA, BEN, CLEO, RunningHall
 from tests.pages.other_councils import EVE

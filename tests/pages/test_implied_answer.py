@@ -6,7 +6,7 @@ import pytest
 import trio
 from playwright.sync_api import expect
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.busy.phones import sign_motion
 from tests.life.tiers.passed_votes import propose_no
 from tests.life.tiers.region import build_instruction, open_region

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers
 from tests.pages.other_councils import FAY, GUS
 from tests.pages.test_hours import write_down

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, Request, Route, expect
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.pages.halls import BEN, CLEO, KEEP, Phones, RunningHall, intercept_next, run_hall
 from tests.pages.shortcuts import open_phone, sign_in_phone

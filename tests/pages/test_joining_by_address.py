@@ -9,11 +9,11 @@ import pytest
 import trio
 from playwright.sync_api import Browser, Page, expect
 
-from node.client import Client
-from node.engine.home.config import Config
-from node.engine.home.recovery_words import seed_to_words, words_to_seed
-from node.testing import LOOPBACK
-from node.views.schemas import CouncilLine
+from folkmoot.client import Client
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.home.recovery_words import seed_to_words, words_to_seed
+from folkmoot.testing import LOOPBACK
+from folkmoot.views.schemas import CouncilLine
 from tests.pages.halls import Phones
 from tests.pages.laptops import open_laptop
 from tests.pages.valleys import (

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from node.engine.home.recovery_words import seed_to_words
+from folkmoot.engine.home.recovery_words import seed_to_words
 from tests.pages.halls import Phones, find_barriers, wait_until_done
 from tests.pages.tabs import open_settings, open_tab
 from tests.pages.test_restored_backup import ask_to_join, create_invitation, leave_council

@@ -3,10 +3,10 @@
 import pytest
 from playwright.sync_api import expect
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.engine.home.recovery_words import seed_to_words
-from protocol.ids import format_did_key, format_operation_id, parse_operation_id
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot_protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from tests.pages.hall_commands import run_moot
 from tests.pages.halls import ADA, BEN, BROKEN, CLEO, KEEP, Phones, drop_response, intercept_next, run_hall, store_keys
 from tests.pages.other_councils import IDA, JON, KIM, found_council_of_three

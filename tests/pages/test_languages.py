@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, wait_until_idle
 from tests.pages.raw_requests import send_request
 from tests.pages.test_sign_in import create_invitation

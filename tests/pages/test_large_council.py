@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.engine.home.recovery_words import seed_to_words
-from node.formats.i18n.languages import load_language
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.formats.i18n.languages import load_language
 from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import (
     ADA,

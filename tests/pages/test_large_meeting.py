@@ -11,11 +11,11 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.formats.parsing.dates import today
-from node.views.schemas import AgreeingAnswer
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.formats.parsing.dates import today
+from folkmoot.views.schemas import AgreeingAnswer
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import (
     ADA,
     BEN,

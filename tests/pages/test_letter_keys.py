@@ -11,13 +11,13 @@ from hashlib import pbkdf2_hmac
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.engine.home.recovery_words import seed_to_words
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
-from protocol.ids import format_operation_id, parse_did_key, parse_operation_id
-from protocol.keys import derive_public_key
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
+from folkmoot_protocol.ids import format_operation_id, parse_did_key, parse_operation_id
+from folkmoot_protocol.keys import derive_public_key
 from tests.attacks.councils import membership
 from tests.pages.halls import (
     ADA,

@@ -6,7 +6,7 @@ import time
 import pytest
 from playwright.sync_api import expect
 
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import find_barriers, open_pending_item, put_phone_away
 from tests.pages.shortcuts import sign_in_phone
 from tests.pages.test_signed_instructions import CLEAR_REFUSALS, REPLY_WITH

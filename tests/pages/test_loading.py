@@ -7,11 +7,11 @@ from collections import Counter
 import pytest
 from playwright.sync_api import expect
 
-from node.formats.i18n.languages import load_language
-from node.formats.i18n.script_texts import list_script_texts
-from node.support.hook_registry import feature_files
-from node.web.static_files import add_script_parts, get_static_path, load_scripts
-from protocol.ids import format_operation_id
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.formats.i18n.script_texts import list_script_texts
+from folkmoot.support.hook_registry import feature_files
+from folkmoot.web.static_files import add_script_parts, get_static_path, load_scripts
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import BEN, BROKEN, CLEO, Phones, intercept_next, run_hall, unfold
 from tests.pages.lines import open_line
 from tests.pages.secret_councils import UMA, found_birch_close

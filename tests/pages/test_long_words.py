@@ -14,9 +14,9 @@ from unittest import mock
 import pytest
 import trio
 
-from node.web.app import build_litestar_app
-from node.web.static_files import load_static_text
-from protocol.ids import format_operation_id
+from folkmoot.web.app import build_litestar_app
+from folkmoot.web.static_files import load_static_text
+from folkmoot_protocol.ids import format_operation_id
 from tests.life import commune, stories
 from tests.life.page_links import serve_pages
 from tests.life.test_all_texts import STORY

@@ -6,7 +6,7 @@ import pytest
 import trio
 from playwright.sync_api import expect
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.busy.phones import open_planned_ballot, sign, sign_motion
 from tests.life.tiers.district_answers import FERRY, open_vote
 from tests.life.tiers.region import DELEGATES_PASS_ON, open_region

@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.features.month.schemas import MonthPlanAnswer
-from node.formats.parsing.dates import day_start
-from node.views.schemas import CouncilLine, MemberAnswer
-from protocol.ids import parse_operation_id
+from folkmoot.features.month.schemas import MonthPlanAnswer
+from folkmoot.formats.parsing.dates import day_start
+from folkmoot.views.schemas import CouncilLine, MemberAnswer
+from folkmoot_protocol.ids import parse_operation_id
 from tests.pages.halls import find_barriers, open_pending_item, put_phone_away
 from tests.pages.signatures import repeat_vote, sign_assents, split_address
 from tests.pages.test_pledge_rounds import QUICK, ROY, SUE, TED, wait_for_count

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 import pytest
 from playwright.sync_api import Page, expect
 
-from node.engine.home.recovery_words import seed_to_words
+from folkmoot.engine.home.recovery_words import seed_to_words
 from tests.pages.halls import Phones, RunningHall, find_barriers, go_away, put_phone_away
 from tests.pages.other_councils import IDA, JON, KIM, LEA
 from tests.pages.shortcuts import open_phone

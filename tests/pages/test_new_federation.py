@@ -10,7 +10,7 @@ from unittest import mock
 import pytest
 from playwright.sync_api import Browser, Locator, Page, expect
 
-from node.views.schemas import CouncilAnswer, CouncilLine
+from folkmoot.views.schemas import CouncilAnswer, CouncilLine
 from tests.pages.editor import sign_text
 from tests.pages.halls import find_barriers, hide_pages, open_pending_item, put_phone_away, wait_until_done
 from tests.pages.valleys import (

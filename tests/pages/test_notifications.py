@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.formats.i18n.languages import load_language
-from node.runtime.maintenance.doctor import examine_home
-from node.web.admin.doctor_messages import build_doctor_messages
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.runtime.maintenance.doctor import examine_home
+from folkmoot.web.admin.doctor_messages import build_doctor_messages
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import BEN, CLEO, SETTINGS, Phones, RunningHall, find_barriers, run_hall, set_page_hidden
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.pages.tabs import open_settings

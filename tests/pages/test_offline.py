@@ -13,7 +13,7 @@ from threading import Thread
 import pytest
 from playwright.sync_api import Browser, expect
 
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, run_hall, unfold, wait_until_idle
 from tests.pages.shortcuts import fetch_text, open_phone, sign_in_phone
 from tests.pages.signing_out import BASIC_PAGES, LIST_CACHED_PAGES, choose_pin

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from protocol.ids import format_node_key, format_operation_id
+from folkmoot_protocol.ids import format_node_key, format_operation_id
 from tests.pages.halls import find_barriers, put_phone_away
 from tests.pages.signatures import sign_assents, split_address
 from tests.pages.tabs import open_tab

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from protocol.ids import parse_operation_id
+from folkmoot_protocol.ids import parse_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.other_councils import BEA, TIM, YAN
 

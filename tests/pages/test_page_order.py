@@ -2,7 +2,7 @@
 
 import re
 
-from protocol.ids import parse_operation_id
+from folkmoot_protocol.ids import parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, RunningHall
 from tests.pages.raw_requests import send_request
 from tests.support.councils.small_councils import Person

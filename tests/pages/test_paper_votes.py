@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import Route, expect
 
-from node.engine.home.recovery_words import seed_to_words
+from folkmoot.engine.home.recovery_words import seed_to_words
 from tests.attacks.councils import membership
 from tests.pages.halls import (
     ADA,

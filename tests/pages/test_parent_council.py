@@ -5,11 +5,11 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
-from node.engine.home.recovery_words import seed_to_words
-from protocol.codec import decode
-from protocol.council.charter import parse_charter
-from protocol.ids import format_operation_id
-from protocol.log.operation import MAX_ENVELOPE
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.charter import parse_charter
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import MAX_ENVELOPE
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.other_councils import FAY, GUS, HAL
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers

@@ -13,10 +13,10 @@ import pytest
 import trio
 from playwright.sync_api import expect
 
-from node.engine.home.config import load_config
-from node.engine.home.keystore import Keystore, NodeKeys
-from node.runtime.run import read_clock
-from protocol.ids import format_operation_id
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.keystore import Keystore, NodeKeys
+from folkmoot.runtime.run import read_clock
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import SETTINGS, PhonePool, Phones, find_barriers, open_pending_item, put_phone_away
 from tests.pages.large_council import Computer
 from tests.pages.valleys import press_button, run_hall

@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import expect
 
-import node.features.app
-from node.engine.home.recovery_words import seed_to_words, words_to_seed
-from protocol.ids import format_operation_id
+import folkmoot.features.app
+from folkmoot.engine.home.recovery_words import seed_to_words, words_to_seed
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.hall_commands import run_moot
 from tests.pages.halls import (
     ADA,
@@ -452,7 +452,7 @@ def test_a_ranking_reads_out_a_name_with_dollar_signs_as_it_is(phones, hall):
 @pytest.mark.parametrize(("name", "word"), [("cakes", "bring"), ("tools", "lend")])
 def test_example_apps_leave_out_what_members_have_hidden(phones, hall, name, word):
     council = hall.world.council.id
-    page = (Path(node.features.app.__file__).parent / "examples" / f"{name}.html").read_text()
+    page = (Path(folkmoot.features.app.__file__).parent / "examples" / f"{name}.html").read_text()
     app = hall.node.say(ADA, council, "proposal.open", {"title": 0, "text": 1, "files": [2]}, [name, "Try it.", page])
     needs = [format_operation_id(app)]
     body = {"on": app, "version": app, "word": word, "title": 0}

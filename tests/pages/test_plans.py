@@ -6,7 +6,7 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Browser, expect
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.editor import sign_text
 from tests.pages.halls import find_barriers, open_pending_item
 from tests.pages.valleys import LEA, Commune, follow_links, press_button, run_hall

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.views.schemas.ballots import BallotAnswer
-from node.views.schemas.votes import SecrecyAnswer
+from folkmoot.views.schemas.ballots import BallotAnswer
+from folkmoot.views.schemas.votes import SecrecyAnswer
 from tests.pages.editor import propose_text
 from tests.pages.halls import find_barriers, hide_pages, store_keys
 from tests.pages.valleys import Commune, follow_links, press_button, run_commune

@@ -7,8 +7,8 @@ import time
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from node.formats.i18n.languages import load_language
-from protocol.ids import parse_operation_id
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot_protocol.ids import parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, RunningHall, find_barriers, put_phone_away, wait_until_idle
 from tests.pages.shortcuts import fetch_text, sign_in_phone
 from tests.pages.signatures import split_address

@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.runtime.maintenance.margin_doctor import fetch_margin
-from protocol.ids import format_operation_id
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.runtime.maintenance.margin_doctor import fetch_margin
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import Phones, find_barriers, put_phone_away, run_hall
 from tests.support.councils.quiet_councils import PEOPLE, found_cedar
 from tests.support.harness.repetitions import covered_by

@@ -3,7 +3,7 @@
 import json
 import re
 
-from protocol.ids import format_did_key
+from folkmoot_protocol.ids import format_did_key
 from tests.pages.halls import ADA, BEN, RunningHall
 from tests.pages.other_councils import EVE
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers

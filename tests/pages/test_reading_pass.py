@@ -6,9 +6,9 @@ from itertools import pairwise
 import pytest
 from playwright.sync_api import expect
 
-from node.engine.home.keystore import Secrets
-from node.engine.home.recovery_words import seed_to_words
-from node.runtime.run import read_clock
+from folkmoot.engine.home.keystore import Secrets
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.runtime.run import read_clock
 from tests.pages.halls import find_barriers, open_pending_item, wait_until_idle
 from tests.pages.valleys import press_button, run_hall
 from tests.pages.votes import expect_sent

@@ -5,7 +5,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from node.engine.home.recovery_words import seed_to_words
+from folkmoot.engine.home.recovery_words import seed_to_words
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers
 from tests.support.files.recovery_words import RIGHT, SEED, WRONG
 

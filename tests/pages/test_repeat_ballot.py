@@ -6,10 +6,10 @@ from typing import Any
 import pytest
 from playwright.sync_api import expect
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.views.schemas.ballots import BallotAnswer, SettledAnswer
-from protocol.ids import format_operation_id
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.views.schemas.ballots import BallotAnswer, SettledAnswer
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.editor import propose_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
 from tests.support.harness.repetitions import covered_by

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.valleys import press_button, run_hall
 from tests.support.councils.small_councils import Person
 from tests.support.pages.signing_scenes import ADA, BEN, CLEO, Commune

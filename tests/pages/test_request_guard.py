@@ -5,14 +5,14 @@ import json
 import pytest
 from playwright.sync_api import expect
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.views.schemas.hall import DoorAnswer, DoorAsked, KnockAnswer, KnockAsked
-from node.views.schemas.people import MemberAnswer
-from node.web.server.input_lock import INPUT_LOCK_HASH
-from protocol.council.operations.members import revocation_message
-from protocol.ids import format_did_key, format_operation_id
-from protocol.keys import REVOCATION_DOMAIN, sign
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.views.schemas.hall import DoorAnswer, DoorAsked, KnockAnswer, KnockAsked
+from folkmoot.views.schemas.people import MemberAnswer
+from folkmoot.web.server.input_lock import INPUT_LOCK_HASH
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.ids import format_did_key, format_operation_id
+from folkmoot_protocol.keys import REVOCATION_DOMAIN, sign
 from tests.pages.halls import CLEO, Phones, RunningHall
 from tests.pages.raw_requests import send_request
 

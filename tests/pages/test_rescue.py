@@ -9,14 +9,14 @@ from contextlib import closing
 import pytest
 import trio
 
-from node.engine.home.keystore import NodeKeys
-from node.engine.home.recovery_words import seed_to_words
-from node.runtime.demo.hosted_phone import HostedPhone
-from node.runtime.demo.people import Neighbour
-from node.runtime.demo.village import free_ports
-from protocol.codec import encode
-from protocol.council.charter import NEWEST_RULES
-from protocol.ids import format_operation_id
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.runtime.demo.hosted_phone import HostedPhone
+from folkmoot.runtime.demo.people import Neighbour
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import (
     ADA,
     BEN,

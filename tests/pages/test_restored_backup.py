@@ -10,13 +10,13 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.engine.home.recovery_words import seed_to_words
-from node.runtime.demo.village import free_ports
-from node.views.schemas import Accepted, AddPeer, CouncilAnswer, NodeAnswer
-from protocol.council.charter import NEWEST_RULES
-from protocol.ids import format_operation_id
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.views.schemas import Accepted, AddPeer, CouncilAnswer, NodeAnswer
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.ids import format_operation_id
 from tests.network.councils import keys_of
 from tests.pages.halls import (
     ADA,

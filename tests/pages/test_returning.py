@@ -4,7 +4,7 @@ import time
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, expect, find_barriers, run_hall
 from tests.pages.tabs import open_tab
 from tests.support.harness.repetitions import covered_by

@@ -5,10 +5,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.engine.home.recovery_words import seed_to_words
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, Phones, find_barriers, run_hall
 from tests.pages.raw_requests import post_json, sign_in_headers
 from tests.pages.test_phone_copies import COUNT_COPIES, open_us

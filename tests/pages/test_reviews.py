@@ -5,7 +5,7 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
-from protocol.ids import parse_operation_id
+from folkmoot_protocol.ids import parse_operation_id
 from tests.pages.halls import Phones, RunningHall, find_barriers, open_pending_item, put_phone_away
 from tests.pages.reviewing_councils import OLA, PAM, SAM, TESS
 from tests.pages.tabs import open_us_row

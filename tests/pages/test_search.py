@@ -7,7 +7,7 @@ import zlib
 import pytest
 from playwright.sync_api import expect
 
-from protocol.ids import parse_operation_id
+from folkmoot_protocol.ids import parse_operation_id
 from tests.pages.editor import propose_text, sign_text
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers
 from tests.pages.raw_requests import send_request, sign_in_headers

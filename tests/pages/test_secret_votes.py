@@ -7,13 +7,13 @@ from typing import Any
 import pytest
 from playwright.sync_api import Page, expect
 
-from node.client import Client
-from node.engine.home.config import load_config
-from protocol.council.voting.certificate import read_certificate, verify_certificate
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.log.operation import Draft, decode_envelope
-from protocol.secret_ballots.threshold_encryption import verify_sealed_vote
-from protocol.secret_ballots.vote_encoding import count_points
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot_protocol.council.voting.certificate import read_certificate, verify_certificate
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import Draft, decode_envelope
+from folkmoot_protocol.secret_ballots.threshold_encryption import verify_sealed_vote
+from folkmoot_protocol.secret_ballots.vote_encoding import count_points
 from tests.attacks.councils import membership
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, put_phone_away, wait_until_idle
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers

@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import expect
 
-from protocol.ids import format_operation_id
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.pages.halls import Phones, run_hall
 from tests.support.councils.account_entries import write_entry
 from tests.support.pages.signing_scenes import ADA, BEN, CLEO, Commune

@@ -10,10 +10,10 @@ from datetime import datetime, timedelta
 import pytest
 from playwright.sync_api import Page, expect
 
-from node.engine.home.recovery_words import seed_to_words
-from node.web.error_messages import REFUSAL_MESSAGES
-from protocol.ids import OperationId, format_operation_id, parse_operation_id
-from protocol.log.operation import Draft
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.web.error_messages import REFUSAL_MESSAGES
+from folkmoot_protocol.ids import OperationId, format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import Draft
 from tests.pages.hall_commands import run_moot
 from tests.pages.halls import (
     ADA,

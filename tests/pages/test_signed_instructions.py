@@ -5,10 +5,10 @@ import time
 import pytest
 from playwright.sync_api import expect
 
-from node.formats.parsing.effect_sheet import EffectSheet, format_sheet
-from protocol.codec import encode
-from protocol.council.operations.kinds import CharterChange
-from protocol.ids import format_operation_id
+from folkmoot.formats.parsing.effect_sheet import EffectSheet, format_sheet
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operations.kinds import CharterChange
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import Phones, run_hall, unfold
 from tests.pages.shortcuts import open_phone, sign_in_phone
 from tests.support.federations.busy_communes import AskedCommunes

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.engine.home.recovery_words import seed_to_words
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, CLEO, KEEP, Phones, expect, find_barriers, put_phone_away, run_hall
 from tests.pages.other_councils import DORA, IDA, JON, KIM, found_council_of_three
 from tests.pages.signing_out import (

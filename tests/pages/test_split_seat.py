@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import expect
 
-from node.engine.serialization.key_offers import CouncilAddress
-from node.views.messages.phrases import format_epoch_code
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot.views.messages.phrases import format_epoch_code
 from tests.pages.halls import Phones, find_barriers, run_hall
 from tests.pages.shortcuts import open_phone
 from tests.support.councils.restored_councils import back_up, build_resume, carry_all, replace_teller

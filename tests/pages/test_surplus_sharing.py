@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import membership
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.editor import propose_text

@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.views.schemas.ballots import BallotAnswer
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.views.schemas.ballots import BallotAnswer
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import Phones, admit_member, find_barriers, put_phone_away, run_hall, wait_until_idle
 from tests.pages.tabs import open_tab, open_us_row
 from tests.support.councils.small_councils import Person, World, small_charter

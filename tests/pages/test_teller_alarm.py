@@ -9,11 +9,11 @@ import time
 import pytest
 from playwright.sync_api import expect
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.engine.home.keystore import NodeKeys
-from node.views.schemas import CouncilAnswer
-from protocol.ids import format_operation_id
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.views.schemas import CouncilAnswer
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import SETTINGS, Phones, RunningHall, find_barriers, put_phone_away, run_adas_node, store_keys
 from tests.support.councils.former_tellers import BARN, GrownStreet
 from tests.support.councils.small_councils import seed, wire

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from node.views.schemas import CouncilAnswer, CouncilLine
-from protocol.council.charter import NEWEST_RULES, create_charter
-from protocol.ids import format_operation_id
+from folkmoot.views.schemas import CouncilAnswer, CouncilLine
+from folkmoot_protocol.council.charter import NEWEST_RULES, create_charter
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave
 from tests.pages.editor import propose_text
 from tests.pages.halls import admit_member, find_barriers, open_pending_item, put_phone_away, wait_until_done

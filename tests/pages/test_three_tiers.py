@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from node.engine.home.recovery_words import seed_to_words
+from folkmoot.engine.home.recovery_words import seed_to_words
 from tests.pages.halls import find_barriers, open_pending_item, put_phone_away
 from tests.pages.test_new_federation import QUESTIONS, count_answers
 from tests.pages.valleys import (

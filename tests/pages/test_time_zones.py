@@ -5,8 +5,8 @@ import time
 import pytest
 from playwright.sync_api import expect
 
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.log.operation import Draft
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import Draft
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, put_phone_away
 from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.pages.tabs import open_settings

@@ -7,11 +7,11 @@ from dataclasses import replace
 import pytest
 from playwright.sync_api import Browser, expect
 
-from node.cli.actions.page_urls import find_ballot_url
-from node.client import Client
-from node.engine.home.config import load_config
-from protocol.ids import format_operation_id
-from protocol.keys import derive_public_key
+from folkmoot.cli.actions.page_urls import find_ballot_url
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import derive_public_key
 from tests.pages.halls import ADA, BEN, Phones, RunningHall
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.support.councils.small_councils import Person

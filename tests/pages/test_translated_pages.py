@@ -5,10 +5,10 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.counting.rules import COUNTING_RULES
-from protocol.ids import format_operation_id
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.counting.rules import COUNTING_RULES
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.attacks.councils import new_tellers
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.halls import ADA, BEN, CLEO, Phones, run_hall, wait_until_idle

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Locator, Page, expect
 
-from protocol.council.operations.members import leave_message
-from protocol.keys import LEAVE_DOMAIN, sign
+from folkmoot_protocol.council.operations.members import leave_message
+from folkmoot_protocol.keys import LEAVE_DOMAIN, sign
 from tests.attacks.councils import membership
 from tests.pages.halls import find_barriers, intercept_next
 from tests.pages.valleys import DAY, Commune, found_commune, press_button, run_hall

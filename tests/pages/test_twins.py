@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from protocol.council.charter import NEWEST_RULES
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import Phones, admit_member, find_barriers, request_to_join, run_hall
 from tests.pages.valleys import press_button
 from tests.support.councils.small_councils import Person, World

@@ -6,8 +6,8 @@ import pytest
 import trio
 from playwright.sync_api import Browser, Playwright
 
-from node.web.static_files import get_static_path
-from protocol.ids import format_operation_id
+from folkmoot.web.static_files import get_static_path
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import PATIENCE, SIGN_IN, launch_firefox
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.harness.repetitions import repetitions

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import Phones, find_barriers, intercept_next, open_pending_item, run_hall
 from tests.pages.other_councils import FAY, GUS, found_valley
 from tests.pages.shortcuts import sign_in_phone

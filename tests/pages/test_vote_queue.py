@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.pages.halls import BEN, Phones, RunningHall, find_barriers, unfold
 from tests.pages.shortcuts import open_phone, sign_in_phone
 from tests.pages.test_interrupted_requests import break_updates

@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, expect
 
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import (
     ADA,
     BEN,

@@ -9,7 +9,7 @@ import json
 import pytest
 from playwright.sync_api import Browser, expect
 
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import ADA, BEN, Phones, RunningHall, find_barriers, set_page_hidden
 from tests.pages.shortcuts import sign_in_phone
 

@@ -7,8 +7,8 @@ from typing import Final
 import pytest
 from playwright.sync_api import Browser, Locator, Page, expect
 
-from node.formats.parsing.dates import today
-from protocol.council.household.rota_draft import draft_rota
+from folkmoot.formats.parsing.dates import today
+from folkmoot_protocol.council.household.rota_draft import draft_rota
 from tests.attacks.councils import membership
 from tests.pages.halls import (
     ADA,

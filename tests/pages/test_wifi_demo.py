@@ -15,10 +15,10 @@ from urllib.parse import urlsplit
 import pytest
 from playwright.sync_api import Browser, Playwright, expect
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.support.systemd_notify import HALL_PORT
-from node.views.schemas.hall import HallAnswer
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.support.systemd_notify import HALL_PORT
+from folkmoot.views.schemas.hall import HallAnswer
 from tests.network.lab import IS_AVAILABLE, Lab, Namespace, open_lab
 from tests.pages.halls import Phones
 from tests.pages.test_demo import decide_on_the_swing

@@ -9,7 +9,7 @@ from math import factorial
 
 from hypothesis import strategies as st
 
-from protocol.counting.elections import ApprovalElection, RankedElection, Ranking, ScoreElection, Weight
+from folkmoot_protocol.counting.elections import ApprovalElection, RankedElection, Ranking, ScoreElection, Weight
 
 __all__ = [
     "approval_elections",

@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from random import Random
 
-from node.features.ideas.order import order_ideas
-from protocol.council.operations.quick_questions import AnswerChoice
-from protocol.ids import Membership
+from folkmoot.features.ideas.order import order_ideas
+from folkmoot_protocol.council.operations.quick_questions import AnswerChoice
+from folkmoot_protocol.ids import Membership
 
 __all__ = ["Marks", "random_answers"]
 

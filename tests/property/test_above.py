@@ -4,8 +4,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.engine.p2p.above import decode_request, encode_request
-from protocol.errors import Malformed
+from folkmoot.engine.p2p.above import decode_request, encode_request
+from folkmoot_protocol.errors import Malformed
 
 IDS = st.binary(min_size=32, max_size=32)
 

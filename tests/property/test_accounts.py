@@ -10,21 +10,21 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.features.accounts.derived_values import cached_by_entry
-from protocol.council.accounting.accounts import (
+from folkmoot.features.accounts.derived_values import cached_by_entry
+from folkmoot_protocol.council.accounting.accounts import (
     COMMON_ACCOUNT,
     COUNCIL_ACCOUNT,
     HOUSEHOLD_ACCOUNT,
     MEMBER_ACCOUNT,
     PLACE_ACCOUNT,
 )
-from protocol.council.accounting.book import Book
-from protocol.council.accounting.closed_periods import compute_balances_digest
-from protocol.council.accounting.signed_entry import SignedEntry
-from protocol.council.council import Council
-from protocol.council.operations.accounts import Entry
-from protocol.council.units import MINUTES
-from protocol.ids import Membership
+from folkmoot_protocol.council.accounting.book import Book
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot_protocol.council.accounting.signed_entry import SignedEntry
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operations.accounts import Entry
+from folkmoot_protocol.council.units import MINUTES
+from folkmoot_protocol.ids import Membership
 from tests.attacks.councils import found_with_members, leave, membership, revoke
 from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
 from tests.support.councils.small_councils import Person

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.engine.p2p.address_record import (
+from folkmoot.engine.p2p.address_record import (
     MAX_COUNTER,
     MAX_FRAME_BYTES,
     encode_known,
@@ -14,9 +14,9 @@ from node.engine.p2p.address_record import (
     select_public_addresses,
     sign_record,
 )
-from protocol.codec import decode, encode
-from protocol.errors import Malformed
-from protocol.keys import derive_public_key
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.keys import derive_public_key
 from tests.support.harness.strategies import letters
 
 KEYS = st.binary(min_size=32, max_size=32)

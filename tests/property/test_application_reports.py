@@ -4,9 +4,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.engine.p2p.application_reports import decode_report, decode_request, encode_request
-from protocol.codec import encode
-from protocol.errors import Malformed
+from folkmoot.engine.p2p.application_reports import decode_report, decode_request, encode_request
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed
 
 IDS = st.binary(min_size=32, max_size=32)
 

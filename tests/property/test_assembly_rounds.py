@@ -6,9 +6,9 @@ import random
 
 import pytest
 
-from protocol.council.assembly.assembly_file import verify_assembly
-from protocol.council.teller_tasks.assemblies import AssemblyTasks
-from protocol.council.voting.decision_record import is_decision_adopted, read_decision
+from folkmoot_protocol.council.assembly.assembly_file import verify_assembly
+from folkmoot_protocol.council.teller_tasks.assemblies import AssemblyTasks
+from folkmoot_protocol.council.voting.decision_record import is_decision_adopted, read_decision
 from tests.support.assemblies.assembly_evenings import PEOPLE, count_in_another_order
 from tests.support.assemblies.assembly_evidence import build_file
 from tests.support.assemblies.convened_evenings import OFFICE, ConvenedEvening

@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.formats.file_formats.accounts.bank_file import mark_payments, read_bank_file
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.accounts.bank_file import mark_payments, read_bank_file
+from folkmoot_protocol.errors import Malformed
 
 AMOUNTS = (31000, 31000, 41000, 27550, 5000, 10000, -300, -999, -5000, -8890, -10000, -20925)
 """Amounts of payments, in cents. Many are equal or round, as contributions are, so that sums often agree by chance."""

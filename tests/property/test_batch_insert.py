@@ -7,11 +7,11 @@ import pytest
 from hypothesis import given
 from msgspec.structs import replace
 
-from protocol.council.batch_insert import insert_simple_operations
-from protocol.council.council import Council
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.log.batch_decoding import restore_operations
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.batch_insert import insert_simple_operations
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.log.batch_decoding import restore_operations
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
 from tests.support.councils.random_councils import RandomCouncil
 from tests.support.harness.strategies import orders, villages

@@ -8,9 +8,9 @@ import pytest
 import trio
 from hypothesis import given
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Outcome
-from node.engine.storage.store import Store
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Outcome
+from folkmoot.engine.storage.store import Store
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.random_councils import RandomCouncil
 from tests.support.councils.small_councils import wire

@@ -9,7 +9,7 @@ from random import Random
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.features.accounts.book_comparison import InterCouncilEntry, list_unmatched
+from folkmoot.features.accounts.book_comparison import InterCouncilEntry, list_unmatched
 
 NAMES = ("Mill", "Hill", "Port")
 PAIRS = list(permutations(NAMES, 2))

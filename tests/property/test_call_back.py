@@ -5,10 +5,10 @@ import contextlib
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.engine.p2p.call_back import decode_answer, decode_request, encode_answer, encode_request
-from node.engine.p2p.reach_findings import CallResult, judge_calls
-from protocol.codec import encode
-from protocol.errors import Malformed
+from folkmoot.engine.p2p.call_back import decode_answer, decode_request, encode_answer, encode_request
+from folkmoot.engine.p2p.reach_findings import CallResult, judge_calls
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed
 
 IPS = st.sampled_from(["192.0.2.1", "192.0.2.2", "2001:db8::1"])
 FIELDS = st.one_of(st.integers(-1, 70_000), st.booleans(), st.binary(max_size=17), st.none(), st.text("ab", max_size=3))

@@ -6,16 +6,16 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from protocol.counting.elections import (
+from folkmoot_protocol.counting.elections import (
     ApprovalElection,
     BudgetElection,
     QuestionElection,
     RankedElection,
     ScoreElection,
 )
-from protocol.counting.rules import COUNTING_RULES
-from protocol.errors import Refusal
-from protocol.tellers.ballot_question import BallotQuestion, check_choice, check_question, tally_votes
+from folkmoot_protocol.counting.rules import COUNTING_RULES
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion, check_choice, check_question, tally_votes
 
 NUMBERS = st.integers(-1, 4) | st.sampled_from([100, 101, 2**64 - 1, -(2**63)])
 WORDS = st.sampled_from(["yes", "no", "abstain", "agree", "disagree", "block", "Yes", ""])

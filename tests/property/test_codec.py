@@ -6,9 +6,9 @@ import cbor2
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.codec import decode, encode
-from protocol.errors import Malformed
-from protocol.log.operation import decode_envelope, decode_header
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.operation import decode_envelope, decode_header
 from tests.support.councils.random_councils import RandomCouncil
 from tests.support.harness.strategies import values
 

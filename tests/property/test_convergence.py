@@ -5,8 +5,8 @@ from random import Random
 import pytest
 from hypothesis import given
 
-from protocol.council.operation_outcomes import InsertOutcome, RefusedOperation, RivalEpoch
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.operation_outcomes import InsertOutcome, RefusedOperation, RivalEpoch
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.council_steps import STEPS, play_steps
 from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
 from tests.support.councils.random_councils import RandomCouncil

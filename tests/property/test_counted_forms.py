@@ -7,11 +7,11 @@ from random import Random
 
 import pytest
 
-from node.formats.file_formats.elections.tables import named_candidates
-from node.formats.file_formats.elections.tables.election import read_table
-from node.formats.file_formats.spreadsheets.text_tables import parse_rows
-from protocol.counting.elections import ApprovalElection
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.elections.tables import named_candidates
+from folkmoot.formats.file_formats.elections.tables.election import read_table
+from folkmoot.formats.file_formats.spreadsheets.text_tables import parse_rows
+from folkmoot_protocol.counting.elections import ApprovalElection
+from folkmoot_protocol.errors import Malformed
 from tests.support.files.random_forms import COMMA_OPTIONS, PLAIN_OPTIONS, build_form
 from tests.support.harness.repetitions import repetitions
 

@@ -3,8 +3,8 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.counting.elections import ScoreElection
-from protocol.counting.majority_judgement import majority_judgement
+from folkmoot_protocol.counting.elections import ScoreElection
+from folkmoot_protocol.counting.majority_judgement import majority_judgement
 
 from .election_strategies import score_elections
 

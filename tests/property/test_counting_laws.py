@@ -9,14 +9,14 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.counting.approval import approval, score
-from protocol.counting.elections import ApprovalElection, RankedElection, Result, ScoreElection
-from protocol.counting.irv import instant_run_off
-from protocol.counting.majority_judgement import majority_judgement
-from protocol.counting.plain_data import to_plain_data
-from protocol.counting.schulze import schulze_margins, schulze_winning
-from protocol.counting.stv import stv_scottish
-from protocol.counting.ties import ByLot
+from folkmoot_protocol.counting.approval import approval, score
+from folkmoot_protocol.counting.elections import ApprovalElection, RankedElection, Result, ScoreElection
+from folkmoot_protocol.counting.irv import instant_run_off
+from folkmoot_protocol.counting.majority_judgement import majority_judgement
+from folkmoot_protocol.counting.plain_data import to_plain_data
+from folkmoot_protocol.counting.schulze import schulze_margins, schulze_winning
+from folkmoot_protocol.counting.stv import stv_scottish
+from folkmoot_protocol.counting.ties import ByLot
 
 from .election_strategies import (
     approval_elections,

@@ -6,9 +6,9 @@ from itertools import permutations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.counting.elections import RankedElection, Weight
-from protocol.counting.schulze import Matrix, pairwise_matrix, schulze_margins, schulze_winning
-from protocol.counting.thresholds import HALF, at_least
+from folkmoot_protocol.counting.elections import RankedElection, Weight
+from folkmoot_protocol.counting.schulze import Matrix, pairwise_matrix, schulze_margins, schulze_winning
+from folkmoot_protocol.counting.thresholds import HALF, at_least
 
 from .election_strategies import ranked_elections
 

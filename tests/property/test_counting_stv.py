@@ -5,9 +5,9 @@ from itertools import pairwise
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.counting.elections import RankedElection, Weight
-from protocol.counting.irv import instant_run_off
-from protocol.counting.stv import VOTE_UNIT, stv_scottish
+from folkmoot_protocol.counting.elections import RankedElection, Weight
+from folkmoot_protocol.counting.irv import instant_run_off
+from folkmoot_protocol.counting.stv import VOTE_UNIT, stv_scottish
 
 from .election_strategies import ranked_elections, strict_elections
 

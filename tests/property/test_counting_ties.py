@@ -5,11 +5,11 @@ from math import factorial
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.counting.elections import RankedElection
-from protocol.counting.irv import instant_run_off
-from protocol.counting.sortition import Pool, sortition
-from protocol.counting.stv import stv_scottish
-from protocol.counting.ties import RandomStream
+from folkmoot_protocol.counting.elections import RankedElection
+from folkmoot_protocol.counting.irv import instant_run_off
+from folkmoot_protocol.counting.sortition import Pool, sortition
+from folkmoot_protocol.counting.stv import stv_scottish
+from folkmoot_protocol.counting.ties import RandomStream
 from tests.support.harness.strategies import letters
 
 from .election_strategies import ranked_elections

@@ -8,9 +8,9 @@ import msgspec
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.views.queries.outcomes import decision_cursors
-from node.views.queries.outcomes.decision_cursors import HeardOutcomes, Mark, compute_mark
-from protocol.errors import Malformed
+from folkmoot.views.queries.outcomes import decision_cursors
+from folkmoot.views.queries.outcomes.decision_cursors import HeardOutcomes, Mark, compute_mark
+from folkmoot_protocol.errors import Malformed
 
 COUNCIL = bytes(32)
 OUTCOMES = st.dictionaries(st.integers(0, 9), st.tuples(st.integers(0, 3), st.binary(max_size=1)))

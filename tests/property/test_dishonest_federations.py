@@ -11,9 +11,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.council.voting.decision_record import read_decision
-from protocol.ids import Membership
-from protocol.tellers.ballot_close import CastVote
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.tellers.ballot_close import CastVote
 from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
 from tests.support.federations.dishonest_federations import ACTS, WEIR, DishonestFederation, play_federation
 from tests.support.harness.strategies import limit_examples, orders

@@ -8,9 +8,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.errors import Refused
-from node.features.count.counting import count_file
-from node.formats.file_formats.elections import (
+from folkmoot.errors import Refused
+from folkmoot.features.count.counting import count_file
+from folkmoot.formats.file_formats.elections import (
     ElectionFile,
     read_abif,
     read_blt,
@@ -18,12 +18,12 @@ from node.formats.file_formats.elections import (
     read_pabulib,
     read_preflib,
 )
-from node.formats.file_formats.elections.tables.election import read_table
-from node.formats.file_formats.spreadsheets.text_tables import parse_rows
-from node.formats.parsing.counting_rules import find_rule
-from node.support.text_files import load_bytes, split_lines
-from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.elections.tables.election import read_table
+from folkmoot.formats.file_formats.spreadsheets.text_tables import parse_rows
+from folkmoot.formats.parsing.counting_rules import find_rule
+from folkmoot.support.text_files import load_bytes, split_lines
+from folkmoot_protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.strategies import letters
 from tests.support.harness.table_tests import for_each_row
 

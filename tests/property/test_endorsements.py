@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.council.charter import parse_charter
+from folkmoot_protocol.council.charter import parse_charter
 from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
 from tests.support.councils.random_councils import pick
 from tests.support.federations.endorsing_federations import TieredWorld, found_commune, found_federation

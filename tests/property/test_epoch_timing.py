@@ -7,8 +7,8 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from protocol.council.council import Council
-from protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
 from tests.attacks.councils import copy_council, found_with_members, leave, membership, revoke
 from tests.support.councils.deciding_councils import V3World, cashier_effect
 from tests.support.councils.ordinary_rules import ORDINARY_RULES

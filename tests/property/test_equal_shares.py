@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.counting.elections import BudgetElection, Project, Result, Support, Weight
-from protocol.counting.equal_shares import (
+from folkmoot_protocol.counting.elections import BudgetElection, Project, Result, Support, Weight
+from folkmoot_protocol.counting.equal_shares import (
     EqualSharesRound,
     Purchase,
     Shortfall,
@@ -20,8 +20,8 @@ from protocol.counting.equal_shares import (
     value_by_cost,
     value_by_number,
 )
-from protocol.counting.equal_shares_budgets import BudgetSpending, VoterBudgets
-from protocol.counting.equal_shares_completions import (
+from folkmoot_protocol.counting.equal_shares_budgets import BudgetSpending, VoterBudgets
+from folkmoot_protocol.counting.equal_shares_completions import (
     CompletedRule,
     RaisedShares,
     equal_shares_cardinality_add1,
@@ -29,7 +29,7 @@ from protocol.counting.equal_shares_completions import (
     equal_shares_cost_add1_utilitarian,
     equal_shares_cost_utilitarian,
 )
-from protocol.counting.ties import LISTED_ORDER, Draws
+from folkmoot_protocol.counting.ties import LISTED_ORDER, Draws
 
 RULES = (equal_shares_cost, equal_shares_cardinality, equal_shares_points)
 EqualShares = Callable[..., Result[EqualSharesRound]]

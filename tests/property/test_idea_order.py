@@ -10,8 +10,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.features.ideas.order import compute_resistance, count_exclusive_likes, order_ideas, weigh_objections
-from protocol.ids import Membership
+from folkmoot.features.ideas.order import compute_resistance, count_exclusive_likes, order_ideas, weigh_objections
+from folkmoot_protocol.ids import Membership
 from tests.property.idea_groups import Marks, random_answers
 from tests.support.harness.strategies import orders
 

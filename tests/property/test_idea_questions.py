@@ -8,10 +8,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.features.ideas.queries import list_questions
-from node.features.ideas.schemas import IdeaQuestionAnswer
-from protocol.council.council import Council
-from protocol.ids import parse_operation_id
+from folkmoot.features.ideas.queries import list_questions
+from folkmoot.features.ideas.schemas import IdeaQuestionAnswer
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.ids import parse_operation_id
 from tests.attacks.councils import found_with_members, leave, membership
 from tests.life.commune import MemoryService
 from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver

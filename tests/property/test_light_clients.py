@@ -8,9 +8,9 @@ from random import Random
 import pytest
 from hypothesis import given
 
-from protocol.errors import Refusal
-from protocol.light_client.epoch_chain import EpochChain
-from protocol.light_client.epoch_link import EpochLink
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.light_client.epoch_chain import EpochChain
+from folkmoot_protocol.light_client.epoch_link import EpochLink
 from tests.support.councils.random_councils import RandomCouncil
 from tests.support.federations.federations import Parts, epochs_of, new_light_client, roll_summary
 from tests.support.harness.strategies import orders, villages

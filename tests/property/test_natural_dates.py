@@ -8,8 +8,8 @@ from babel import Locale
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.errors import Refused
-from node.formats.parsing.natural_dates import LANGUAGES, list_hour_readings, parse_time, parse_worded_duration
+from folkmoot.errors import Refused
+from folkmoot.formats.parsing.natural_dates import LANGUAGES, list_hour_readings, parse_time, parse_worded_duration
 from tests.support.harness.strategies import letters
 from tests.support.harness.table_tests import for_each_row
 

@@ -8,11 +8,11 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from msgspec.structs import replace
 
-from protocol.codec import MAX_DEPTH, decode, encode
-from protocol.errors import Malformed
-from protocol.keys import derive_public_key
-from protocol.log.batch_decoding import decode_envelopes, restore_operations
-from protocol.log.operation import (
+from folkmoot_protocol.codec import MAX_DEPTH, decode, encode
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.batch_decoding import decode_envelopes, restore_operations
+from folkmoot_protocol.log.operation import (
     ATTACHMENT,
     MAX_CONTENTS,
     MAX_DEPS,

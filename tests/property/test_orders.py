@@ -9,9 +9,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.council.council import Council
-from protocol.council.household.order_shares import OrderShares
-from protocol.council.household.orders import Order
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.household.order_shares import OrderShares
+from folkmoot_protocol.council.household.orders import Order
 from tests.attacks.councils import found_with_members
 from tests.support.councils.operation_delivery import build_replica, deliver
 from tests.support.councils.small_councils import World

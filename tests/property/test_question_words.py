@@ -5,10 +5,10 @@ from base64 import urlsafe_b64encode
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.engine.councils.question_words import QuestionWords, format_words, parse_words
-from node.formats.parsing.effect_sheet import EffectSheet, format_sheet, parse_sheet
-from protocol.codec import encode
-from protocol.council.operations.seats import Instruct, Join
+from folkmoot.engine.councils.question_words import QuestionWords, format_words, parse_words
+from folkmoot.formats.parsing.effect_sheet import EffectSheet, format_sheet, parse_sheet
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operations.seats import Instruct, Join
 
 LINES = st.text("aé =\r\u2028", max_size=6)
 TEXTS = st.text("aé =\r\n\u2028", max_size=12)

@@ -6,9 +6,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.support.reading_pass import MAX_LIFETIME_MS, PASSES_PER_FRAME, encode_frame, parse_frame, parse_pass
-from protocol.codec import decode, encode
-from protocol.errors import Malformed
+from folkmoot.support.reading_pass import MAX_LIFETIME_MS, PASSES_PER_FRAME, encode_frame, parse_frame, parse_pass
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.errors import Malformed
 from tests.support.federations.reading_passes import sign_with
 
 KEYS = st.binary(min_size=32, max_size=32)

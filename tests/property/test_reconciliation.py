@@ -9,9 +9,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.errors import Malformed
-from protocol.log.reconciliation import MIN_FRAME, Reconciliation, RoundResult
-from protocol.log.sorted_items import INFINITY, SortedItems, encode_item_key, encode_varint
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.reconciliation import MIN_FRAME, Reconciliation, RoundResult
+from folkmoot_protocol.log.sorted_items import INFINITY, SortedItems, encode_item_key, encode_varint
 
 Pair = tuple[int, bytes]
 

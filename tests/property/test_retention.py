@@ -7,8 +7,8 @@ from random import Random
 import pytest
 from hypothesis import given
 
-from protocol.council.council import Council
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.operation_delivery import build_replica, closure, comparable_state
 from tests.support.councils.random_councils import RandomCouncil
 from tests.support.harness.strategies import orders, villages

@@ -11,7 +11,7 @@ from random import Random
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.council.household.rota_fairness import (
+from folkmoot_protocol.council.household.rota_fairness import (
     ALL_KINDS_INDEX,
     SHIFT_UNIT,
     RotaWorker,
@@ -19,7 +19,7 @@ from protocol.council.household.rota_fairness import (
     ShiftGroup,
     divide_shifts,
 )
-from protocol.council.household.rota_schedule import OpenShift, assign_shifts
+from folkmoot_protocol.council.household.rota_schedule import OpenShift, assign_shifts
 from tests.support.harness.strategies import limit_examples
 
 _before = st.tuples(*[st.integers(-90, 90)] * (ALL_KINDS_INDEX + 1))

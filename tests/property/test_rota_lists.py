@@ -7,8 +7,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.council.council import Council
-from protocol.council.household.rota_lists import list_active_shift_lists, list_shifts
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.household.rota_lists import list_active_shift_lists, list_shifts
 from tests.attacks.councils import found_with_members, leave, membership
 from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
 from tests.support.councils.small_councils import World

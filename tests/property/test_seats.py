@@ -9,10 +9,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.council.council import Council
-from protocol.ids import Membership
-from protocol.light_client.epoch_chain import EpochChain
-from protocol.light_client.epoch_link import EpochLink
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.light_client.epoch_chain import EpochChain
+from folkmoot_protocol.light_client.epoch_link import EpochLink
 from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
 from tests.support.federations.federations import new_light_client
 from tests.support.federations.random_federations import ACTS, RandomFederation, run_steps

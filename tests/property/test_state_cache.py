@@ -5,7 +5,7 @@ from random import Random
 import pytest
 from hypothesis import given
 
-from node.engine.councils.state_cache import pack_state, unpack_state
+from folkmoot.engine.councils.state_cache import pack_state, unpack_state
 from tests.property.test_batch_insert import stored_columns
 from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
 from tests.support.councils.random_councils import RandomCouncil

@@ -5,7 +5,7 @@ from datetime import date
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.features.accounts.surplus_sharing import (
+from folkmoot.features.accounts.surplus_sharing import (
     SurplusShares,
     find_last_day,
     format_period,
@@ -14,7 +14,7 @@ from node.features.accounts.surplus_sharing import (
     parse_shares,
     split_by_effort,
 )
-from protocol.council.units import get_decimal_places
+from folkmoot_protocol.council.units import get_decimal_places
 from tests.support.harness.strategies import letters
 
 hours = st.dictionaries(

@@ -4,8 +4,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.engine.councils.state_cache import pack_state, unpack_state
-from protocol.light_client.epoch_link import follow_epoch
+from folkmoot.engine.councils.state_cache import pack_state, unpack_state
+from folkmoot_protocol.light_client.epoch_link import follow_epoch
 from tests.attacks.councils import found_with_members, leave
 from tests.support.councils.operation_delivery import build_replica, comparable_state, deliver
 from tests.support.federations.federations import decide, epochs_of, new_light_client

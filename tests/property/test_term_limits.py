@@ -7,9 +7,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.council.epoch.record import LapsedEffect
-from protocol.council.federation.mandates import give_mandate, recall_delegate
-from protocol.council.operations.seats import Mandated, Recall
+from folkmoot_protocol.council.epoch.record import LapsedEffect
+from folkmoot_protocol.council.federation.mandates import give_mandate, recall_delegate
+from folkmoot_protocol.council.operations.seats import Mandated, Recall
 from tests.support.councils.small_councils import seed
 from tests.support.federations.federations import found_test_commune, make_delegate
 from tests.support.harness.strategies import limit_examples

@@ -7,17 +7,17 @@ from fractions import Fraction
 
 import pytest
 
-from node.errors import Refused
-from node.features.accounts.amounts import Money, list_currencies, parse_amount
-from node.features.plan.amounts import parse_amount as parse_plan_amount
-from node.formats.file_formats.spreadsheets.amounts import AmountReader
-from node.formats.i18n.languages import list_languages, load_language
-from node.formats.parsing.choice import format_choice, parse_choice
-from node.formats.parsing.costs import CostProblem, parse_whole_cost, split_cost
-from node.formats.parsing.natural_dates import parse_time
-from node.formats.parsing.whole_amounts import parse_needs
-from protocol.errors import Malformed
-from protocol.tellers.question_fields import BallotQuestion
+from folkmoot.errors import Refused
+from folkmoot.features.accounts.amounts import Money, list_currencies, parse_amount
+from folkmoot.features.plan.amounts import parse_amount as parse_plan_amount
+from folkmoot.formats.file_formats.spreadsheets.amounts import AmountReader
+from folkmoot.formats.i18n.languages import list_languages, load_language
+from folkmoot.formats.parsing.choice import format_choice, parse_choice
+from folkmoot.formats.parsing.costs import CostProblem, parse_whole_cost, split_cost
+from folkmoot.formats.parsing.natural_dates import parse_time
+from folkmoot.formats.parsing.whole_amounts import parse_needs
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.tellers.question_fields import BallotQuestion
 
 WORDS = {"en": "Rent", "de": "Größe", "fr": "Café", "es": "Año", "tr": "Işık", "ar": "إيجار"}
 CHANGES = (

@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 from libp2p.io.exceptions import ConnectionClosedError
 from libp2p.stream_muxer.yamux.yamux import FLAG_FIN, TYPE_DATA, TYPE_PING, TYPE_WINDOW_UPDATE, YAMUX_HEADER_FORMAT
 
-from node.engine.transport.libp2p_patches import MAX_WINDOW
-from node.engine.transport.yamux_frames import FrameReader
+from folkmoot.engine.transport.libp2p_patches import MAX_WINDOW
+from folkmoot.engine.transport.yamux_frames import FrameReader
 
 
 class FakeConnection:

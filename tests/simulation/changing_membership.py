@@ -8,12 +8,12 @@ import random
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from protocol.council.operations.members import leave_message
-from protocol.council.teller_tasks.roll_changes import RollChangeTasks
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.decision_record import read_decision
-from protocol.ids import Membership
-from protocol.keys import LEAVE_DOMAIN, sign
+from folkmoot_protocol.council.operations.members import leave_message
+from folkmoot_protocol.council.teller_tasks.roll_changes import RollChangeTasks
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.keys import LEAVE_DOMAIN, sign
 from tests.attacks.councils import found_with_members
 from tests.support.councils.changing_rolls import RULES, assert_verifiable, make_rejoin_request
 from tests.support.councils.council_replicas import Computers

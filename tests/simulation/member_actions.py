@@ -6,10 +6,10 @@ Each action takes an object with all people, and the member who acts.
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Final
 
-from protocol.council.epoch.motions import is_stale
-from protocol.council.operations.kinds import Admit, enrolment_message, node_message
-from protocol.council.operations.members import leave_message, revocation_message
-from protocol.keys import (
+from folkmoot_protocol.council.epoch.motions import is_stale
+from folkmoot_protocol.council.operations.kinds import Admit, enrolment_message, node_message
+from folkmoot_protocol.council.operations.members import leave_message, revocation_message
+from folkmoot_protocol.keys import (
     ENROLMENT_DOMAIN,
     LEAVE_DOMAIN,
     NODE_DOMAIN,
@@ -18,7 +18,7 @@ from protocol.keys import (
     derive_public_key,
     sign,
 )
-from protocol.log.operation import Draft
+from folkmoot_protocol.log.operation import Draft
 from tests.support.councils.ordinary_rules import ORDINARY_RULES
 from tests.support.councils.small_councils import Person, Teller, attachment
 

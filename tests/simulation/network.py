@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from node.engine.transport.errors import StreamReset
+from folkmoot.engine.transport.errors import StreamReset
 from tests.support.replication.memory_host import MemoryHost
 
 __all__ = ["Network", "NetworkConditions"]

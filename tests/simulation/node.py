@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Final
 
 import trio
 
-from node.engine.councils.operation_observers import OperationObserver, StoredOperation
-from node.engine.councils.submission_result import Accepted, AlreadyStored
-from protocol.council.council import Council
-from protocol.log.operation import Envelope
+from folkmoot.engine.councils.operation_observers import OperationObserver, StoredOperation
+from folkmoot.engine.councils.submission_result import Accepted, AlreadyStored
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.small_councils import Person, Teller
 from tests.support.replication.memory_node import MemoryNode
 

@@ -4,10 +4,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from protocol.council.council import Council, Heads
-from protocol.council.membership.roll import Member
-from protocol.keys import derive_public_key
-from protocol.log.operation import Content, Draft
+from folkmoot_protocol.council.council import Council, Heads
+from folkmoot_protocol.council.membership.roll import Member
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Content, Draft
 from tests.support.councils.small_councils import Person, seed
 
 from .member_actions import ACTS, Act, move_rekey, move_removal, write_comment

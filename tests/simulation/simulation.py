@@ -13,12 +13,12 @@ from typing import Any, Final
 
 import trio
 
-from protocol.council.charter import create_charter
-from protocol.council.council import Council
-from protocol.council.operations.kinds import node_message
-from protocol.ids import OperationId, format_operation_id
-from protocol.keys import NODE_DOMAIN, sign
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.charter import create_charter
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operations.kinds import node_message
+from folkmoot_protocol.ids import OperationId, format_operation_id
+from folkmoot_protocol.keys import NODE_DOMAIN, sign
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.ordinary_rules import ORDINARY_RULES
 from tests.support.councils.small_councils import Person, Teller, World

@@ -6,11 +6,11 @@ from typing import Final
 
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted
-from protocol.council.council import Council
-from protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
-from protocol.log.operation import Content, Draft, Envelope
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Accepted
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
+from folkmoot_protocol.log.operation import Content, Draft, Envelope
 from tests.support.councils.small_councils import Teller
 
 _POLL_SECONDS: Final = 20

@@ -4,8 +4,8 @@ from collections.abc import Callable, Sequence
 
 import pytest
 
-from node.engine.councils.operation_observers import StoredOperation
-from protocol.log.operation import Envelope
+from folkmoot.engine.councils.operation_observers import StoredOperation
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.harness.repetitions import covered_by
 from tests.support.replication.memory_node import MemoryNode
 

@@ -4,8 +4,8 @@ from random import Random
 
 from tests.support.replication.small_caps import BYTES_BEFORE_GREETING, GREETING_EPOCHS, LIMBO
 
-_P2P = "node.engine.p2p."
-_COUNCILS = "node.engine.councils."
+_P2P = "folkmoot.engine.p2p."
+_COUNCILS = "folkmoot.engine.councils."
 
 _ALWAYS_LOWERED = {
     LIMBO: (1, 2, 4),
@@ -15,9 +15,9 @@ _ALWAYS_LOWERED = {
     _COUNCILS + "batch_intake.MAX_BATCH": (8, 16),  # It has to be a multiple of `JOB_SIZE`.
 }
 _SOMETIMES_LOWERED = {
-    "protocol.log.dag._MAX_UNLISTED": (2, 5),
-    "protocol.log.causal_order._MAX_REMEMBERED": (1, 2),
-    "protocol.log.waiting_operations.WaitingQueue.__init__.__defaults__": ((2, 1 << 20, 3, 1 << 20),),
+    "folkmoot_protocol.log.dag._MAX_UNLISTED": (2, 5),
+    "folkmoot_protocol.log.causal_order._MAX_REMEMBERED": (1, 2),
+    "folkmoot_protocol.log.waiting_operations.WaitingQueue.__init__.__defaults__": ((2, 1 << 20, 3, 1 << 20),),
     _P2P + "sync_messages.MAX_IDS": (3, 8),
     _P2P + "sync_messages.MAX_NAMED_IDS": (2, 5),
     _P2P + "sync_messages.MAX_SERVED": (1, 2),
@@ -35,7 +35,7 @@ _SOMETIMES_LOWERED = {
     _COUNCILS + "state_cache._MIN_OPERATIONS": (10,),
     _COUNCILS + "replay._CHUNK_SIZE": (7, 16),
     _COUNCILS + "replay_cache._MIN_OPERATIONS": (2,),
-    "node.engine.storage.store._MAX_CACHED_TEXTS": (2,),
+    "folkmoot.engine.storage.store._MAX_CACHED_TEXTS": (2,),
 }
 """One tiny cap can keep another from being reached, so a seed lowers only about half of these."""
 

@@ -21,7 +21,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from typing import Protocol, TypeVar
 
-from node.runtime.demo.village import free_ports
+from folkmoot.runtime.demo.village import free_ports
 
 __all__ = ["SimulatedNetwork", "can_use_namespaces", "create_namespaces", "create_proxies"]
 

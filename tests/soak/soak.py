@@ -13,10 +13,10 @@ from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.home.config import load_config
-from node.engine.storage.store import Store
-from protocol.ids import format_node_key, format_operation_id
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.ids import format_node_key, format_operation_id
 from tests.network.councils import HALL, all_envelopes, keys_of
 from tests.soak.network_links import SimulatedNetwork
 from tests.support.councils.small_councils import Person, Teller, World

@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 
-from node.engine.serialization.log_export import LogHead
-from protocol.log.operation import decode_envelope
-from protocol.tellers.teller_profiles import TELLER_PROFILES
+from folkmoot.engine.serialization.log_export import LogHead
+from folkmoot_protocol.log.operation import decode_envelope
+from folkmoot_protocol.tellers.teller_profiles import TELLER_PROFILES
 from scripts.audit_reference import AUDIT, CHECKS, audit_reference, list_loaded_files, list_named_files
 from scripts.links import ROOT
 from tests.support.assemblies.assembly_evidence import build_file
@@ -74,7 +74,7 @@ def test_the_guide_lists_what_checks_load(tmp_path: Path) -> None:
 
 def test_the_guide_says_how_many_tellers_can_work_out_a_secret_vote() -> None:
     overlaps = {(one.n, one.q, 2 * one.q - one.n) for one in TELLER_PROFILES.values() if one.q < one.n}
-    generated = audit_reference({check: {ROOT / "protocol/codec.py"} for check in CHECKS})
+    generated = audit_reference({check: {ROOT / "protocol/folkmoot_protocol/codec.py"} for check in CHECKS})
     for page in (AUDIT.read_text("utf-8"), generated):
         rows = re.findall(r"(?m)^\| (\d+)[^|]*\| (\d+) \| (\d+) \|$", page)
         assert {tuple(map(int, row)) for row in rows} == overlaps

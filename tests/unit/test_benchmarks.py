@@ -16,7 +16,7 @@ from bench.__main__ import list_benchmarks
 from bench._asked import find_revised_proposal
 from bench._village import BenchCouncil
 from bench._years import Commune
-from protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.rules import NEWEST_RULES
 from tests.network.lab import IS_AVAILABLE
 from tests.support.harness.repetitions import covered_by, repetitions
 

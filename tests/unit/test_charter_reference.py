@@ -5,11 +5,11 @@ from functools import partial
 
 import pytest
 
-from node.features.assembly.charter_messages import SUGGESTED_RULES, SuggestedRules
-from node.formats.documents.charter_text import describe_extensions
-from node.formats.i18n.english import Language
-from node.views.messages.motions.charter_sentences import format_share
-from protocol.council.charter import Threshold
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, SuggestedRules
+from folkmoot.formats.documents.charter_text import describe_extensions
+from folkmoot.formats.i18n.english import Language
+from folkmoot.views.messages.motions.charter_sentences import format_share
+from folkmoot_protocol.council.charter import Threshold
 from scripts.charter_reference import CHARTER, charter_reference, example_table
 from scripts.command_tree import walk_commands
 from scripts.links import ROOT

@@ -35,9 +35,9 @@ SHIPPING_TESTS = (
 )
 SHIPPING_FILES = (
     *SHIPPING_TESTS,
-    "node/runtime/hosting/rooms.py",
-    "node/runtime/maintenance/systemd.py",
-    "node/support/system/windows.py",
+    "node/folkmoot/runtime/hosting/rooms.py",
+    "node/folkmoot/runtime/maintenance/systemd.py",
+    "node/folkmoot/support/system/windows.py",
     "protocol/pyproject.toml",
     "pyproject.toml",
     "scripts/package/postinst",
@@ -163,7 +163,7 @@ def test_only_the_named_parts_run_and_unknown_ones_are_refused(project):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("changed", "is_shipped"), [("pyproject.toml", True), ("node/web/app.py", False)])
+@pytest.mark.parametrize(("changed", "is_shipped"), [("pyproject.toml", True), ("node/folkmoot/web/app.py", False)])
 def test_a_clean_checkout_runs_shipping_for_a_change_three_commits_back(project, tmp_path, changed, is_shipped):
     assert f"{DIGEST} was renewed" in run_ci(project, "shipping").stdout
     git(project, "init")

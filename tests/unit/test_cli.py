@@ -14,12 +14,12 @@ from typing import NamedTuple
 import click
 import pytest
 
-import cli
-from node.engine.home.keystore import HashingCost, Keystore
-from node.engine.home.recovery_words import words_to_seed
-from node.errors import Refused
-from node.support.hook_registry import feature_files
-from protocol.errors import Malformed
+from folkmoot import command_line as cli
+from folkmoot.engine.home.keystore import HashingCost, Keystore
+from folkmoot.engine.home.recovery_words import words_to_seed
+from folkmoot.errors import Refused
+from folkmoot.support.hook_registry import feature_files
+from folkmoot_protocol.errors import Malformed
 
 ROOT = Path(__file__).parents[2]
 HEAVY = {"libp2p", "litestar", "hypercorn", "rich", "nacl", "trio", "msgspec", "cbor2", "jinja2", "httpx", "sqlite3"}
@@ -93,13 +93,13 @@ def test_help_loads_nothing_but_click() -> None:
     loaded, out = run_and_list_modules("--help")
     assert "Discuss and decide together" in out
     assert not loaded & HEAVY
-    assert not {name for name in loaded if name.split(".")[0] in {"node", "protocol"}}
+    assert not {name for name in loaded if name.startswith("folkmoot")} - {"folkmoot", "folkmoot.command_line"}
     outside = {name.split(".")[0] for name in loaded} - sys.stdlib_module_names
     # Modules that site-packages loads in every process do not count.
     bare = subprocess.run(
         [sys.executable, "-c", "import sys; print(*sys.modules)"], capture_output=True, text=True, check=True
     ).stdout.split()
-    assert outside - {name.split(".")[0] for name in bare} <= {"click", "cli"}
+    assert outside - {name.split(".")[0] for name in bare} <= {"click", "cli", "folkmoot"}
 
 
 def test_completing_a_command_loads_no_command() -> None:
@@ -107,7 +107,7 @@ def test_completing_a_command_loads_no_command() -> None:
     context = click.Context(cli.moot)
     assert out.split() == [f"plain,{name}" for name in cli.moot.list_commands(context)]
     assert not loaded & HEAVY
-    assert not {name for name in loaded if name.startswith(("node.cli.commands.", "node.features."))}
+    assert not {name for name in loaded if name.startswith(("folkmoot.cli.commands.", "folkmoot.features."))}
 
 
 def test_missing_quotes_are_explained(capsys: pytest.CaptureFixture[str]) -> None:
@@ -157,9 +157,12 @@ def test_the_beginning_of_a_command_is_completed() -> None:
 
 def test_every_module_is_in_the_table_with_its_own_short_help() -> None:
     modules = {
-        path.stem: f"node.cli.commands.{path.stem}" for path in (ROOT / "node" / "cli" / "commands").glob("[!_]*.py")
+        path.stem: f"folkmoot.cli.commands.{path.stem}"
+        for path in (ROOT / "node" / "folkmoot" / "cli" / "commands").glob("[!_]*.py")
     }
-    modules |= {path.parent.name: f"node.features.{path.parent.name}.command" for path in feature_files("command.py")}
+    modules |= {
+        path.parent.name: f"folkmoot.features.{path.parent.name}.command" for path in feature_files("command.py")
+    }
     table = {name: line for names in cli.COMMANDS.values() for name, line in names.items()}
     assert modules.keys() <= table.keys()
     for name in sorted(modules):

@@ -4,8 +4,8 @@ from collections.abc import Callable
 import cbor2
 import pytest
 
-from protocol.codec import MAX_DEPTH, decode, encode, encode_bytes_head, measure_canonical_size, measure_head
-from protocol.errors import Malformed, Misuse
+from folkmoot_protocol.codec import MAX_DEPTH, decode, encode, encode_bytes_head, measure_canonical_size, measure_head
+from folkmoot_protocol.errors import Malformed, Misuse
 from tests.support.harness.table_tests import for_each_row
 
 LIMIT = 1 << 16

@@ -1,6 +1,6 @@
 import pytest
 
-from protocol.errors import FolkmootError, Malformed, Misuse, Refusal
+from folkmoot_protocol.errors import FolkmootError, Malformed, Misuse, Refusal
 
 
 def test_error_classes_have_the_documented_bases() -> None:

@@ -5,12 +5,12 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.serialization.log_export import LogHead, pack_head
-from protocol.codec import decode
-from protocol.council.assembly.assembly_file import AssemblyFile
-from protocol.council.assembly.evidence import AssemblyEvidence
-from protocol.council.voting.certificate import Certificate
-from protocol.log.operation import MAX_PARTS
+from folkmoot.engine.serialization.log_export import LogHead, pack_head
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.assembly.assembly_file import AssemblyFile
+from folkmoot_protocol.council.assembly.evidence import AssemblyEvidence
+from folkmoot_protocol.council.voting.certificate import Certificate
+from folkmoot_protocol.log.operation import MAX_PARTS
 
 SPECIFICATION = Path(__file__).parents[2] / "docs/spec/files.md"
 LOG_HEAD = decode(decode(pack_head(LogHead(bytes(32), 1, bytes(32))), MAX_PARTS), MAX_PARTS)

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.rules import NEWEST_RULES
 from scripts.figures import SAVED_RUN, measure
 from scripts.figures.documents import FIGURES, fill_figures, replace_headline, replace_tables
 from scripts.figures.tables import RESULT_TABLES, describe_headline

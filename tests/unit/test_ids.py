@@ -2,8 +2,8 @@ from base64 import b32encode
 
 import pytest
 
-from protocol.errors import Malformed
-from protocol.ids import (
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import (
     b58decode,
     b58encode,
     digest,
@@ -14,7 +14,7 @@ from protocol.ids import (
     parse_node_key,
     parse_operation_id,
 )
-from protocol.keys import derive_public_key
+from folkmoot_protocol.keys import derive_public_key
 from tests.support.harness.table_tests import for_each_row
 
 KEY = derive_public_key(bytes(range(32)))

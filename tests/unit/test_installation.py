@@ -17,9 +17,9 @@ from packaging.markers import Marker
 from packaging.requirements import Requirement
 from packaging.utils import parse_wheel_filename
 
-import cli
-from node.engine.transport.libp2p_import import UNUSED_LIBRARIES
-from node.support.build import COMMIT_FILE, read_commit
+from folkmoot import command_line as cli
+from folkmoot.engine.transport.libp2p_import import UNUSED_LIBRARIES
+from folkmoot.support.build import COMMIT_FILE, read_commit
 from scripts.libraries import (
     CONSTRAINTS,
     EXCLUDES,
@@ -161,7 +161,7 @@ def test_stand_ins_satisfy_libp2p(tmp_path: Path) -> None:
     assert {name for name, (_, modules) in STAND_INS.items() if modules} <= UNUSED_LIBRARIES
     # Other programs, such as earlier releases, import all of libp2p.
     program = (
-        "import libp2p; from libp2p.crypto import secp256k1; from node.engine.transport import upnp_router as router\n"
+        "import libp2p; from libp2p.crypto import secp256k1; from folkmoot.engine.transport import upnp_router as router\n"
         "print(router.has_upnp_library()); secp256k1.create_new_key_pair()"
     )
     path = os.pathsep.join(map(str, tmp_path.iterdir()))
@@ -194,7 +194,7 @@ def write_empty_wheels(folder: Path) -> None:
 
 def write_small_clone(clone: Path) -> None:
     """Create a repository with only those files of this working tree that an installer needs."""
-    patterns = ("*.md", "LICENSE", "pyproject.toml", "protocol/README.md", "node/support/build.py")
+    patterns = ("*.md", "LICENSE", "pyproject.toml", "protocol/README.md", "node/folkmoot/support/build.py")
     for pattern in (*patterns, "scripts/*.txt", "scripts/build_hook.py", "scripts/empty-*/pyproject.toml"):
         for file in ROOT.glob(pattern):
             copy = clone / file.relative_to(ROOT)

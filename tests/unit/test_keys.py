@@ -4,9 +4,17 @@ import pytest
 from nacl.bindings import crypto_sign_open
 from nacl.exceptions import BadSignatureError
 
-from protocol import keys
-from protocol.errors import Misuse
-from protocol.keys import ENROLMENT_DOMAIN, EPOCH_DOMAIN, OPERATION_DOMAIN, derive_public_key, sign, verify, verify_many
+from folkmoot_protocol import keys
+from folkmoot_protocol.errors import Misuse
+from folkmoot_protocol.keys import (
+    ENROLMENT_DOMAIN,
+    EPOCH_DOMAIN,
+    OPERATION_DOMAIN,
+    derive_public_key,
+    sign,
+    verify,
+    verify_many,
+)
 from tests.support.harness.table_tests import for_each_row
 
 SEED = bytes(range(32))

@@ -4,7 +4,7 @@ import ast
 import re
 from pathlib import Path
 
-NODE = Path(__file__).parents[2] / "node"
+NODE = Path(__file__).parents[2] / "node" / "folkmoot"
 ALLOWED = {
     "views/messages/discussion/current_text.py": 1,  # the definition
     "views/queries/discussion/proposals.py": 1,  # the key `latest`

@@ -107,5 +107,5 @@ def test_only_a_test_that_passes_without_the_mutant_kills_it(tmp_path: Path) -> 
 
 def test_the_files_come_from_the_auditors_page() -> None:
     files = list_audited_files()
-    assert {"protocol/council/epoch/door.py", "node/engine/tellers/teller.py"} <= set(files)
+    assert {"protocol/folkmoot_protocol/council/epoch/door.py", "node/folkmoot/engine/tellers/teller.py"} <= set(files)
     assert [file for file in files if not (ROOT / file).is_file()] == []

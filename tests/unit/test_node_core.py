@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from node.support.hook_registry import feature_files
-from protocol.council.core import CoreCouncil
-from protocol.council.council import Council
-from protocol.council.operations.kinds import OPERATION_KINDS
+from folkmoot.support.hook_registry import feature_files
+from folkmoot_protocol.council.core import CoreCouncil
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS
 from tests.support.councils.small_councils import Person, World
 from tests.support.files.source_files import ROOT, find_files, relative_path
 from tests.unit.test_layers import list_imports
@@ -21,7 +21,9 @@ CORE_OPERATIONS = {
     "annotations", "assemblies", "ballot_effects", "ballots", "base", "committees", "kinds", "members", "proposals",
     "reviews", "seats", "talks",
 }  # fmt: skip
-"""The modules of protocol/council/operations/ that belong to the core. All others are about everyday subjects."""
+"""The modules of protocol/folkmoot_protocol/council/operations/ that belong to the core. All others are about
+everyday subjects.
+"""
 
 
 def find_core_files(*extensions: str) -> list[Path]:
@@ -43,10 +45,15 @@ def find_mentions(files: Iterable[Path], pattern: str, names: Iterable[str]) -> 
 
 def is_everyday(name: str) -> bool:
     """Return whether a module, or something in it, belongs to a feature or to an everyday subject."""
-    if name.startswith("protocol.council.operations."):
+    if name.startswith("folkmoot_protocol.council.operations."):
         return name.split(".")[3] not in CORE_OPERATIONS
     return name.startswith(
-        ("node.features", "node.formats.file_formats", "protocol.council.household", "protocol.council.accounting")
+        (
+            "folkmoot.features",
+            "folkmoot.formats.file_formats",
+            "folkmoot_protocol.council.household",
+            "folkmoot_protocol.council.accounting",
+        )
     )
 
 

@@ -8,19 +8,19 @@ from unittest import mock
 
 import msgspec
 import pytest
-from folkmoot import Program, Refused
-from folkmoot.testing import hall_at
 from msgspec import inspect
 
-from node.cli.commands.subcommands._ballot_cast import _wait_for_vote_state
-from node.client.fields import read_body
-from node.formats.parsing.ballot_question import parse_question
-from node.formats.parsing.choice import parse_choice, read_choice
-from node.views.schemas.votes import CastAsked, CastDraft
-from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, Effect
-from protocol.counting.rules import COUNTING_RULES
-from protocol.errors import Malformed
-from protocol.ids import format_did_key, format_node_key, format_operation_id
+from folkmoot import Program, Refused
+from folkmoot.cli.commands.subcommands._ballot_cast import _wait_for_vote_state
+from folkmoot.client.fields import read_body
+from folkmoot.formats.parsing.ballot_question import parse_question
+from folkmoot.formats.parsing.choice import parse_choice, read_choice
+from folkmoot.testing import hall_at
+from folkmoot.views.schemas.votes import CastAsked, CastDraft
+from folkmoot_protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS, Effect
+from folkmoot_protocol.counting.rules import COUNTING_RULES
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import format_did_key, format_node_key, format_operation_id
 
 pytestmark = pytest.mark.slow
 TEXTS = ("beef", "ab" * 32, format_operation_id(bytes(32)), "a", "2031-05-04", "2031-05", "18:00", "EUR", "talk.open")

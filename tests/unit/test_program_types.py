@@ -6,9 +6,9 @@ import subprocess
 import sys
 import typing
 
-import folkmoot
 import pytest
 
+import folkmoot
 from scripts.python_types import list_result_types
 
 PROGRAM = """\
@@ -44,7 +44,7 @@ def test_every_result_type_is_exported():
 
 
 def list_own_classes(hint):
-    own = [hint] if isinstance(hint, type) and hint.__module__.startswith(("node.", "protocol.")) else []
+    own = [hint] if isinstance(hint, type) and hint.__module__.startswith(("folkmoot.", "folkmoot_protocol.")) else []
     return own + [one for argument in typing.get_args(hint) for one in list_own_classes(argument)]
 
 

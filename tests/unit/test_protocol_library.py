@@ -42,7 +42,9 @@ def test_the_library_installs_alone_is_typed_and_works(tmp_path: Path) -> None:
     )  # fmt: skip
     (wheel,) = tmp_path.glob(f"folkmoot_protocol-{version('folkmoot')}-*.whl")
     names = set(zipfile.ZipFile(wheel).namelist())
-    code = {f"folkmoot_protocol/{path.relative_to(ROOT / 'protocol')}" for path in (ROOT / "protocol").rglob("*.py")}
+    code = {
+        str(path.relative_to(ROOT / "protocol")) for path in (ROOT / "protocol" / "folkmoot_protocol").rglob("*.py")
+    }
     assert {name for name in names if ".dist-info/" not in name} == code | {"folkmoot_protocol/py.typed"}
     assert any(name.endswith("licenses/LICENSE") for name in names)
 

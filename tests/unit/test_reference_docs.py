@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from node.client.person import Person
-from node.client.program import Program
-from node.views.schemas.base import Answer
+from folkmoot.client.person import Person
+from folkmoot.client.program import Program
+from folkmoot.views.schemas.base import Answer
 from scripts import api
 from scripts.command_reference import format_description
 from scripts.docstrings import format_docstring, read_attribute_docs
@@ -94,10 +94,10 @@ def test_no_type_refers_to_a_source_file() -> None:
 @pytest.mark.parametrize(
     ("path", "module", "subject"),
     [
-        ("/v1/councils/{council}/motions/new", "node.api.routes.councils", "Motions"),
-        ("/v1/councils/{council}/new", "node.api.routes.ballots", "Ballots"),
+        ("/v1/councils/{council}/motions/new", "folkmoot.api.routes.councils", "Motions"),
+        ("/v1/councils/{council}/new", "folkmoot.api.routes.ballots", "Ballots"),
         ("/v1/councils/{council}/tools", "node.features.tool_shed.routes", "Tool shed"),
-        ("/v1/weather", "node.api.routes.weather", "Weather"),
+        ("/v1/weather", "folkmoot.api.routes.weather", "Weather"),
     ],
 )
 def test_a_new_route_gets_a_subject(path, module, subject) -> None:

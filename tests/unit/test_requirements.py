@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from functools import cache
 
-from node.formats.documents.specification import read_specification
+from folkmoot.formats.documents.specification import read_specification
 from tests.vectors.conformance_questions import list_questions
 from tests.vectors.requirements import list_cases, list_requirements
 

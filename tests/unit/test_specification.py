@@ -2,8 +2,8 @@
 
 import re
 
-from node.formats.documents.specification import list_specification_pages, read_specification
-from protocol.council.rules import CHOOSABLE_RULES
+from folkmoot.formats.documents.specification import list_specification_pages, read_specification
+from folkmoot_protocol.council.rules import CHOOSABLE_RULES
 from scripts.links import ROOT, find_broken_links
 
 PAGES = list_specification_pages()

@@ -9,11 +9,11 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from node.errors import Refused
-from node.runtime.demo.village import _reserve_ports, interrupt_on_termination
-from node.support.system import read_wall_clock
-from node.testing import federation, hall_at
-from protocol.time_units import DAY_MS
+from folkmoot.errors import Refused
+from folkmoot.runtime.demo.village import _reserve_ports, interrupt_on_termination
+from folkmoot.support.system import read_wall_clock
+from folkmoot.testing import federation, hall_at
+from folkmoot_protocol.time_units import DAY_MS
 
 
 @pytest.mark.long
@@ -66,9 +66,8 @@ def test_a_federation_needs_members_with_names_of_their_own(members) -> None:
 
 def test_the_types_that_the_helpers_return_can_be_imported() -> None:
     from folkmoot import testing
-
-    from node.engine.home.keystore import Secrets
-    from node.runtime.run import Node
+    from folkmoot.engine.home.keystore import Secrets
+    from folkmoot.runtime.run import Node
 
     assert (testing.Node, testing.Secrets) == (Node, Secrets)
     assert not hasattr(testing, "Nodes")

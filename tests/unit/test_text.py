@@ -1,4 +1,5 @@
-"""Tests of `protocol/text.py`: its results are those of Python 3.11, which has Unicode 14.0, on every Python.
+"""Tests of `protocol/folkmoot_protocol/text.py`: its results are those of Python 3.11, which has Unicode 14.0, on every
+Python.
 
 `tests/interop/test_python_versions.py` runs them on the oldest and the newest Python.
 """
@@ -11,11 +12,20 @@ from random import Random
 
 import pytest
 
-from protocol.council.accounting.accounts import Account, normalize_name
-from protocol.council.operations.annotations import is_valid_date
-from protocol.counting.plain_data import to_plain_data
-from protocol.errors import Malformed
-from protocol.text import compose, fold_case, format_integer, is_blank, join_lines, quote, replace_unprintable, trim
+from folkmoot_protocol.council.accounting.accounts import Account, normalize_name
+from folkmoot_protocol.council.operations.annotations import is_valid_date
+from folkmoot_protocol.counting.plain_data import to_plain_data
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.text import (
+    compose,
+    fold_case,
+    format_integer,
+    is_blank,
+    join_lines,
+    quote,
+    replace_unprintable,
+    trim,
+)
 from scripts.unicode_tables import TARGET, VERSION, build_module
 from tests.support.harness.repetitions import repetitions
 

@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.serialization.bundles import NodeLogHeads, parse_slip
-from node.engine.serialization.invitation_ticket import NEWER_RULES_VERSION, format_ticket, parse_ticket
-from node.engine.serialization.key_offers import CouncilAddress, DelegateOffer, DeviceOffer, DevicePass, TellerOffer
-from protocol.errors import Malformed
-from protocol.log.bundle import Bundle, LargeAttachment
-from protocol.log.operation import Envelope
+from folkmoot.engine.serialization.bundles import NodeLogHeads, parse_slip
+from folkmoot.engine.serialization.invitation_ticket import NEWER_RULES_VERSION, format_ticket, parse_ticket
+from folkmoot.engine.serialization.key_offers import CouncilAddress, DelegateOffer, DeviceOffer, DevicePass, TellerOffer
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.bundle import Bundle, LargeAttachment
+from folkmoot_protocol.log.operation import Envelope
 from tests.unit.test_vectors import load_vectors
 from tests.vectors.make import FOLDER, build_files
 

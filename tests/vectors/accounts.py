@@ -3,16 +3,16 @@
 from collections import Counter
 from typing import Any
 
-from protocol.council.accounting.accounts import (
+from folkmoot_protocol.council.accounting.accounts import (
     COMMON_ACCOUNT,
     COUNCIL_ACCOUNT,
     HOUSEHOLD_ACCOUNT,
     PLACE_ACCOUNT,
     Account,
 )
-from protocol.council.accounting.closed_periods import Balances, compute_balances_digest
-from protocol.council.council import Council
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.accounting.closed_periods import Balances, compute_balances_digest
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members, leave, membership
 from tests.support.councils.account_entries import account, confirm_entries, record_bill, record_settlement, write_entry
 from tests.support.councils.small_councils import World

@@ -2,11 +2,11 @@
 
 from typing import Any
 
-from protocol.codec import encode
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch
-from protocol.council.voting.decision_record import read_decision
-from protocol.ids import digest, format_operation_id
-from protocol.tellers.votes_hidden_until_close import compute_commitment
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.ids import digest, format_operation_id
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment
 from tests.support.councils.small_councils import Person, Teller, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, FOUR_TELLERS, RuleCases, office_effect
 

@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers

@@ -2,7 +2,7 @@
 
 from typing import Any, Final
 
-from protocol.council.lapse_reasons import DECIDED_OTHERWISE, TOO_FEW_AGREED
+from folkmoot_protocol.council.lapse_reasons import DECIDED_OTHERWISE, TOO_FEW_AGREED
 from tests.support.councils.restored_councils import carry_all, replace_teller
 from tests.support.councils.small_councils import Person, seed
 from tests.support.federations.federations import decide, submit_application

@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from protocol.errors import Refusal
-from protocol.light_client.trace import read_trace, verify_trace
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.light_client.trace import read_trace, verify_trace
 from tests.support.councils.small_councils import default_rules, seed
 from tests.support.federations.home_made_traces import build_home_made_trace
 from tests.support.federations.traced_decisions import ChainLevel, CouncilChain

@@ -4,12 +4,12 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
-from protocol.codec import encode
-from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES, create_charter, parse_charter
-from protocol.council.voting.certificate import Certificate
-from protocol.errors import Malformed
-from protocol.ids import format_operation_id
-from protocol.log.operation import Envelope, decode_envelope
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES, create_charter, parse_charter
+from folkmoot_protocol.council.voting.certificate import Certificate
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Envelope, decode_envelope
 from tests.support.assemblies.assembly_certificates import certify, forge_certificate
 from tests.support.assemblies.assembly_evenings import DAY, RULES, SHARED_RULES, AssemblyEvening
 from tests.unit.council.assembly import test_notice, test_refusals

@@ -2,9 +2,9 @@
 
 from typing import Any, Final
 
-from node.features.assembly.queries import build_terms
-from protocol.council.charter import ASSEMBLY_RULES
-from protocol.council.voting.decision_record import read_decision
+from folkmoot.features.assembly.queries import build_terms
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.support.assemblies.assembly_evenings import RULES
 from tests.vectors.door_cases import DoorCases
 from tests.vectors.rule_cases import ADA, BEN, CYD, FOUR_TELLERS, AgreementMessages

@@ -2,12 +2,12 @@
 
 from typing import Any
 
-from protocol.codec import encode
-from protocol.council.epoch.signatures import pack_signatures
-from protocol.council.voting.ballot import hash_repeatedly
-from protocol.council.voting.decision_record import read_decision
-from protocol.ids import digest, format_operation_id
-from protocol.tellers.votes_hidden_until_close import BOX_SIZE, compute_commitment
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.signatures import pack_signatures
+from folkmoot_protocol.council.voting.ballot import hash_repeatedly
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.ids import digest, format_operation_id
+from folkmoot_protocol.tellers.votes_hidden_until_close import BOX_SIZE, compute_commitment
 from tests.support.councils.small_councils import seed, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, FOUR_TELLERS, MAJORITY, AgreementMessages, RuleCases
 

@@ -2,12 +2,12 @@
 
 from typing import Any
 
-from node.engine.serialization.bundles import NodeLogHeads, format_slip
-from protocol.codec import encode
-from protocol.council.charter import FIRST_RULES
-from protocol.errors import Malformed
-from protocol.log.bundle import Bundle, BundleHeader, LargeAttachment, pack_content, pack_envelope, pack_header
-from protocol.log.operation import Content, Envelope
+from folkmoot.engine.serialization.bundles import NodeLogHeads, format_slip
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.charter import FIRST_RULES
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.bundle import Bundle, BundleHeader, LargeAttachment, pack_content, pack_envelope, pack_header
+from folkmoot_protocol.log.operation import Content, Envelope
 from tests.support.councils.small_councils import Person, World, seed, small_charter
 
 __all__ = ["bundles_vector"]

@@ -2,13 +2,13 @@
 
 from typing import Any
 
-from node.engine.serialization.bundles import NodeLogHeads
-from node.engine.serialization.key_offers import CouncilAddress, DelegateOffer, DeviceOffer, DevicePass, TellerOffer
-from protocol.codec import decode
-from protocol.council.operations.kinds import TellerKeys, enrolment_message
-from protocol.ids import b58decode
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
-from protocol.light_client.mandate import Delegate
+from folkmoot.engine.serialization.bundles import NodeLogHeads
+from folkmoot.engine.serialization.key_offers import CouncilAddress, DelegateOffer, DeviceOffer, DevicePass, TellerOffer
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.operations.kinds import TellerKeys, enrolment_message
+from folkmoot_protocol.ids import b58decode
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
+from folkmoot_protocol.light_client.mandate import Delegate
 from tests.support.councils.small_councils import Person, Teller, seed
 from tests.vectors.council_vectors import jsonable
 

@@ -5,12 +5,17 @@ from typing import Any
 
 import msgspec
 
-from protocol.codec import decode, encode
-from protocol.council.voting.certificate import Certificate, build_certificate, read_certificate, verify_certificate
-from protocol.council.voting.decision_record import decision_message, read_decision
-from protocol.errors import Malformed
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.voting.certificate import (
+    Certificate,
+    build_certificate,
+    read_certificate,
+    verify_certificate,
+)
+from folkmoot_protocol.council.voting.decision_record import decision_message, read_decision
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.support.councils.operation_delivery import build_replica
 from tests.support.councils.small_councils import Teller
 from tests.vectors.false_certificates import list_false_certificates

@@ -1,9 +1,9 @@
 """Build the history of a group whose members choose newcomers, with helpers for choosing and accepting."""
 
-from protocol.council.charter import GROUP_RULES
-from protocol.council.operations.kinds import enrolment_message
-from protocol.keys import POSSESSION_DOMAIN, sign
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.charter import GROUP_RULES
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.keys import POSSESSION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import leave
 from tests.support.councils.small_councils import Person, World, attachment, seed, small_charter
 

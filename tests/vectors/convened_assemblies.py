@@ -5,9 +5,9 @@ from functools import partial
 from typing import Any, Final
 from unittest.mock import patch
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.log.operation import decode_envelope
-from protocol.tellers.agreement_steps import Timeouts
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.log.operation import decode_envelope
+from folkmoot_protocol.tellers.agreement_steps import Timeouts
 from tests.support.assemblies.assembly_certificates import certify
 from tests.support.assemblies.assembly_evenings import AssemblyEvening
 from tests.support.assemblies.convened_evenings import ConvenedEvening

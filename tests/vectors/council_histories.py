@@ -2,15 +2,15 @@
 
 from typing import Any
 
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.operation_outcomes import InsertedOperation, RivalEpoch
-from protocol.council.operations.kinds import enrolment_message, node_message, teller_message
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.ballot import hash_repeatedly
-from protocol.errors import Refusal
-from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, sign
-from protocol.log.operation import Content, Envelope
-from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation, RivalEpoch
+from folkmoot_protocol.council.operations.kinds import enrolment_message, node_message, teller_message
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.ballot import hash_repeatedly
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, Envelope
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import QuorumWorld, found_with_members, leave, membership, new_tellers, remove, revoke
 from tests.support.councils.small_councils import Person, Teller, World, attachment, build_epoch_operation, seed
 

@@ -3,16 +3,16 @@
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from protocol.council.council import Council
-from protocol.council.operation_outcomes import (
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operation_outcomes import (
     InsertedOperation,
     KnownOperation,
     RefusedOperation,
     RivalEpoch,
     WaitingOperation,
 )
-from protocol.ids import OperationId
-from protocol.log.operation import Envelope
+from folkmoot_protocol.ids import OperationId
+from folkmoot_protocol.log.operation import Envelope
 from tests.vectors.subject_outcomes import final_subject_states
 
 __all__ = ["build_council_vector", "jsonable"]

@@ -4,12 +4,12 @@ from fractions import Fraction
 from random import Random
 from typing import Any
 
-from protocol.codec import encode
-from protocol.counting.rules import COUNTING_RULES
-from protocol.counting.sortition import Pool
-from protocol.errors import Refusal
-from protocol.ids import digest
-from protocol.tellers.ballot_question import BallotQuestion, check_choice, check_question, tally_votes
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.counting.rules import COUNTING_RULES
+from folkmoot_protocol.counting.sortition import Pool
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion, check_choice, check_question, tally_votes
 from tests.support.councils.small_councils import seed
 
 __all__ = ["counting_vector", "long_lots_vector", "random_counts"]

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from protocol.council.units import get_decimal_places
+from folkmoot_protocol.council.units import get_decimal_places
 
 __all__ = ["currencies_vector"]
 

@@ -4,8 +4,8 @@ and `folkmoot/2`.
 
 from typing import Any
 
-from protocol.council.operations.kinds import enrolment_message, teller_message
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, sign
+from folkmoot_protocol.council.operations.kinds import enrolment_message, teller_message
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, sign
 from tests.support.councils.small_councils import Person, Teller, public_key, seed, small_charter
 from tests.vectors.chosen_people import sign_acceptance
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, adoption_effect, office_effect

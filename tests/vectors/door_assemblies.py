@@ -5,7 +5,7 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.support.assemblies.assembly_certificates import certify, forge_certificate
 from tests.support.assemblies.assembly_evenings import BEGINS, DAY, MINUTE
 from tests.support.assemblies.convened_evenings import ConvenedEvening

@@ -2,7 +2,7 @@
 
 from typing import Any, Final, Self
 
-from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
 from tests.support.assemblies.assembly_evenings import SHARED_RULES
 from tests.support.councils.small_councils import Person, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases

@@ -6,12 +6,12 @@ from typing import Any
 
 import msgspec
 
-from protocol.council.charter import SECRET_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.certificate import Certificate, build_certificate, read_certificate
-from protocol.ids import format_operation_id
-from protocol.log.operation import Content
-from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
+from folkmoot_protocol.council.charter import SECRET_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.certificate import Certificate, build_certificate, read_certificate
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import found_with_members, leave, membership
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Person, Teller, World, default_rules, seed

@@ -5,8 +5,8 @@ from typing import Any, Final
 
 import msgspec
 
-from protocol.council.lapse_reasons import NO_WINNER_BACKED, NOT_BY_LOT, TOO_FEW_ASKED
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.lapse_reasons import NO_WINNER_BACKED, NOT_BY_LOT, TOO_FEW_ASKED
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, seed
 from tests.support.federations.federations import make_delegate
 from tests.vectors.door_cases import SIX, DoorCases

@@ -3,11 +3,11 @@
 from random import Random
 from typing import Any, Final
 
-from protocol.council.charter import ASSEMBLY_RULES, GROUP_RULES, SECRET_RULES, SHARES_RULES
-from protocol.council.lapse_reasons import TOO_FEW_AGREED, TOO_FEW_ASKED
-from protocol.ids import format_operation_id
-from protocol.keys import REVOCATION_DOMAIN, sign
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, GROUP_RULES, SECRET_RULES, SHARES_RULES
+from folkmoot_protocol.council.lapse_reasons import TOO_FEW_AGREED, TOO_FEW_ASKED
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import REVOCATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.attacks.councils import leave, membership, sign_new_teller
 from tests.support.assemblies.assembly_evenings import SHARED_RULES
 from tests.support.assemblies.convened_evenings import ConvenedEvening

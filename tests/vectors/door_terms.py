@@ -4,9 +4,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from protocol.council.lapse_reasons import INVITATION_WITHDRAWN, TELLERS_REPLACED, TOO_FEW_ASKED
-from protocol.council.operation_outcomes import InsertedOperation, InsertOutcome
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.lapse_reasons import INVITATION_WITHDRAWN, TELLERS_REPLACED, TOO_FEW_ASKED
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation, InsertOutcome
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.small_councils import Teller
 from tests.vectors.door_cases import DOOR_RULES, DoorCases
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, FOUR_TELLERS, adoption_effect, office_effect

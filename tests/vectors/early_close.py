@@ -1,7 +1,7 @@
 """Build the history of a council for test vectors, with votes that end as soon as everyone has voted."""
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 

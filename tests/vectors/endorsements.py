@@ -1,7 +1,7 @@
 """Build the history of a federation for test vectors, whose decisions need the endorsement of its communes."""
 
-from protocol.council.charter import parse_charter
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.charter import parse_charter
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.federations.endorsing_federations import found_commune, found_federation
 
 __all__ = ["endorsements_history"]

@@ -3,9 +3,9 @@
 from hashlib import sha256
 from typing import Any
 
-from protocol.codec import decode, encode
-from protocol.council.charter import FIRST_RULES
-from protocol.log.operation import Content, Draft, Envelope
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.charter import FIRST_RULES
+from folkmoot_protocol.log.operation import Content, Draft, Envelope
 from tests.support.councils.small_councils import World, attachment, small_charter
 from tests.vectors.council_vectors import jsonable
 

@@ -3,14 +3,14 @@
 from dataclasses import replace
 from typing import Any
 
-from protocol.codec import decode, encode
-from protocol.council.charter import GROUP_RULES
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import sign_epoch
-from protocol.council.operations.kinds import node_message
-from protocol.ids import digest
-from protocol.keys import NODE_DOMAIN, sign
-from protocol.log.operation import Content, Envelope
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.charter import GROUP_RULES
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import sign_epoch
+from folkmoot_protocol.council.operations.kinds import node_message
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import NODE_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, Envelope
 from tests.support.councils.small_councils import Person, Teller, public_key, seed, small_charter
 from tests.vectors.chosen_people import choose, sign_acceptance
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, office_effect

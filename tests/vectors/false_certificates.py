@@ -4,13 +4,13 @@ from typing import Any
 
 import msgspec
 
-from protocol.codec import encode
-from protocol.council.voting.certificate import build_certificate
-from protocol.council.voting.decision_record import decision_message, read_decision
-from protocol.ids import digest
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.log.operation import Content, Draft, Envelope
-from protocol.tellers.ballot_close import compute_close_value
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.voting.certificate import build_certificate
+from folkmoot_protocol.council.voting.decision_record import decision_message, read_decision
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, Draft, Envelope
+from folkmoot_protocol.tellers.ballot_close import compute_close_value
 from tests.support.councils.small_councils import Teller, public_key, seed, small_charter
 from tests.vectors.rule_cases import ADA, RuleCases
 

@@ -4,8 +4,8 @@ from typing import Any
 
 import msgspec
 
-from protocol.council.charter import parse_charter
-from protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.council.charter import parse_charter
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.support.councils.small_councils import Person, World, seed, small_charter
 from tests.support.federations.federations import (
     build_mandate,

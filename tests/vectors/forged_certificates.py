@@ -6,18 +6,18 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
-from protocol.codec import encode
-from protocol.council.charter import SECRET_RULES
-from protocol.council.operations.kinds import enrolment_message
-from protocol.council.voting.certificate import Certificate
-from protocol.council.voting.certificate_format import convert_tuples
-from protocol.council.voting.decision_record import decision_message, encode_decision_record, read_decision
-from protocol.ids import digest
-from protocol.keys import DECISION_DOMAIN, ENROLMENT_DOMAIN, sign
-from protocol.log.operation import Content, decode_envelope
-from protocol.tellers.ballot_close import compute_close_value
-from protocol.tellers.secret_votes import encode_secret_choice, get_choice_format
-from protocol.tellers.votes_hidden_until_close import compute_commitment
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.charter import SECRET_RULES
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.council.voting.certificate import Certificate
+from folkmoot_protocol.council.voting.certificate_format import convert_tuples
+from folkmoot_protocol.council.voting.decision_record import decision_message, encode_decision_record, read_decision
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import DECISION_DOMAIN, ENROLMENT_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, decode_envelope
+from folkmoot_protocol.tellers.ballot_close import compute_close_value
+from folkmoot_protocol.tellers.secret_votes import encode_secret_choice, get_choice_format
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment
 from tests.attacks.councils import membership
 from tests.support.assemblies.small_assemblies import DOV, MINUTE, AssemblyCouncil
 from tests.support.councils.secret_ballots import SecretCouncil

@@ -5,12 +5,12 @@ The verdicts and warnings are worked out by hand from 15.5, so the vector can sh
 
 from msgspec.structs import replace
 
-from protocol.codec import decode, encode
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.federation.trace_legs import build_next_leg
-from protocol.ids import digest
-from protocol.light_client.trace import MAX_TRACE, verify_leg
-from protocol.tellers.signatures import pack_signatures
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.federation.trace_legs import build_next_leg
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.light_client.trace import MAX_TRACE, verify_leg
+from folkmoot_protocol.tellers.signatures import pack_signatures
 from tests.support.councils.small_councils import default_rules, seed
 from tests.support.federations.federation_ballots import SIMPLE
 from tests.support.federations.federations import build_mandate, decide, pack_seals

@@ -2,10 +2,10 @@
 
 from typing import Any
 
-from protocol.council.council import Council
-from protocol.errors import Malformed
-from protocol.keys import OPERATION_DOMAIN, sign
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.keys import OPERATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.small_councils import Person, Teller, World, broken_rule, default_rules, seed, small_charter
 from tests.unit.council.membership.test_founding import BARN, HALL, AdasDevice, make_founding
 

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from protocol.codec import encode
+from folkmoot_protocol.codec import encode
 from tests.support.councils.small_councils import Person, World, default_rules, seed, wire
 from tests.vectors.council_vectors import jsonable
 

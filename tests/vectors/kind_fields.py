@@ -7,7 +7,7 @@ from typing import Final
 
 from msgspec import inspect
 
-from protocol.council.operations.kinds import OPERATION_KINDS, Effect
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS, Effect
 
 __all__ = ["RECORDED", "add_new_kinds", "list_kind_fields", "read_recorded_fields"]
 

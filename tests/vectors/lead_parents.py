@@ -2,10 +2,10 @@
 
 from typing import Any, Final
 
-from protocol.codec import decode, encode
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch
-from protocol.council.lapse_reasons import COUNCILS_ANSWERED
-from protocol.ids import digest
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch
+from folkmoot_protocol.council.lapse_reasons import COUNCILS_ANSWERED
+from folkmoot_protocol.ids import digest
 from tests.support.councils.small_councils import Person, seed
 from tests.support.federations.federations import deliver_epochs
 from tests.vectors.answer_rules import ANSWER_RULES

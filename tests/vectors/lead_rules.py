@@ -4,10 +4,10 @@ from collections.abc import Iterable
 from random import Random
 from typing import Any, Final, Self
 
-from protocol.council.charter import SECRET_RULES
-from protocol.council.epoch.draft import MAX_EPOCH_DECISIONS
-from protocol.council.lapse_reasons import DECIDED_OTHERWISE
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.charter import SECRET_RULES
+from folkmoot_protocol.council.epoch.draft import MAX_EPOCH_DECISIONS
+from folkmoot_protocol.council.lapse_reasons import DECIDED_OTHERWISE
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Person, seed
 from tests.support.federations.federations import decide, submit_application

@@ -2,10 +2,10 @@
 
 from typing import Any
 
-from protocol.council.federation.trace_legs import build_first_leg, build_next_leg
-from protocol.errors import Refusal
-from protocol.light_client.instruction import MAX_INSTRUCTIONS
-from protocol.light_client.trace import TRACE_FORMAT, Trace, read_trace, verify_leg, verify_trace
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg, build_next_leg
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.light_client.instruction import MAX_INSTRUCTIONS
+from folkmoot_protocol.light_client.trace import TRACE_FORMAT, Trace, read_trace, verify_leg, verify_trace
 from tests.support.councils.small_councils import seed
 from tests.support.federations.endorsing_federations import TieredWorld
 from tests.support.federations.home_made_traces import build_home_made_trace

@@ -5,8 +5,8 @@ They cover the capacity of an epoch, the age of a promised ballot, and the ballo
 
 from typing import Any
 
-from protocol.codec import encode
-from protocol.council.epoch.decision_sequence import MAX_EFFECTS
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.decision_sequence import MAX_EFFECTS
 from tests.support.councils.small_councils import Person, Teller, small_charter
 from tests.vectors.rule_cases import ADA, BEN, RuleCases, office_effect
 from tests.vectors.secret_ballot_rules import prove_ballot_key

@@ -1,6 +1,6 @@
 """Build a council's history for the vector of shared lists: a shopping list and a lending list."""
 
-from protocol.log.operation import Envelope
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person
 

@@ -14,20 +14,20 @@ from random import Random
 from typing import Any
 from unittest import mock
 
-from node.engine.serialization.invitation_ticket import (
+from folkmoot.engine.serialization.invitation_ticket import (
     NEWER_RULES_VERSION,
     Ticket,
     TicketNode,
     format_ticket,
     get_ticket_version,
 )
-from protocol import keys
-from protocol.codec import decode, encode
-from protocol.council.charter import FIRST_RULES, TEMPLATES, Threshold, create_charter, parse_charter
-from protocol.council.teller_tasks.ballots import BallotTasks
-from protocol.errors import Malformed
-from protocol.ids import format_did_key, format_node_key, format_operation_id
-from protocol.log.operation import Envelope
+from folkmoot_protocol import keys
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.charter import FIRST_RULES, TEMPLATES, Threshold, create_charter, parse_charter
+from folkmoot_protocol.council.teller_tasks.ballots import BallotTasks
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import format_did_key, format_node_key, format_operation_id
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.small_councils import (
     Person,
     World,
@@ -524,7 +524,7 @@ def endorsement_vector() -> dict[str, Any]:
 
 # When a teller confirms votes is its own choice. In the published vectors, it always collects them for ten seconds.
 _fixed_receipt_time = mock.patch.object(BallotTasks, "_get_receipt_time", lambda self, ballot, oldest: oldest + 10_000)
-_fixed_receipt_interval = mock.patch("protocol.council.teller_tasks.ballots.RECEIPT_INTERVAL", 10_000)
+_fixed_receipt_interval = mock.patch("folkmoot_protocol.council.teller_tasks.ballots.RECEIPT_INTERVAL", 10_000)
 
 
 @default_rules("folkmoot/1")  # so that a new version of the rules changes no file

@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from protocol.council.household.meetings import compute_minutes_digest
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.household.meetings import compute_minutes_digest
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members, leave
 from tests.support.councils.small_councils import Person
 

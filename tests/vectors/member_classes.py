@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members, leave, membership
 from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import (

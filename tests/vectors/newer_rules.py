@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from protocol.council.charter import GROUP_RULES
-from protocol.council.voting.decision_record import read_decision
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.charter import GROUP_RULES
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, public_key, seed, small_charter
 from tests.vectors.chosen_people import sign_acceptance
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, adoption_effect, office_effect

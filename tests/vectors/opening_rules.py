@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from protocol.codec import encode
-from protocol.ids import format_operation_id
-from protocol.tellers.votes_hidden_until_close import BOX_SIZE
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.tellers.votes_hidden_until_close import BOX_SIZE
 from tests.support.councils.small_councils import small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, MAJORITY, RuleCases, office_effect
 

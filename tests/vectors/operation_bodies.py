@@ -8,12 +8,12 @@ from typing import Any, Final
 import msgspec
 from msgspec import inspect
 
-from protocol.codec import encode
-from protocol.council.operations.assemblies import ASSEMBLY_KINDS
-from protocol.council.operations.kinds import OPERATION_KINDS, Effect, SetShares
-from protocol.council.operations.plans import PLAN_KINDS
-from protocol.council.operations.seats import Resume
-from protocol.errors import Malformed
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operations.assemblies import ASSEMBLY_KINDS
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS, Effect, SetShares
+from folkmoot_protocol.council.operations.plans import PLAN_KINDS
+from folkmoot_protocol.council.operations.seats import Resume
+from folkmoot_protocol.errors import Malformed
 
 __all__ = [
     "assembly_bodies_vector",

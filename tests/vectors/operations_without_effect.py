@@ -7,11 +7,11 @@ that the same operation without the fault has an effect.
 from collections.abc import Callable
 from typing import Any
 
-from protocol.codec import encode
-from protocol.council.voting.decision_record import decision_message
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.log.operation import Envelope
-from protocol.tellers.agreement import NIL_VALUE
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Envelope
+from folkmoot_protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import leave
 from tests.support.councils.secret_ballots import CHANCE, SecretCouncil
 from tests.support.councils.small_councils import Person, default_rules

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from protocol.log.operation import Envelope
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person
 

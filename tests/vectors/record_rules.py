@@ -3,11 +3,11 @@
 from collections.abc import Sequence
 from typing import Any
 
-from protocol.codec import decode
-from protocol.council.charter import GROUP_RULES
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.operation_outcomes import InsertedOperation, RivalEpoch, WaitingOperation
-from protocol.log.operation import Draft, Envelope
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.charter import GROUP_RULES
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation, RivalEpoch, WaitingOperation
+from folkmoot_protocol.log.operation import Draft, Envelope
 from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import Person, Teller, seed, small_charter
 from tests.vectors.chosen_people import choose, sign_acceptance

@@ -4,10 +4,10 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from protocol.codec import encode
-from protocol.council.voting.certificate import Certificate
-from protocol.ids import digest
-from protocol.tellers.votes_hidden_until_close import compute_commitment
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.voting.certificate import Certificate
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment
 from tests.vectors.certificates import sign_false_result
 from tests.vectors.door_cases import SIX, DoorCases, found_with_four_voters
 from tests.vectors.door_certificates import certify_ballot

@@ -6,9 +6,9 @@ Each case is a copy of a valid operation in which one reference was changed.
 from collections.abc import Iterable
 from typing import Any
 
-from protocol.codec import encode
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.log.operation import Envelope
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.small_councils import small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, FOUR_TELLERS, Signer, adoption_effect, office_effect
 from tests.vectors.secret_ballot_rules import SecretCases

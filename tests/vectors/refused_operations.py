@@ -6,13 +6,13 @@ client that refuses too much is detected as well.
 
 from typing import Any
 
-from protocol.codec import decode, encode
-from protocol.council.epoch.record import ComposedEpoch, seal_epoch
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch, sign_replacement
-from protocol.council.operation_outcomes import InsertedOperation, RefusedOperation, RivalEpoch
-from protocol.ids import OperationId, digest
-from protocol.keys import EPOCH_DOMAIN, OPERATION_DOMAIN, REPLACEMENT_DOMAIN, sign
-from protocol.log.operation import Content, Draft, Envelope, decode_envelope
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.epoch.record import ComposedEpoch, seal_epoch
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch, sign_replacement
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation, RefusedOperation, RivalEpoch
+from folkmoot_protocol.ids import OperationId, digest
+from folkmoot_protocol.keys import EPOCH_DOMAIN, OPERATION_DOMAIN, REPLACEMENT_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, Draft, Envelope, decode_envelope
 from tests.attacks.councils import found_with_members, leave, membership, new_tellers, revoke
 from tests.support.councils.program_keys import Bot, draft_comment, enrol
 from tests.support.councils.small_councils import (

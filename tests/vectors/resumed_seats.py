@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from protocol.council.lapse_reasons import NO_TELLER_REPLACEMENT
-from protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.council.lapse_reasons import NO_TELLER_REPLACEMENT
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import new_tellers
 from tests.support.councils.restored_councils import back_up, build_resume, carry_all, sign_effects
 from tests.support.councils.small_councils import Teller, World, seed

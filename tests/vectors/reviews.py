@@ -1,7 +1,7 @@
 """Build the history of a federation whose decisions a coalition reviews."""
 
-from protocol.council.charter import parse_charter
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.charter import parse_charter
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.federations.reviewed_federations import SPAN, ReviewedFederation
 
 __all__ = ["reviews_history"]

@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from protocol.council.accounting.closed_periods import compute_balances_digest
-from protocol.council.council import Council
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.support.assemblies.assembly_evenings import DAY, Event
 from tests.support.assemblies.convened_evenings import ConvenedEvening
 from tests.vectors.council_vectors import build_council_vector

@@ -5,15 +5,15 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from protocol.codec import encode
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch, sign_replacement
-from protocol.council.operation_outcomes import InsertedOperation, InsertOutcome, RefusedOperation
-from protocol.council.operations.kinds import enrolment_message, node_message
-from protocol.council.voting.ballot import Ballot, hash_repeatedly
-from protocol.council.voting.decision_record import decision_message
-from protocol.ids import digest
-from protocol.keys import (
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch, sign_replacement
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation, InsertOutcome, RefusedOperation
+from folkmoot_protocol.council.operations.kinds import enrolment_message, node_message
+from folkmoot_protocol.council.voting.ballot import Ballot, hash_repeatedly
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import (
     DECISION_DOMAIN,
     ENROLMENT_DOMAIN,
     LEAVE_DOMAIN,
@@ -22,8 +22,8 @@ from protocol.keys import (
     REVOCATION_DOMAIN,
     sign,
 )
-from protocol.log.operation import Content, Envelope
-from protocol.tellers.ballot_close import compute_close_value
+from folkmoot_protocol.log.operation import Content, Envelope
+from folkmoot_protocol.tellers.ballot_close import compute_close_value
 from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import (
     Person,

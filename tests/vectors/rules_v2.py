@@ -5,7 +5,7 @@ Under these rules, decisions about who decides need a minimum share of all membe
 
 from typing import Any
 
-from protocol.log.operation import Envelope
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members, membership, new_tellers
 from tests.support.councils.small_councils import Person, Teller, World
 from tests.vectors.council_histories import charter_change

@@ -3,7 +3,7 @@
 Under these rules, each decision ends the other motions on its subject.
 """
 
-from protocol.log.operation import Envelope
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import leave, remove, revoke
 from tests.support.councils.deciding_councils import CASHIER, PLAIN, V3World, cashier_effect
 from tests.support.councils.roll_changes import enrol

@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from protocol.codec import encode
-from protocol.ids import format_operation_id
-from protocol.log.operation import Content, Envelope
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Content, Envelope
 from tests.attacks.councils import leave, remove
 from tests.support.councils.changing_rolls import RULES, readmit
 from tests.support.councils.deciding_councils import PLAIN, V3World, cashier_effect

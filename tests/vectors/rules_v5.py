@@ -1,7 +1,7 @@
 """Build a council's history under version 5 of the rules, whose only teller is rarely running."""
 
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import leave, revoke
 from tests.support.councils.deciding_councils import V3World, cashier_effect
 from tests.support.councils.program_keys import Bot, draft_comment, enrol

@@ -3,19 +3,19 @@
 from collections.abc import Sequence
 from typing import Any
 
-from protocol.codec import encode
-from protocol.council.epoch.signatures import pack_signatures
-from protocol.council.voting.decision_record import decision_message, read_decision
-from protocol.ids import format_operation_id
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.secret_ballots.elliptic_curve_group import (
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.signatures import pack_signatures
+from folkmoot_protocol.council.voting.decision_record import decision_message, read_decision
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import (
     NEUTRAL_POINT,
     draw_scalar,
     encode_point,
     multiply_base,
     write_scalars,
 )
-from protocol.secret_ballots.threshold_encryption import seal_points, seal_vote
+from folkmoot_protocol.secret_ballots.threshold_encryption import seal_points, seal_vote
 from tests.support.councils.small_councils import Teller, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, FOUR_TELLERS, MAJORITY, AgreementMessages, office_effect
 from tests.vectors.secret_ballot_rules import SecretCases, prove_ballot_key

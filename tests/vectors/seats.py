@@ -2,13 +2,13 @@
 
 from typing import Any
 
-from protocol.codec import decode, encode
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch, sign_replacement
-from protocol.errors import Malformed, Refusal
-from protocol.ids import digest
-from protocol.light_client.epoch_chain import EpochChain
-from protocol.light_client.roll import MAX_PEOPLE, read_roll
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch, sign_replacement
+from folkmoot_protocol.errors import Malformed, Refusal
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.light_client.epoch_chain import EpochChain
+from folkmoot_protocol.light_client.roll import MAX_PEOPLE, read_roll
 from tests.attacks.councils import forge_epoch, found_with_members, new_tellers
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter
 from tests.support.federations.federations import epochs_of, new_light_client, pack_seals, roll_bytes

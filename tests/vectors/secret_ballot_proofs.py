@@ -12,8 +12,8 @@ from unittest.mock import patch
 
 from nacl.bindings import crypto_core_ed25519_add
 
-from protocol.secret_ballots import elliptic_curve_group, shuffle, threshold_encryption
-from protocol.secret_ballots.elliptic_curve_group import (
+from folkmoot_protocol.secret_ballots import elliptic_curve_group, shuffle, threshold_encryption
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import (
     GROUP_ORDER,
     NEUTRAL_POINT,
     RandomBelow,
@@ -26,8 +26,8 @@ from protocol.secret_ballots.elliptic_curve_group import (
     sum_products,
     write_scalars,
 )
-from protocol.secret_ballots.shuffle import CiphertextRow, encode_rows
-from protocol.secret_ballots.threshold_encryption import (
+from folkmoot_protocol.secret_ballots.shuffle import CiphertextRow, encode_rows
+from folkmoot_protocol.secret_ballots.threshold_encryption import (
     compute_quorum_keys,
     decode_votes,
     encode_turn_context,

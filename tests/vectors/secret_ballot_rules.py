@@ -6,18 +6,18 @@ from collections.abc import Sequence
 from random import Random
 from typing import Any
 
-from protocol.codec import encode
-from protocol.council.voting.decision_record import read_decision
-from protocol.ids import format_operation_id
-from protocol.secret_ballots.elliptic_curve_group import (
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import (
     GROUP_ORDER,
     compute_challenge,
     draw_scalar,
     multiply_base,
     write_scalars,
 )
-from protocol.secret_ballots.threshold_encryption import compute_quorum_keys, seal_vote
-from protocol.tellers.ballot_close import compute_close_value
+from folkmoot_protocol.secret_ballots.threshold_encryption import compute_quorum_keys, seal_vote
+from folkmoot_protocol.tellers.ballot_close import compute_close_value
 from tests.support.councils.small_councils import Person, Teller, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, FOUR_TELLERS, MAJORITY, AgreementMessages, RuleCases
 

@@ -3,11 +3,11 @@
 from random import Random
 from typing import Any
 
-from protocol.codec import decode, encode
-from protocol.council.epoch.signatures import pack_signatures
-from protocol.council.voting.decision_record import decision_message
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.log.operation import Content, Envelope
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.epoch.signatures import pack_signatures
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, Envelope
 from tests.attacks.councils import membership
 from tests.support.councils.secret_ballots import SecretCouncil
 

@@ -3,7 +3,7 @@
 from random import Random
 from typing import Any, Final
 
-from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES, SHARES_RULES, TELLER_PROFILES, Charter
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES, SHARES_RULES, TELLER_PROFILES, Charter
 from tests.attacks.councils import membership
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Person, Teller, World, small_charter

@@ -3,7 +3,7 @@
 from dataclasses import dataclass, field
 from typing import Any
 
-from protocol.council.voting.certificate import Certificate
+from folkmoot_protocol.council.voting.certificate import Certificate
 
 __all__ = ["StatedCertificates"]
 

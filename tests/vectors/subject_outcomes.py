@@ -6,11 +6,11 @@ Tellers do not sign this state, since these subjects decide nothing.
 from collections.abc import Iterable
 from typing import Any
 
-from protocol.council.council import Council
-from protocol.council.discussion.annotations import is_about_people
-from protocol.council.household.meetings import compute_minutes_digest
-from protocol.council.household.rota_lists import list_shifts
-from protocol.council.operations.meetings import Note
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.discussion.annotations import is_about_people
+from folkmoot_protocol.council.household.meetings import compute_minutes_digest
+from folkmoot_protocol.council.household.rota_lists import list_shifts
+from folkmoot_protocol.council.operations.meetings import Note
 
 __all__ = ["final_subject_states"]
 

@@ -2,9 +2,9 @@
 
 from typing import Any, Final
 
-from protocol.codec import decode, encode
-from protocol.ids import digest
-from protocol.light_client.tally import MAX_TALLIES, MAX_TALLY_SIZE
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.light_client.tally import MAX_TALLIES, MAX_TALLY_SIZE
 from tests.support.councils.small_councils import Person, seed
 from tests.support.federations.federations import build_mandate
 from tests.vectors.door_cases import MAJORITIES

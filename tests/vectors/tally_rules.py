@@ -3,10 +3,10 @@
 from collections.abc import Iterable
 from typing import Any, Final
 
-from protocol.codec import encode
-from protocol.council.epoch.draft import MAX_EPOCH_DECISIONS
-from protocol.council.lapse_reasons import DECIDED_OTHERWISE
-from protocol.ids import digest, format_operation_id
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.draft import MAX_EPOCH_DECISIONS
+from folkmoot_protocol.council.lapse_reasons import DECIDED_OTHERWISE
+from folkmoot_protocol.ids import digest, format_operation_id
 from tests.support.councils.small_councils import Person, Teller, seed
 from tests.vectors.door_cases import FAY, SIX, DoorCases
 from tests.vectors.lead_rules import LEAD_RULES, CommuneCases, build_answer

@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from protocol.errors import Malformed, Refusal
-from protocol.light_client.tally import MAX_TALLIES
-from protocol.light_client.trace import read_trace, verify_trace
+from folkmoot_protocol.errors import Malformed, Refusal
+from folkmoot_protocol.light_client.tally import MAX_TALLIES
+from folkmoot_protocol.light_client.trace import read_trace, verify_trace
 from tests.support.councils.small_councils import seed
 from tests.support.federations.home_made_traces import build_home_made_trace, build_tallied_trace
 from tests.vectors.traces import describe_trace

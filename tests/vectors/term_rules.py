@@ -2,8 +2,8 @@
 
 from typing import Any, Final, Self
 
-from protocol.council.lapse_reasons import MANDATE_TOO_LONG, TERM_LIMIT_REACHED
-from protocol.council.operations.seats import Mandated
+from folkmoot_protocol.council.lapse_reasons import MANDATE_TOO_LONG, TERM_LIMIT_REACHED
+from folkmoot_protocol.council.operations.seats import Mandated
 from tests.support.councils.small_councils import Person
 from tests.support.federations.federations import make_delegate
 from tests.vectors.door_cases import FAY, DoorCases

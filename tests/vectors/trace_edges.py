@@ -6,12 +6,12 @@ The verdicts are worked out by hand from 15.5, so the vector can show that this 
 from collections.abc import Iterator
 from typing import Any
 
-from protocol.codec import decode, encode
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch
-from protocol.council.voting.decision_record import decision_message
-from protocol.ids import digest
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.light_client.trace import MAX_TRACE
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.light_client.trace import MAX_TRACE
 from tests.support.councils.small_councils import Teller, default_rules
 from tests.support.federations.federation_ballots import SIMPLE
 from tests.support.federations.traced_decisions import ChainLevel, CouncilChain

@@ -5,12 +5,12 @@ It has valid traces with what they prove, and files that must be refused.
 
 from typing import Any
 
-from protocol.codec import decode, encode
-from protocol.council.epoch.signatures import pack_signatures
-from protocol.council.voting.decision_record import decision_message
-from protocol.errors import Malformed, Refusal
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.light_client.trace import TraceStep, VerifiedTrace, read_trace, verify_trace
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.epoch.signatures import pack_signatures
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.errors import Malformed, Refusal
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.light_client.trace import TraceStep, VerifiedTrace, read_trace, verify_trace
 from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import Teller, default_rules
 from tests.support.federations.federation_ballots import SIMPLE

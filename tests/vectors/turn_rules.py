@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from protocol.codec import decode
-from protocol.council.voting.decision_record import read_decision
-from protocol.ids import format_operation_id
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, Teller, small_charter
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, adoption_effect, office_effect
 

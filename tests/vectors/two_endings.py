@@ -3,11 +3,11 @@
 from random import Random
 from typing import Any, Final
 
-from node.features.assembly.queries import build_terms
-from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES
-from protocol.council.lapse_reasons import TOO_FEW_ASKED
-from protocol.council.voting.decision_record import read_decision
-from protocol.tellers.ballot_close import compute_close_value
+from folkmoot.features.assembly.queries import build_terms
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES
+from folkmoot_protocol.council.lapse_reasons import TOO_FEW_ASKED
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.tellers.ballot_close import compute_close_value
 from tests.support.assemblies.assembly_evenings import RULES
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Person, Teller, World, small_charter

@@ -2,7 +2,7 @@
 
 from typing import Any, Final, Self
 
-from protocol.council.epoch.signatures import pack_signatures, sign_replacement
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_replacement
 from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter
 from tests.support.federations.federations import (

@@ -4,8 +4,8 @@ from typing import Any, Final
 
 import msgspec
 
-from protocol.council import lapse_reasons as reasons
-from protocol.council.charter import GROUP_RULES
+from folkmoot_protocol.council import lapse_reasons as reasons
+from folkmoot_protocol.council.charter import GROUP_RULES
 from tests.support.councils.small_councils import Teller, seed
 from tests.support.federations.federations import make_delegate
 from tests.vectors.chosen_people import choose, sign_acceptance

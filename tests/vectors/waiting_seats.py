@@ -2,11 +2,11 @@
 
 from typing import Any
 
-from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
-from protocol.council.lapse_reasons import COUNCILS_ANSWERED, TOO_FEW_AGREED, TOO_FEW_ASKED
-from protocol.council.voting.decision_record import read_decision
-from protocol.ids import format_operation_id
-from protocol.light_client.reviews import compute_question_id
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
+from folkmoot_protocol.council.lapse_reasons import COUNCILS_ANSWERED, TOO_FEW_AGREED, TOO_FEW_ASKED
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.light_client.reviews import compute_question_id
 from tests.support.assemblies.assembly_evenings import SHARED_RULES
 from tests.support.councils.small_councils import Person
 from tests.support.federations.federations import build_mandate, deliver_epochs, epochs_from

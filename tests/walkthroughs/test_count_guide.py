@@ -7,7 +7,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from protocol.counting.rules import COUNTING_RULES
+from folkmoot_protocol.counting.rules import COUNTING_RULES
 
 from .terminal import Terminal, parse_steps
 

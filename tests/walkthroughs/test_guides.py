@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from node.client import Client
-from node.engine.home.config import Config
-from node.testing import LOOPBACK
-from node.views.schemas import CouncilLine, JoinAnswer, MemberAnswer, NodeAnswer
-from node.views.schemas.maintenance import HeadsAnswer
+from folkmoot.client import Client
+from folkmoot.engine.home.config import Config
+from folkmoot.testing import LOOPBACK
+from folkmoot.views.schemas import CouncilLine, JoinAnswer, MemberAnswer, NodeAnswer
+from folkmoot.views.schemas.maintenance import HeadsAnswer
 from tests.support.harness.clocks import Clock
 from tests.support.harness.repetitions import repetitions
 from tests.warm_moot import PreloadedMoot

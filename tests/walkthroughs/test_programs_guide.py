@@ -12,13 +12,13 @@ from typing import Any
 
 import pytest
 
-from node.client import Client
-from node.client.program import Program
-from node.engine.home.config import load_config
-from node.engine.home.recovery_words import seed_to_words
-from node.testing import Clock, hall_at, people
-from protocol.council.voting.certificate import WHOSE_TELLERS
-from protocol.ids import format_operation_id
+from folkmoot.client import Client
+from folkmoot.client.program import Program
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.testing import Clock, hall_at, people
+from folkmoot_protocol.council.voting.certificate import WHOSE_TELLERS
+from folkmoot_protocol.ids import format_operation_id
 from scripts.npm import assemble
 from tests.warm_moot import PreloadedMoot
 

@@ -7,10 +7,10 @@ from contextlib import ExitStack, closing
 from pathlib import Path
 
 import pytest
-from folkmoot.testing import people
 
-from node.engine.home.config import load_config
-from node.runtime.demo.village import PASSPHRASE
+from folkmoot.engine.home.config import load_config
+from folkmoot.runtime.demo.village import PASSPHRASE
+from folkmoot.testing import people
 from tests.warm_moot import PreloadedMoot
 
 from .terminal import Step, Terminal, parse_steps

@@ -7,9 +7,7 @@ import sys
 
 words = sys.argv[1:]
 if sys.argv[0].endswith("python"):
-    if words == ["-P", "-c", "import cli; cli.main(['node', 'run'])"]:
-        words = ["-P", "-m", "cli", "node", "run"]
-    if words[:3] != ["-P", "-m", "cli"]:
+    if words[:3] not in (["-P", "-m", "cli"], ["-P", "-m", "folkmoot"]):
         posix.execv("PYTHON", ["PYTHON", *words])
     words = words[3:]
 files = [int(name) for name in posix.listdir("/proc/self/fd")]

@@ -8,10 +8,10 @@ import itertools
 import sys
 from pathlib import Path
 
-from node.client.signer import AttachmentList
-from node.errors import Refused
-from protocol.council.operations.kinds import Comment
-from protocol.ids import parse_operation_id
+from folkmoot.client.signer import AttachmentList
+from folkmoot.errors import Refused
+from folkmoot_protocol.council.operations.kinds import Comment
+from folkmoot_protocol.ids import parse_operation_id
 from tests.network.killed_nodes import read_stored_ids, signer_of
 from tests.support.nodes.homes import Home
 

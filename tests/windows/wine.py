@@ -13,7 +13,7 @@ __all__ = ["WindowsHome", "run_python", "start_python", "to_windows_path"]
 
 ROOT = Path(__file__).parents[2]
 _PYTHON = Path(sys.prefix) / "windows" / "python"
-_MOOT = ("-c", "import sys, _folkmoot_names; sys.exit(_folkmoot_names.main())")  # what moot.exe runs
+_MOOT = ("-m", "folkmoot")  # what moot.exe runs
 
 
 def to_windows_path(path: Path) -> str:

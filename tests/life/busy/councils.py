@@ -3,13 +3,13 @@
 from collections.abc import Sequence
 from typing import Final
 
-from node.engine.councils.voters_decide import build_voters_terms
-from node.formats.parsing.durations import DEFAULT_TERM_SECONDS
-from protocol.council.charter import FEDERATION_NOTICE, Charter
-from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.endorsement import build_endorsement_question
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.voters_decide import build_voters_terms
+from folkmoot.formats.parsing.durations import DEFAULT_TERM_SECONDS
+from folkmoot_protocol.council.charter import FEDERATION_NOTICE, Charter
+from folkmoot_protocol.council.federation.epochs_to_carry import list_unreported_standpoints
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.endorsement import build_endorsement_question
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave
 from tests.support.councils.real_charters import HOUR, TimedWitness, build_setup_charter
 from tests.support.councils.restored_councils import carry_all, replace_teller

@@ -4,8 +4,8 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Any
 
-from node.engine.councils.submission_result import Accepted
-from protocol.ids import parse_operation_id
+from folkmoot.engine.councils.submission_result import Accepted
+from folkmoot_protocol.ids import parse_operation_id
 from tests.life.busy.councils import BusyCouncil, BusyFederation
 from tests.life.commune import MemoryService
 from tests.life.page_elements import Element, parse_page

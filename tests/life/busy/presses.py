@@ -10,10 +10,10 @@ from typing import Any, Final
 
 import cbor2
 
-from node.views.queries.federation.instructions import own_instruction
-from protocol.codec import decode
-from protocol.council.operations.kinds import Remove
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.views.queries.federation.instructions import own_instruction
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.operations.kinds import Remove
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.life.busy.councils import BusyCommune, BusyCouncil, BusyFederation
 from tests.life.busy.phones import Phones, list_forms, list_links, open_planned_ballot, sign, sign_motion, vote
 from tests.life.page_elements import Element

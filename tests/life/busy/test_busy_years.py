@@ -6,8 +6,8 @@ import jinja2
 import pytest
 import trio
 
-from node.views.pending import unheard_seats
-from node.views.queries.federation.federation_margin import FederationMargin
+from folkmoot.views.pending import unheard_seats
+from folkmoot.views.queries.federation.federation_margin import FederationMargin
 from tests.life.busy.stories import play_story
 from tests.support.harness.case_selection import select_cases
 from tests.support.harness.repetitions import repetitions

@@ -1,6 +1,6 @@
 """What is true of a story's question, from the tellers' ballots and epochs, and from the story's record.
 
-Nothing here may ask `node/views/` or `node/web/`.
+Nothing here may ask `node/folkmoot/views/` or `node/folkmoot/web/`.
 """
 
 from collections.abc import Iterator
@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from itertools import product
 from typing import Final
 
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.decision_record import read_decision
-from protocol.tellers.ballot_close import CastVote
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.tellers.ballot_close import CastVote
 from tests.life.outcomes.story import Story
 from tests.life.tiers.councils import Tier
 

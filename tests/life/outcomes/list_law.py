@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from typing import Final
 
-from protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.life.outcomes.law import Fault
 from tests.life.outcomes.list_story import OPTIONS, ListStory, read_list
 from tests.life.outcomes.screens import Passage

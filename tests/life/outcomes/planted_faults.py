@@ -2,12 +2,12 @@
 
 from unittest.mock import patch
 
-from node.formats.documents.instruction_text import describe_instruction
-from node.views.queries.ballots import ballot_results
-from node.views.queries.federation import head_counts, own_part, shared_votes
-from node.views.queries.federation.federation_questions import drop_amended
-from node.views.queries.outcomes.question_outcomes import QuestionOutcomes
-from node.web.components.federation import commune_questions, search_rows_above
+from folkmoot.formats.documents.instruction_text import describe_instruction
+from folkmoot.views.queries.ballots import ballot_results
+from folkmoot.views.queries.federation import head_counts, own_part, shared_votes
+from folkmoot.views.queries.federation.federation_questions import drop_amended
+from folkmoot.views.queries.outcomes.question_outcomes import QuestionOutcomes
+from folkmoot.web.components.federation import commune_questions, search_rows_above
 from tests.support.harness.planted_code import plant
 
 

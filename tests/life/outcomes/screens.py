@@ -3,7 +3,7 @@
 import re
 from typing import Final, NamedTuple
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.outcomes.story import TITLE, Story
 from tests.life.page_elements import Element
 from tests.life.predictions.claims import Claim

@@ -3,8 +3,8 @@
 from operator import itemgetter
 from typing import Final
 
-from protocol.council.voting.ballot import Ballot
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.busy.phones import list_forms, open_planned_ballot, sign, sign_motion
 from tests.life.predictions.terminal import build_listing
 from tests.life.tiers.councils import Tier

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.busy.phones import open_planned_ballot
 from tests.life.predictions import law
 from tests.life.predictions.law import Fault

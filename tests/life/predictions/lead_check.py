@@ -4,7 +4,7 @@ import re
 from collections import Counter
 from fractions import Fraction
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.predictions.law import Fault
 from tests.support.federations.lead_pages import open_cedar
 from tests.support.federations.leads import Cedar

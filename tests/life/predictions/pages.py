@@ -5,14 +5,14 @@ from collections.abc import Collection
 from datetime import datetime
 from typing import Final
 
-from node.formats.i18n.languages import Language
-from node.web.notifications.chat_messages import _build_first_message
-from node.web.notifications.chat_rooms import ChatRoom
-from node.web.notifications.chat_services import format_plain
-from node.web.notifications.email_delivery import Mailbox
-from node.web.notifications.email_digests import build_digest
-from node.web.notifications.push_messages import build_push_message
-from protocol.ids import format_operation_id
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.web.notifications.chat_messages import _build_first_message
+from folkmoot.web.notifications.chat_rooms import ChatRoom
+from folkmoot.web.notifications.chat_services import format_plain
+from folkmoot.web.notifications.email_delivery import Mailbox
+from folkmoot.web.notifications.email_digests import build_digest
+from folkmoot.web.notifications.push_messages import build_push_message
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.page_elements import Element, parse_page
 from tests.life.predictions.claims import Claim, mark_end, mark_ends
 from tests.support.councils.small_councils import Person

@@ -3,10 +3,10 @@
 from collections.abc import Callable
 from typing import Any, Final, NamedTuple
 
-from protocol.council.accounting.closed_periods import compute_balances_digest
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.units import MINUTES
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.units import MINUTES
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.councils.small_councils import Person, World
 from tests.support.federations.endorsing_federations import TieredWorld

@@ -6,9 +6,9 @@ from pathlib import Path
 from typing import Final
 from unittest.mock import patch
 
-from node.views.queries.federation import federation_verdict
-from protocol.council.council import Council
-from protocol.council.voting.ballot import Ballot
+from folkmoot.views.queries.federation import federation_verdict
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.voting.ballot import Ballot
 from tests.life.busy.phones import sign_motion
 from tests.life.predictions import law
 from tests.life.predictions.claims import OUTCOMES, Claim

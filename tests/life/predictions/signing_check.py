@@ -5,7 +5,7 @@ from pathlib import Path
 
 import trio
 
-from protocol.council.units import MINUTES
+from folkmoot_protocol.council.units import MINUTES
 from tests.life.predictions import signing_law
 from tests.life.predictions.claims import Claim
 from tests.life.predictions.law import Fault

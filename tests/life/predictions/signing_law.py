@@ -11,8 +11,8 @@ from datetime import datetime
 from decimal import Decimal
 from typing import Final
 
-from protocol.council.units import MINUTES
-from protocol.time_units import DAY_MS
+from folkmoot_protocol.council.units import MINUTES
+from folkmoot_protocol.time_units import DAY_MS
 from tests.life.predictions.claims import Claim
 from tests.life.predictions.law import TEN_MINUTES, Fault
 

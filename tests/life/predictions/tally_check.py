@@ -4,8 +4,8 @@ import re
 from collections import Counter
 from fractions import Fraction
 
-from node.engine.councils.submission_result import Accepted, AlreadyStored
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.submission_result import Accepted, AlreadyStored
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.predictions.law import Fault
 from tests.life.predictions.pages import build_claims, fetch_page, find_parts
 from tests.support.councils.real_charters import HOUR

@@ -13,11 +13,11 @@ from unittest.mock import patch
 import pytest
 import trio
 
-import cli
-from node.api.app import build_application
-from node.api.server import open_listener, serve
-from node.api.token_auth import ensure_token
-from node.engine.home.keystore import Keystore
+from folkmoot import command_line as cli
+from folkmoot.api.app import build_application
+from folkmoot.api.server import open_listener, serve
+from folkmoot.api.token_auth import ensure_token
+from folkmoot.engine.home.keystore import Keystore
 from tests.life.predictions.claims import Claim, mark_ends
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.homes import CHEAP, PASSPHRASE

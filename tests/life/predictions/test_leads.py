@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.engine.federation import lead_conditions
-from node.views.messages.federation import answer_force
+from folkmoot.engine.federation import lead_conditions
+from folkmoot.views.messages.federation import answer_force
 from tests.life.predictions.lead_check import check_leads
 
 pytestmark = [pytest.mark.trio, pytest.mark.slow]

@@ -2,12 +2,12 @@
 
 import pytest
 
-from node.features.year import closing_queries
-from node.views.messages.federation import waiting_details, waiting_effects
-from node.views.messages.motions import council_formats
-from node.views.queries.ballots import ballot_warnings
-from node.views.queries.motions import obsolete_motions
-from protocol.council.teller_tasks import early_close
+from folkmoot.features.year import closing_queries
+from folkmoot.views.messages.federation import waiting_details, waiting_effects
+from folkmoot.views.messages.motions import council_formats
+from folkmoot.views.queries.ballots import ballot_warnings
+from folkmoot.views.queries.motions import obsolete_motions
+from folkmoot_protocol.council.teller_tasks import early_close
 from tests.life.predictions.proposals import STORIES, WAYS, found_commune
 from tests.life.predictions.signing_check import check_signing
 from tests.support.harness.repetitions import repetitions

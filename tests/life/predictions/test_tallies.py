@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.views.queries.federation import tally_standing
+from folkmoot.views.queries.federation import tally_standing
 from tests.life.predictions.tally_check import check_tally
 from tests.support.councils.real_charters import HOUR
 

@@ -6,8 +6,8 @@ from pathlib import Path
 from typing import Final
 from unittest.mock import patch
 
-from protocol.council.teller_tasks.proposed_closes import get_latest_end
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.teller_tasks.proposed_closes import get_latest_end
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.predictions import law
 from tests.life.predictions.claims import Claim
 from tests.life.predictions.law import Fault

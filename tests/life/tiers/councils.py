@@ -3,8 +3,8 @@
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from protocol.council.charter import FEDERATION_NOTICE
-from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
+from folkmoot_protocol.council.charter import FEDERATION_NOTICE
+from folkmoot_protocol.council.federation.epochs_to_carry import list_unreported_standpoints
 from tests.life.busy.councils import BusyCouncil
 from tests.support.councils.real_charters import HOUR
 from tests.support.councils.restored_councils import carry_all

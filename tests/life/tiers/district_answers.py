@@ -3,8 +3,8 @@
 from base64 import b64decode
 from typing import Any
 
-from protocol.codec import decode
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.life.busy.phones import open_planned_ballot, sign
 from tests.life.tiers.councils import Tier
 from tests.life.tiers.region import Region, build_instruction

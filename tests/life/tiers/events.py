@@ -3,9 +3,9 @@
 from random import Random
 from typing import Any, Final
 
-from protocol import keys
-from protocol.council.operations.kinds import enrolment_message
-from protocol.council.operations.members import revocation_message
+from folkmoot_protocol import keys
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.council.operations.members import revocation_message
 from tests.life.busy.phones import open_planned_ballot, sign, sign_motion, vote
 from tests.life.tiers.councils import Tier
 from tests.life.tiers.region import Idea, Question, Region, build_instruction

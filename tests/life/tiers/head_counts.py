@@ -3,9 +3,9 @@
 from functools import partial
 from unittest.mock import patch
 
-from node.engine.federation import head_count_delivery
-from node.engine.federation.head_count_delivery import START_FACT, HeadCountCarrier
-from node.views.queries.federation.member_answers import map_answers_to
+from folkmoot.engine.federation import head_count_delivery
+from folkmoot.engine.federation.head_count_delivery import START_FACT, HeadCountCarrier
+from folkmoot.views.queries.federation.member_answers import map_answers_to
 from tests.life.tiers.region import Region
 from tests.support.councils.small_councils import seed
 

@@ -4,7 +4,7 @@ from collections import Counter
 from random import Random
 from typing import Final
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.page_elements import Element
 from tests.life.tiers.councils import Tier
 from tests.life.tiers.events import PROJECTS, STRANGER

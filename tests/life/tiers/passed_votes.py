@@ -1,6 +1,6 @@
 """A vote of the region that North's teller passes down, in a region that was founded under `folkmoot/8`."""
 
-from node.engine.federation.answer_ballots import AnswerBallots
+from folkmoot.engine.federation.answer_ballots import AnswerBallots
 from tests.life.busy.phones import sign_motion
 from tests.life.tiers.district_answers import open_vote
 from tests.life.tiers.region import build_instruction

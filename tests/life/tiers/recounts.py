@@ -1,6 +1,6 @@
 """Let the tellers count the members' answers again, and tally their lists once the closing time has come."""
 
-from node.engine.federation.recounts import list_due_recounts
+from folkmoot.engine.federation.recounts import list_due_recounts
 from tests.life.tiers.region import Region
 
 

@@ -12,17 +12,17 @@ from tempfile import TemporaryDirectory
 from typing import Any, Final
 from unittest.mock import patch
 
-from node.engine.councils import state_cache
-from node.engine.councils.submission_result import Accepted, AlreadyStored
-from node.engine.councils.visitor_view import VisitorView
-from node.engine.federation.endorsement_ballots import EndorsementBallots
-from node.engine.home.keystore import NodeKeys
-from node.engine.serialization.key_offers import CouncilAddress
-from node.support import private_files
-from node.views.messages.federation.waiting_details import word_question
-from node.views.queries.federation.report_exchange import ReportExchange, write_report
-from protocol.council.rules import NEWEST_RULES
-from protocol.council.voting.ballot import Ballot
+from folkmoot.engine.councils import state_cache
+from folkmoot.engine.councils.submission_result import Accepted, AlreadyStored
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.engine.federation.endorsement_ballots import EndorsementBallots
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot.support import private_files
+from folkmoot.views.messages.federation.waiting_details import word_question
+from folkmoot.views.queries.federation.report_exchange import ReportExchange, write_report
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.voting.ballot import Ballot
 from tests.attacks.councils import leave
 from tests.life.busy.phones import sign, sign_motion
 from tests.life.page_elements import Element, parse_page

@@ -5,9 +5,9 @@ import re
 
 import pytest
 
-from node.views.messages.federation.answer_title import ANSWER_TITLE
-from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.federation.answer_title import ANSWER_TITLE
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.busy.phones import list_forms, open_planned_ballot, sign, sign_motion
 from tests.life.predictions.claims import mark_ends
 from tests.life.predictions.terminal import build_listing, read_commands

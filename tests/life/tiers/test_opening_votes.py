@@ -10,25 +10,25 @@ from unittest.mock import patch
 
 import pytest
 import trio
-from folkmoot import Person
 
-import cli
-from node.api.app import build_application
-from node.api.server import open_listener, serve
-from node.api.token_auth import ensure_token
-from node.engine.councils.passed_questions import ANSWER_MARGIN_MS, TIER_TITLE
-from node.engine.home.keystore import Keystore
-from node.engine.tellers.answer_checks import check_answer_ballot
-from node.errors import Refused
-from node.views.queries.ballots.ballot_checks import find_obstacle
-from node.views.queries.ballots.ballot_drafts import build_ballot_draft
-from node.views.queries.ballots.ballots import build_ballot_answer
-from node.views.queries.federation.instructions import list_proposed_instructions
-from node.views.queries.federation.tier_drafts import plan_tier_votes
-from node.views.queries.federation.vote_time import VoteTime, describe_short_vote, find_vote_time
-from node.views.schemas.ballot_drafts import MOVED_DEADLINE, STANDARD_WORDS, BallotAsked, TierAnswerAsked
-from protocol.codec import decode, encode
-from protocol.ids import format_operation_id
+from folkmoot import Person
+from folkmoot import command_line as cli
+from folkmoot.api.app import build_application
+from folkmoot.api.server import open_listener, serve
+from folkmoot.api.token_auth import ensure_token
+from folkmoot.engine.councils.passed_questions import ANSWER_MARGIN_MS, TIER_TITLE
+from folkmoot.engine.home.keystore import Keystore
+from folkmoot.engine.tellers.answer_checks import check_answer_ballot
+from folkmoot.errors import Refused
+from folkmoot.views.queries.ballots.ballot_checks import find_obstacle
+from folkmoot.views.queries.ballots.ballot_drafts import build_ballot_draft
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer
+from folkmoot.views.queries.federation.instructions import list_proposed_instructions
+from folkmoot.views.queries.federation.tier_drafts import plan_tier_votes
+from folkmoot.views.queries.federation.vote_time import VoteTime, describe_short_vote, find_vote_time
+from folkmoot.views.schemas.ballot_drafts import MOVED_DEADLINE, STANDARD_WORDS, BallotAsked, TierAnswerAsked
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.ids import format_operation_id
 from scripts.npm import assemble
 from tests.life.busy.phones import open_planned_ballot, sign, sign_motion
 from tests.life.tiers.district_answers import open_vote

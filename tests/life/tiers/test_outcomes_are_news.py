@@ -3,12 +3,12 @@
 import pytest
 from msgspec.structs import replace
 
-from node.views.queries.federation.outcomes_above import OutcomesAbove
-from node.views.queries.federation.report_exchange import ReportExchange
-from node.views.queries.federation.result_reports import encode_report
-from node.views.queries.motions.decisions import list_decisions
-from node.views.schemas.news import TextOutcome
-from protocol.ids import format_operation_id
+from folkmoot.views.queries.federation.outcomes_above import OutcomesAbove
+from folkmoot.views.queries.federation.report_exchange import ReportExchange
+from folkmoot.views.queries.federation.result_reports import encode_report
+from folkmoot.views.queries.motions.decisions import list_decisions
+from folkmoot.views.schemas.news import TextOutcome
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.busy.phones import sign, sign_motion
 from tests.life.tiers.district_answers import open_vote
 from tests.life.tiers.region import build_instruction, open_region

@@ -5,8 +5,8 @@ import re
 import msgspec
 import pytest
 
-from node.cli.actions.own_copy import list_claims
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.own_copy import list_claims
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.busy.phones import sign
 from tests.life.predictions.terminal import build_listing, read_commands
 from tests.life.tiers.district_answers import FERRY, answer_as_delegate, open_vote

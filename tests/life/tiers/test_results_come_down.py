@@ -8,14 +8,14 @@ import msgspec
 import pytest
 import trio
 
-from node.engine.p2p.results import RESULTS_PROTOCOL, ResultExchange
-from node.engine.p2p.retry_interval import RetryIntervals
-from node.views.queries.federation.held_reports import list_held_reports
-from node.views.queries.federation.report_exchange import ReportExchange
-from node.views.queries.federation.result_reports import decode_report, encode_report
-from node.views.queries.federation.texts_above import list_texts_above
-from node.views.queries.motions.decisions import list_decisions
-from protocol.ids import format_operation_id
+from folkmoot.engine.p2p.results import RESULTS_PROTOCOL, ResultExchange
+from folkmoot.engine.p2p.retry_interval import RetryIntervals
+from folkmoot.views.queries.federation.held_reports import list_held_reports
+from folkmoot.views.queries.federation.report_exchange import ReportExchange
+from folkmoot.views.queries.federation.result_reports import decode_report, encode_report
+from folkmoot.views.queries.federation.texts_above import list_texts_above
+from folkmoot.views.queries.motions.decisions import list_decisions
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.busy.phones import open_planned_ballot, sign, sign_motion
 from tests.life.predictions.terminal import build_listing, read_commands
 from tests.life.tiers import councils

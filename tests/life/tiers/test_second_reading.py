@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.engine.councils.passed_questions import REPORT_MARGIN_MS
+from folkmoot.engine.councils.passed_questions import REPORT_MARGIN_MS
 from tests.life.predictions.region import TITLE, Story
 from tests.life.predictions.terminal import read_commands
 from tests.life.tiers.region import open_region

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.federation.federation_warnings import build_federation_margins
-from protocol.ids import format_operation_id
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.federation.federation_warnings import build_federation_margins
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.busy.phones import sign, sign_motion
 from tests.life.tiers.passed_votes import open_answer_ballots
 from tests.life.tiers.region import Region, build_instruction, open_region

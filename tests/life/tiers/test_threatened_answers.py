@@ -2,10 +2,10 @@
 
 import pytest
 
-from node.engine.councils.passed_questions import TIER_RULE, TIER_TITLE
-from node.views.pending.inbox import list_inbox_items
-from node.web.notifications.email_digests import format_item_key
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.passed_questions import TIER_RULE, TIER_TITLE
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.web.notifications.email_digests import format_item_key
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.busy.phones import list_links, sign, sign_motion
 from tests.life.predictions.claims import mark_end
 from tests.life.predictions.region import map_counted_choices

@@ -3,10 +3,10 @@
 import pytest
 import trio
 
-from node.engine.councils import reading_passes, relayed_words
-from node.views.queries.federation import member_answers, upward_proposals
-from node.web import hall as web_hall
-from protocol.council.federation import seat_votes
+from folkmoot.engine.councils import reading_passes, relayed_words
+from folkmoot.views.queries.federation import member_answers, upward_proposals
+from folkmoot.web import hall as web_hall
+from folkmoot_protocol.council.federation import seat_votes
 from tests.life.tiers.laws import LAWS
 from tests.life.tiers.stories import play_story
 from tests.support.harness.repetitions import repetitions

@@ -2,10 +2,10 @@
 
 import pytest
 
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.ballots.ballot_results import find_counted_votes
-from node.views.queries.federation.instructions import own_instruction
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.ballots.ballot_results import find_counted_votes
+from folkmoot.views.queries.federation.instructions import own_instruction
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.life.busy.phones import sign, sign_motion
 from tests.life.tiers.district_answers import open_vote
 from tests.life.tiers.passed_votes import open_answer_ballots

@@ -4,12 +4,12 @@ from typing import NamedTuple
 
 import pytest
 
-from node.views.pending import delegates_votes, parent_councils, tier_questions
-from node.views.pending.inbox import list_inbox_items
-from node.views.pending.registry import list_answer_notes
-from node.views.queries.federation.unasked_votes import is_endorsed_later
-from protocol.council.rules import NEWEST_RULES
-from protocol.ids import format_operation_id
+from folkmoot.views.pending import delegates_votes, parent_councils, tier_questions
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.pending.registry import list_answer_notes
+from folkmoot.views.queries.federation.unasked_votes import is_endorsed_later
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.busy.phones import open_planned_ballot, sign, sign_motion, vote
 from tests.life.predictions.terminal import build_listing, read_commands
 from tests.life.tiers.councils import Tier

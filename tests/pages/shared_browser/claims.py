@@ -3,8 +3,8 @@
 import re
 from dataclasses import dataclass, field
 
-from protocol.ids import format_did_key
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.ids import format_did_key
+from folkmoot_protocol.log.operation import decode_envelope
 
 from .record import Claim, Record
 

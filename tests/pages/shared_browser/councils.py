@@ -3,14 +3,14 @@
 import itertools
 import time
 
-from node.client import Client
-from node.engine.home.config import load_config
-from node.engine.home.recovery_words import seed_to_words
-from protocol.codec import encode
-from protocol.council.charter import NEWEST_RULES
-from protocol.ids import format_did_key, format_operation_id, parse_did_key, parse_operation_id
-from protocol.log.operation import Draft
-from protocol.time_units import DAY_MS
+from folkmoot.client import Client
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.ids import format_did_key, format_operation_id, parse_did_key, parse_operation_id
+from folkmoot_protocol.log.operation import Draft
+from folkmoot_protocol.time_units import DAY_MS
 from tests.pages.halls import PATIENCE, admit_member
 from tests.pages.raw_requests import post_json, send_request, sign_in_headers
 from tests.support.councils.small_councils import Person, World, small_charter, wire

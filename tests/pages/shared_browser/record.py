@@ -5,9 +5,9 @@ Public keys are in the form `did:key:…`. Recovery words are named by their per
 
 from dataclasses import dataclass, field
 
-from node.engine.home.recovery_words import words_to_seed
-from protocol.ids import format_did_key
-from protocol.keys import derive_public_key
+from folkmoot.engine.home.recovery_words import words_to_seed
+from folkmoot_protocol.ids import format_did_key
+from folkmoot_protocol.keys import derive_public_key
 
 PINS = {"Annika": "2718", "Bruno": "3141", "Carmen": "1618"}
 """The people, each with the PIN that she chooses. Carmen begins as a member, with a phone and her words on paper."""

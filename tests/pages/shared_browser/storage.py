@@ -2,9 +2,9 @@
 
 from dataclasses import dataclass
 
-from protocol.codec import decode
-from protocol.ids import format_did_key
-from protocol.keys import derive_public_key
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.ids import format_did_key
+from folkmoot_protocol.keys import derive_public_key
 
 from .record import PINS, SECOND_PINS
 

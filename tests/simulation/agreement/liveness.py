@@ -5,7 +5,7 @@ from dataclasses import replace
 from itertools import product
 from typing import Any
 
-from protocol.tellers.agreement import NIL_VALUE
+from folkmoot_protocol.tellers.agreement import NIL_VALUE
 
 from .rounds import GOOD, Model, Past, Round, Said, Violation, list_subsets
 from .safety import Pasts, list_states

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from node.support.gc_pause import paused_gc
+from folkmoot.support.gc_pause import paused_gc
 from tests.support.harness.case_selection import select_cases
 from tests.support.harness.repetitions import repetitions
 

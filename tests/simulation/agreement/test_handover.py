@@ -9,9 +9,9 @@ from itertools import product
 
 import pytest
 
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch
-from protocol.light_client.epoch_chain import EpochChain
-from protocol.light_client.epoch_link import EpochLink
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch
+from folkmoot_protocol.light_client.epoch_chain import EpochChain
+from folkmoot_protocol.light_client.epoch_link import EpochLink
 from tests.attacks.councils import found_with_members, insert_signed_epoch, new_tellers
 from tests.support.councils.small_councils import Teller
 from tests.support.federations.federations import synced_light_client

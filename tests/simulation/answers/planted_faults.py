@@ -3,14 +3,14 @@
 from contextlib import ExitStack, contextmanager
 from unittest.mock import patch
 
-from node.engine.councils import passed_questions
-from node.engine.federation import answer_ballots
-from node.engine.tellers import answer_checks, relayed_questions
-from node.views.queries.federation import implied_answers
-from protocol.council.epoch import door
-from protocol.council.federation.seat_votes import Standpoints
-from protocol.council.operations.seats import Instruct
-from protocol.council.voting import all_ballots
+from folkmoot.engine.councils import passed_questions
+from folkmoot.engine.federation import answer_ballots
+from folkmoot.engine.tellers import answer_checks, relayed_questions
+from folkmoot.views.queries.federation import implied_answers
+from folkmoot_protocol.council.epoch import door
+from folkmoot_protocol.council.federation.seat_votes import Standpoints
+from folkmoot_protocol.council.operations.seats import Instruct
+from folkmoot_protocol.council.voting import all_ballots
 
 
 def prefer_instruction_for_the_ballot():

@@ -7,12 +7,12 @@ from unittest.mock import patch
 import trio
 import trio.testing
 
-from node.engine.councils.passed_questions import TIER_TITLE
-from node.engine.councils.question_words import QuestionWords, format_words, read_carried_words
-from node.engine.federation import teller_messages
-from node.views.queries.federation import implied_answers
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot.engine.councils.passed_questions import TIER_TITLE
+from folkmoot.engine.councils.question_words import QuestionWords, format_words, read_carried_words
+from folkmoot.engine.federation import teller_messages
+from folkmoot.views.queries.federation import implied_answers
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness
 from tests.support.federations.answering_tiers import (
     MINUTE,

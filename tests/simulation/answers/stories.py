@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from random import Random
 from typing import NamedTuple
 
-from protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.charter import NEWEST_RULES
 
 MARGIN_HOURS = 36
 CHOICES = {"majority-simple/1": ("yes", "no", "abstain"), "consent/1": ("agree", "disagree", "abstain", "block")}

@@ -3,7 +3,7 @@
 import re
 from dataclasses import dataclass
 
-from node.formats.i18n.languages import Language
+from folkmoot.formats.i18n.languages import Language
 from tests.support.accounts.bank_files import format_cents
 
 from .first_years import FirstYear, Upload, get_day

@@ -2,10 +2,10 @@
 
 from collections.abc import Mapping
 
-from node.features.accounts.schemas import BankLineAnswer, YearAnswer
-from node.features.year.queries import get_period_sums, sum_closing
-from node.views.messages.people import PeopleNames
-from protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot.features.accounts.schemas import BankLineAnswer, YearAnswer
+from folkmoot.features.year.queries import get_period_sums, sum_closing
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
 from tests.support.accounts.bank_files import Line
 from tests.support.accounts.desks import ADA, type_cash
 from tests.vectors.council_histories import decide

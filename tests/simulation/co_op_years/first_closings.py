@@ -9,16 +9,16 @@ from pathlib import Path
 
 import click
 
-from node.errors import Refused
-from node.features.accounts.schemas import ClosingAnswer, YearAnswer
-from node.features.money.command import command as money
-from node.features.money.schemas import MoneyAnswer
-from node.features.till.command import command as till
-from node.features.year.bank_command import bank
-from node.features.year.close_command import close
-from node.features.year.correction_command import undo
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import parse_operation_id
+from folkmoot.errors import Refused
+from folkmoot.features.accounts.schemas import ClosingAnswer, YearAnswer
+from folkmoot.features.money.command import command as money
+from folkmoot.features.money.schemas import MoneyAnswer
+from folkmoot.features.till.command import command as till
+from folkmoot.features.year.bank_command import bank
+from folkmoot.features.year.close_command import close
+from folkmoot.features.year.correction_command import undo
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import parse_operation_id
 from tests.support.accounts.bank_files import format_cents
 from tests.support.accounts.desks import ADA
 from tests.support.councils.former_tellers import copy_world

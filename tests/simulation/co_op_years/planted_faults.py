@@ -6,8 +6,8 @@ from unittest.mock import patch
 
 from msgspec.structs import replace
 
-from node.features.money import command as money_command
-from node.features.year import (
+from folkmoot.features.money import command as money_command
+from folkmoot.features.year import (
     bank_command,
     bank_doubts_queries,
     bank_messages,
@@ -18,10 +18,10 @@ from node.features.year import (
     queries,
     routes,
 )
-from node.features.year.bank_book_queries import BankBook
-from protocol.council.accounting.permissions import AccountingRights
-from protocol.council.accounting.repeated_entries import RepeatedEntries
-from protocol.council.accounting.twin_entries import TwinEntries
+from folkmoot.features.year.bank_book_queries import BankBook
+from folkmoot_protocol.council.accounting.permissions import AccountingRights
+from folkmoot_protocol.council.accounting.repeated_entries import RepeatedEntries
+from folkmoot_protocol.council.accounting.twin_entries import TwinEntries
 
 
 def overlook_cash_entries() -> AbstractContextManager:

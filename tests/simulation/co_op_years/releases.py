@@ -9,7 +9,7 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.support.harness.releases import extract_release
 from tests.support.nodes.node_processes import ROOT
 

@@ -4,9 +4,9 @@ from collections.abc import Mapping
 from random import Random
 from typing import Any
 
-from node.features.year.duplicates_queries import list_duplicates
-from protocol.council.council import Council
-from protocol.log.operation import Draft, Envelope
+from folkmoot.features.year.duplicates_queries import list_duplicates
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.log.operation import Draft, Envelope
 from tests.life.commune import MemoryService
 from tests.support.accounts.desks import ADA
 

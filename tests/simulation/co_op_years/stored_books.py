@@ -4,13 +4,13 @@ import json
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from node.features.accounts.schemas import YearAnswer
-from node.features.year.cash_links_queries import CashLinks
-from node.features.year.queries import get_period_sums, sum_closing
-from node.formats.i18n.languages import load_language
-from node.views.messages.people import PeopleNames
-from protocol.council.council import Council
-from protocol.log.operation import decode_envelope
+from folkmoot.features.accounts.schemas import YearAnswer
+from folkmoot.features.year.cash_links_queries import CashLinks
+from folkmoot.features.year.queries import get_period_sums, sum_closing
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.life.commune import MemoryService
 from tests.support.councils.small_councils import World
 

@@ -11,20 +11,20 @@ from unittest.mock import patch
 import click
 import msgspec
 
-from node.api.single_routes import select_routes
-from node.cli.terminal import consent
-from node.cli.terminal.context import CommandContext
-from node.client.signer import build_body
-from node.features.accounts import entries_command
-from node.features.accounts import routes as account_routes
-from node.features.money import command as money_command
-from node.features.money import routes as money_routes
-from node.features.till import command as till_command
-from node.features.till import routes as till_routes
-from node.features.year import bank_command, close_command, correction_command
-from node.features.year import routes as year_routes
-from node.views.queries.councils import list_members
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.api.single_routes import select_routes
+from folkmoot.cli.terminal import consent
+from folkmoot.cli.terminal.context import CommandContext
+from folkmoot.client.signer import build_body
+from folkmoot.features.accounts import entries_command
+from folkmoot.features.accounts import routes as account_routes
+from folkmoot.features.money import command as money_command
+from folkmoot.features.money import routes as money_routes
+from folkmoot.features.till import command as till_command
+from folkmoot.features.till import routes as till_routes
+from folkmoot.features.year import bank_command, close_command, correction_command
+from folkmoot.features.year import routes as year_routes
+from folkmoot.views.queries.councils import list_members
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.support.accounts.desks import Desk
 from tests.support.councils.small_councils import Person, World
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.features.year.bank_book_queries import BankBook
-from protocol.council.accounting.book import Book
+from folkmoot.features.year.bank_book_queries import BankBook
+from folkmoot_protocol.council.accounting.book import Book
 from tests.support.accounts.bank_files import Line
 from tests.support.accounts.desks import places
 from tests.support.councils.small_councils import default_rules

@@ -3,9 +3,9 @@
 import re
 from typing import NamedTuple
 
-from node.features.accounts.schemas import BankAnswer, BankLineAnswer
-from node.features.year import bank_command
-from protocol.ids import parse_operation_id
+from folkmoot.features.accounts.schemas import BankAnswer, BankLineAnswer
+from folkmoot.features.year import bank_command
+from folkmoot_protocol.ids import parse_operation_id
 from tests.support.accounts.bank_files import Line, format_cents
 
 from .co_op import CoOp

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass, field
 
-from node.errors import Refused
+from folkmoot.errors import Refused
 
 from .co_op import CoOp
 from .history import History, TypedEntry

@@ -10,13 +10,13 @@ from hashlib import sha256
 from random import Random
 from typing import Any, Final
 
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.close_attempt import CloseAttempt
-from protocol.council.voting.decision_record import decision_message
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.log.operation import Envelope
-from protocol.tellers.agreement import NIL_VALUE, order_proposers
-from protocol.tellers.ballot_close import compute_close_value
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.close_attempt import CloseAttempt
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Envelope
+from folkmoot_protocol.tellers.agreement import NIL_VALUE, order_proposers
+from folkmoot_protocol.tellers.ballot_close import compute_close_value
 
 from .council import SECOND, CouncilSetup, pack_casts
 from .invariants import decided_values

@@ -5,14 +5,14 @@ from functools import cache
 from random import Random
 from typing import Final
 
-from protocol.codec import encode
-from protocol.council.charter import SECRET_RULES, TELLER_PROFILES, Charter, TellerProfile
-from protocol.council.epoch.signatures import sign_epoch
-from protocol.council.operations.kinds import enrolment_message
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
-from protocol.log.operation import Envelope
-from protocol.secret_ballots.threshold_encryption import create_ballot_key
-from protocol.tellers.agreement_steps import Timeouts
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.charter import SECRET_RULES, TELLER_PROFILES, Charter, TellerProfile
+from folkmoot_protocol.council.epoch.signatures import sign_epoch
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Envelope
+from folkmoot_protocol.secret_ballots.threshold_encryption import create_ballot_key
+from folkmoot_protocol.tellers.agreement_steps import Timeouts
 from tests.support.councils.small_councils import (
     Invitation,
     Person,

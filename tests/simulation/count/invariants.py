@@ -3,14 +3,14 @@
 from collections import Counter
 from dataclasses import dataclass, field
 
-from protocol.codec import decode
-from protocol.council.voting.ballot import Ballot, VerifiedDecision
-from protocol.council.voting.certificate import build_certificate
-from protocol.council.voting.certificate import verify_certificate as examine_certificate
-from protocol.council.voting.close_attempt import CloseAttempt
-from protocol.log.operation import MAX_PARTS
-from protocol.tellers.agreement import NIL_VALUE, Agreement
-from protocol.tellers.ballot_close import CountedCasts, ExtendedBallot
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.voting.ballot import Ballot, VerifiedDecision
+from folkmoot_protocol.council.voting.certificate import build_certificate
+from folkmoot_protocol.council.voting.certificate import verify_certificate as examine_certificate
+from folkmoot_protocol.council.voting.close_attempt import CloseAttempt
+from folkmoot_protocol.log.operation import MAX_PARTS
+from folkmoot_protocol.tellers.agreement import NIL_VALUE, Agreement
+from folkmoot_protocol.tellers.ballot_close import CountedCasts, ExtendedBallot
 from tests.support.councils.small_councils import Teller
 
 from .council import HOUR

@@ -7,16 +7,16 @@ from __future__ import annotations
 from random import Random
 from typing import TYPE_CHECKING, Any
 
-from protocol.council.epoch.signatures import sign_epoch
-from protocol.council.teller_tasks.ballots import BallotTasks
-from protocol.council.teller_tasks.base import TellerAction
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.close_attempt import CloseAttempt
-from protocol.council.voting.decision_record import decision_message
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.tellers.agreement import NIL_VALUE, Agreement
-from protocol.tellers.ballot_close import compute_close_value
-from protocol.tellers.deferred_work import DeferredWork
+from folkmoot_protocol.council.epoch.signatures import sign_epoch
+from folkmoot_protocol.council.teller_tasks.ballots import BallotTasks
+from folkmoot_protocol.council.teller_tasks.base import TellerAction
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.close_attempt import CloseAttempt
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.tellers.agreement import NIL_VALUE, Agreement
+from folkmoot_protocol.tellers.ballot_close import compute_close_value
+from folkmoot_protocol.tellers.deferred_work import DeferredWork
 
 from .council import pack_casts
 from .node import Node

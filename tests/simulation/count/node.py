@@ -5,21 +5,21 @@ from dataclasses import dataclass, field
 from random import Random
 from typing import Any
 
-from protocol.council.council import Council, Heads
-from protocol.council.operation_outcomes import (
+from folkmoot_protocol.council.council import Council, Heads
+from folkmoot_protocol.council.operation_outcomes import (
     InsertedOperation,
     KnownOperation,
     RefusedOperation,
     RivalEpoch,
     WaitingOperation,
 )
-from protocol.council.teller_tasks.base import TellerAction
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.teller_tasks.publishing_after_restore import is_recovered
-from protocol.council.voting.teller_lists import unpack_lists
-from protocol.errors import Refusal
-from protocol.keys import derive_public_key
-from protocol.log.operation import Content, Draft, Envelope
+from folkmoot_protocol.council.teller_tasks.base import TellerAction
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.publishing_after_restore import is_recovered
+from folkmoot_protocol.council.voting.teller_lists import unpack_lists
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Content, Draft, Envelope
 from tests.support.councils.secret_ballots import MemoryKeys
 from tests.support.councils.small_councils import Teller, attachment
 

@@ -6,11 +6,11 @@ from dataclasses import replace
 from typing import Any, Final
 from unittest.mock import patch
 
-from protocol.council import charter
-from protocol.council.teller_tasks import base as deeds
-from protocol.council.teller_tasks import close_agreements
-from protocol.council.voting import ballot_closing, ballot_result, certificate, decision_record
-from protocol.tellers.agreement_steps import AgreementProgress
+from folkmoot_protocol.council import charter
+from folkmoot_protocol.council.teller_tasks import base as deeds
+from folkmoot_protocol.council.teller_tasks import close_agreements
+from folkmoot_protocol.council.voting import ballot_closing, ballot_result, certificate, decision_record
+from folkmoot_protocol.tellers.agreement_steps import AgreementProgress
 
 from .node import Node
 

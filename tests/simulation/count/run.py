@@ -4,10 +4,10 @@ import heapq
 from random import Random
 from typing import Any, Final
 
-from protocol.council.operations.members import revocation_message
-from protocol.keys import REVOCATION_DOMAIN, sign
-from protocol.log.operation import Envelope
-from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.keys import REVOCATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Envelope
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.support.councils.secret_ballots import encrypt_vote
 
 from .council import HOUR, MINUTE, SECOND, CouncilSetup, salt

@@ -9,13 +9,13 @@ from contextlib import contextmanager
 from typing import Any
 from unittest.mock import patch
 
-from protocol.council import core
-from protocol.council.operations.base import Body
-from protocol.council.operations.kinds import parse_body
-from protocol.errors import Malformed
-from protocol.log.operation import Operation
-from protocol.secret_ballots.threshold_encryption import verify_sealed_vote, verify_turn
-from protocol.tellers import secret_votes
+from folkmoot_protocol.council import core
+from folkmoot_protocol.council.operations.base import Body
+from folkmoot_protocol.council.operations.kinds import parse_body
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.operation import Operation
+from folkmoot_protocol.secret_ballots.threshold_encryption import verify_sealed_vote, verify_turn
+from folkmoot_protocol.tellers import secret_votes
 from tests.support.harness.libsodium_cache import cache_libsodium
 
 __all__ = ["cache_signature_checks"]

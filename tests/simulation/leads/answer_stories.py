@@ -3,8 +3,8 @@
 from collections import defaultdict
 from dataclasses import dataclass
 
-from protocol.council.epoch.draft import MAX_EPOCH_DECISIONS
-from protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.council.epoch.draft import MAX_EPOCH_DECISIONS
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import leave
 from tests.support.councils.roll_changes import enrol
 from tests.support.councils.small_councils import Person

@@ -3,10 +3,10 @@
 from random import Random
 from unittest.mock import patch
 
-from protocol.council.epoch.draft import MAX_EPOCH_DECISIONS
-from protocol.council.federation.trace_legs import build_first_leg, build_next_leg
-from protocol.errors import Refusal
-from protocol.light_client.trace import verify_leg
+from folkmoot_protocol.council.epoch.draft import MAX_EPOCH_DECISIONS
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg, build_next_leg
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.light_client.trace import verify_leg
 from tests.attacks.councils import copy_council
 from tests.support.federations.federations import synced_light_client
 from tests.support.federations.lead_questions import LISTS, WORDS, read_choice
@@ -21,7 +21,7 @@ def check_story(setting, play):
     play: takes the `Story`, makes its steps, and returns the choice of the delegate, or None.
     """
     story = Story(setting)
-    with patch("protocol.council.epoch.draft.MAX_EPOCH_DECISIONS", setting.room):
+    with patch("folkmoot_protocol.council.epoch.draft.MAX_EPOCH_DECISIONS", setting.room):
         delegate = play(story)
         story.sign_epoch()
     _check_entries(story)

@@ -1,7 +1,7 @@
 """One of a commune's four tellers tries to get another lead recorded than the members gave."""
 
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.log.operation import Content
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.log.operation import Content
 from tests.attacks.councils import forge_epoch, insert_signed_epoch
 
 LIES = ("invents", "ends", "omits", "is silent")

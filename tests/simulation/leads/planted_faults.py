@@ -3,21 +3,21 @@
 from functools import partial
 from unittest.mock import patch
 
-from node.engine.federation.recounts import list_due_recounts
-from node.engine.tellers.tally_wait import TallyWait
-from protocol.council.epoch import certificates, door, tallies
-from protocol.council.epoch.draft import EpochDraft
-from protocol.council.epoch.leading_answers import LeadingAnswers, can_have_leads
-from protocol.council.epoch.open_motions import OpenMotions
-from protocol.council.epoch.recounts import Recounts
-from protocol.council.epoch.signer_tally import SignerTally
-from protocol.council.epoch.standing_answers import StandingAnswers
-from protocol.council.federation import entry_into_force
-from protocol.council.federation.seat_votes import Standpoints
-from protocol.council.rules import Rules
-from protocol.council.teller_tasks import accepting_endorsements
-from protocol.council.teller_tasks.recounts import can_still_count
-from protocol.council.voting import all_ballots
+from folkmoot.engine.federation.recounts import list_due_recounts
+from folkmoot.engine.tellers.tally_wait import TallyWait
+from folkmoot_protocol.council.epoch import certificates, door, tallies
+from folkmoot_protocol.council.epoch.draft import EpochDraft
+from folkmoot_protocol.council.epoch.leading_answers import LeadingAnswers, can_have_leads
+from folkmoot_protocol.council.epoch.open_motions import OpenMotions
+from folkmoot_protocol.council.epoch.recounts import Recounts
+from folkmoot_protocol.council.epoch.signer_tally import SignerTally
+from folkmoot_protocol.council.epoch.standing_answers import StandingAnswers
+from folkmoot_protocol.council.federation import entry_into_force
+from folkmoot_protocol.council.federation.seat_votes import Standpoints
+from folkmoot_protocol.council.rules import Rules
+from folkmoot_protocol.council.teller_tasks import accepting_endorsements
+from folkmoot_protocol.council.teller_tasks.recounts import can_still_count
+from folkmoot_protocol.council.voting import all_ballots
 from tests.support.harness.planted_code import plant
 
 FAULTS = {

@@ -3,12 +3,19 @@
 from collections import Counter
 from fractions import Fraction
 
-from protocol.codec import encode
-from protocol.council.federation.trace_legs import build_first_leg, build_next_leg
-from protocol.counting.ties import compute_lot_seed
-from protocol.errors import Refusal
-from protocol.light_client.trace import TRACE_FORMAT, Trace, VerifiedTrace, read_trace, verify_leg, verify_trace
-from protocol.tellers.ballot_question import BallotQuestion, tally_votes
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg, build_next_leg
+from folkmoot_protocol.counting.ties import compute_lot_seed
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.light_client.trace import (
+    TRACE_FORMAT,
+    Trace,
+    VerifiedTrace,
+    read_trace,
+    verify_leg,
+    verify_trace,
+)
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion, tally_votes
 from tests.attacks.councils import copy_council
 
 from .answer_stories import BrokenLaw

@@ -8,10 +8,10 @@ from fractions import Fraction
 from functools import partial
 from random import Random
 
-from node.engine.tellers.presence import MINUTE_MS, Presences
-from node.engine.tellers.tally_wait import TallyWait
-from node.engine.tellers.ways import Way
-from protocol.council.assembly.elections import ELECTION_RULE
+from folkmoot.engine.tellers.presence import MINUTE_MS, Presences
+from folkmoot.engine.tellers.tally_wait import TallyWait
+from folkmoot.engine.tellers.ways import Way
+from folkmoot_protocol.council.assembly.elections import ELECTION_RULE
 from tests.attacks.councils import insert_signed_epoch, leave
 from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.federations.tallies import Tree, found_commune, found_federation

@@ -7,16 +7,16 @@ is only asked what it tells the members.
 from collections.abc import Callable
 from typing import Final
 
-from node.views.messages.failure_reasons import (
+from folkmoot.views.messages.failure_reasons import (
     BALLOT_KEYS_LOST,
     BALLOT_NOT_OPENED,
     BALLOT_OUT_OF_TERM,
     BALLOT_WITHDRAWN,
 )
-from node.views.queries.ballots.ballot_states import find_standing
-from protocol.codec import decode
-from protocol.council import lapse_reasons
-from protocol.log.operation import MAX_PARTS
+from folkmoot.views.queries.ballots.ballot_states import find_standing
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council import lapse_reasons
+from folkmoot_protocol.log.operation import MAX_PARTS
 
 from .members import build_service
 from .story import Story

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from protocol.council.epoch.effects import compose_replacement
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.operations.members import leave_message, revocation_message
-from protocol.council.voting.ballot_closing import hash_repeatedly
-from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
-from protocol.log.operation import Draft
+from folkmoot_protocol.council.epoch.effects import compose_replacement
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.operations.members import leave_message, revocation_message
+from folkmoot_protocol.council.voting.ballot_closing import hash_repeatedly
+from folkmoot_protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Draft
 from tests.simulation.count.council import MINUTE
 from tests.simulation.count.fault_plan import Partition
 from tests.support.councils.small_councils import Person, build_epoch_operation, public_key

@@ -18,7 +18,7 @@ from collections import Counter
 from collections.abc import Collection
 from typing import Final
 
-from protocol.log.operation import Operation
+from folkmoot_protocol.log.operation import Operation
 from tests.simulation.count.council import HOUR
 from tests.simulation.count.invariants import Findings, check_opened_votes
 from tests.support.councils.operation_delivery import build_replica, comparable_state

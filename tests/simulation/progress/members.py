@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
-from protocol.council.council import Council
-from protocol.council.voting.ballot import Ballot
-from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.life.commune import MemoryService
 from tests.simulation.count.council import MINUTE, SECOND
 from tests.support.councils.honest_voters import draft_vote

@@ -6,18 +6,18 @@ from dataclasses import replace
 from typing import Any, Final
 from unittest.mock import patch
 
-from node.views.messages.failure_reasons import BALLOT_WITHDRAWN
-from node.views.queries.ballots import ballot_states
-from protocol.council import charter
-from protocol.council.core import CoreCouncil
-from protocol.council.teller_tasks import opening_secret_votes
-from protocol.council.teller_tasks.accepting_ballots import AcceptanceTasks
-from protocol.council.teller_tasks.close_agreements import CloseAgreements
-from protocol.council.teller_tasks.epochs import EpochTasks
-from protocol.council.teller_tasks.opening_secret_votes import OpeningTasks
-from protocol.council.teller_tasks.votes_in_time import VotesInTime
-from protocol.council.voting import ballot_count
-from protocol.council.voting.ballot import Ballot
+from folkmoot.views.messages.failure_reasons import BALLOT_WITHDRAWN
+from folkmoot.views.queries.ballots import ballot_states
+from folkmoot_protocol.council import charter
+from folkmoot_protocol.council.core import CoreCouncil
+from folkmoot_protocol.council.teller_tasks import opening_secret_votes
+from folkmoot_protocol.council.teller_tasks.accepting_ballots import AcceptanceTasks
+from folkmoot_protocol.council.teller_tasks.close_agreements import CloseAgreements
+from folkmoot_protocol.council.teller_tasks.epochs import EpochTasks
+from folkmoot_protocol.council.teller_tasks.opening_secret_votes import OpeningTasks
+from folkmoot_protocol.council.teller_tasks.votes_in_time import VotesInTime
+from folkmoot_protocol.council.voting import ballot_count
+from folkmoot_protocol.council.voting.ballot import Ballot
 from tests.simulation.count.planted_bugs import plant_forgetting
 
 __all__ = ["FAULTS"]

@@ -8,7 +8,7 @@ from pathlib import Path
 from random import Random
 from typing import Final
 
-from protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.rules import NEWEST_RULES
 from tests.simulation.count.council import build_setup
 from tests.simulation.count.signature_cache import cache_signature_checks
 from tests.support.councils.council_replicas import Program

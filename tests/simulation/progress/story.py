@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from random import Random
 from typing import Final
 
-from protocol.council.teller_tasks.base import TellerAction
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.teller_tasks.base import TellerAction
+from folkmoot_protocol.log.operation import Envelope
 from tests.simulation.count.council import SECOND, CouncilSetup
 from tests.simulation.count.run import Simulation
 from tests.support.councils.council_replicas import Program

@@ -7,10 +7,10 @@ from dataclasses import dataclass, field
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
-from protocol.council.operation_outcomes import RivalEpoch
-from protocol.council.teller_tasks.base import TellerAction
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.operation_outcomes import RivalEpoch
+from folkmoot_protocol.council.teller_tasks.base import TellerAction
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.log.operation import Envelope
 from tests.simulation.count.council import PATIENCE
 from tests.simulation.count.node import Node
 from tests.support.councils.council_replicas import Program

@@ -8,9 +8,9 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from protocol.council.charter import TELLER_PROFILES
-from protocol.council.operations.kinds import TellersChange
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.charter import TELLER_PROFILES
+from folkmoot_protocol.council.operations.kinds import TellersChange
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import Teller
 

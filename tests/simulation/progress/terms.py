@@ -6,8 +6,8 @@
 from collections.abc import Mapping, Sequence, Set
 from typing import Any
 
-from protocol.council.charter import TELLER_PROFILES
-from protocol.log.operation import Envelope, Operation
+from folkmoot_protocol.council.charter import TELLER_PROFILES
+from folkmoot_protocol.log.operation import Envelope, Operation
 
 __all__ = ["find_opening_epoch", "get_quorum", "get_team", "is_out_of_term", "list_answers", "list_past"]
 

@@ -9,9 +9,9 @@ from dataclasses import replace
 from random import Random
 from typing import Any, Final
 
-from protocol.council.teller_tasks.base import TellerAction
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.tellers.agreement import NIL_VALUE
+from folkmoot_protocol.council.teller_tasks.base import TellerAction
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.tellers.agreement import NIL_VALUE
 from tests.simulation.count.council import pack_casts
 from tests.simulation.count.node import Node
 

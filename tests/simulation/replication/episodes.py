@@ -4,8 +4,8 @@ from copy import copy
 
 import trio
 
-from protocol.council.council import Council
-from protocol.log.operation import Content
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.log.operation import Content
 from tests.support.councils.small_councils import Teller, World, wire
 from tests.support.replication.log_writing import (
     ADA,

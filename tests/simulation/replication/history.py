@@ -5,7 +5,7 @@ from random import Random
 
 import trio
 
-from node.errors import Refused
+from folkmoot.errors import Refused
 from tests.support.councils.small_councils import Person, Teller
 from tests.support.replication.log_writing import ADA, BEN, DAN, HALL, council_of
 from tests.support.replication.memory_network import HOUR, MemoryNetwork

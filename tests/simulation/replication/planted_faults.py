@@ -5,13 +5,13 @@ from contextlib import AbstractContextManager, contextmanager
 from math import inf
 from unittest.mock import patch
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.p2p import sync_session
-from node.engine.p2p.sync import Syncer
-from node.engine.p2p.sync_session import SyncSession
-from protocol.council.core import CoreCouncil
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.errors import Malformed
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.p2p import sync_session
+from folkmoot.engine.p2p.sync import Syncer
+from folkmoot.engine.p2p.sync_session import SyncSession
+from folkmoot_protocol.council.core import CoreCouncil
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.errors import Malformed
 from tests.support.councils.small_councils import World
 from tests.support.replication.small_caps import LIMBO
 

@@ -6,8 +6,8 @@ from random import Random
 
 import trio
 
-from node.engine.p2p.sync_messages import decode_frame
-from node.errors import Refused
+from folkmoot.engine.p2p.sync_messages import decode_frame
+from folkmoot.errors import Refused
 from tests.simulation.tiny_caps import draw_caps
 from tests.support.replication.memory_network import BudgetExceeded, MemoryNetwork, NodeFailed, create_folder, play
 from tests.support.replication.small_caps import lower_caps

@@ -6,7 +6,7 @@ The history says who may read. No roll is consulted and no frame is decoded, so 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
-from protocol.log.operation import Envelope
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.small_councils import Person, Teller
 
 from .violation import BrokenLaw

@@ -4,7 +4,7 @@ from random import Random
 
 import pytest
 
-from protocol.log.operation import Content
+from folkmoot_protocol.log.operation import Content
 from tests.support.replication.log_writing import ADA, EVE, comment, council_of
 
 from .privacy import PrivacyOracle

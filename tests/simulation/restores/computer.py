@@ -10,10 +10,10 @@ from random import Random
 
 import trio
 
-from node.errors import Refused, StoreFailed
-from node.support import private_files
-from node.testing import node_at
-from protocol.time_units import DAY_SECONDS
+from folkmoot.errors import Refused, StoreFailed
+from folkmoot.support import private_files
+from folkmoot.testing import node_at
+from folkmoot_protocol.time_units import DAY_SECONDS
 from tests.support.backups.home_scenes import ADA, MILL, RECEIPT, new_world, start, store
 from tests.support.councils.small_councils import World, wire
 from tests.support.nodes.homes import PASSPHRASE, CommandResult, Home

@@ -3,7 +3,7 @@
 from functools import partial
 from unittest.mock import patch
 
-_PACKAGE = "node.runtime.maintenance"
+_PACKAGE = "folkmoot.runtime.maintenance"
 
 FAULTS = {
     # As in 0.4.0, a backup replaces one that has more.

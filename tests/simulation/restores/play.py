@@ -7,7 +7,7 @@ from random import Random
 from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
-from node.runtime.maintenance import backup_encryption
+from folkmoot.runtime.maintenance import backup_encryption
 from tests.support.harness.clocks import use_clock
 from tests.warm_moot import PreloadedMoot
 

@@ -11,7 +11,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
-from node.runtime.maintenance.backup_archive import open_archive
+from folkmoot.runtime.maintenance.backup_archive import open_archive
 from tests.support.nodes.homes import PASSPHRASE
 
 DATABASE = "folkmoot.db"

@@ -8,7 +8,6 @@ from random import Random
 from unittest.mock import patch
 
 from folkmoot import Person
-
 from tests.support.harness.clocks import use_clock
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, run_in_thread
 

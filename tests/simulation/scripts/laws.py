@@ -5,8 +5,8 @@ from collections import Counter
 from collections.abc import Callable
 from typing import NamedTuple
 
-from node.errors import Refused
-from node.support.system.shell import quote_argument
+from folkmoot.errors import Refused
+from folkmoot.support.system.shell import quote_argument
 
 _COMMAND = re.compile(r"(?:^ +|: )(moot --as ben .*)$", re.MULTILINE)
 _MAX_CORRECTIONS = 3

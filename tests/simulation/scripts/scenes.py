@@ -6,8 +6,8 @@ The script names what it means in full. But that may be missing, as if it had no
 from datetime import datetime, timedelta
 from functools import partial
 
-from node.views.schemas import AgreeingAnswer
-from node.views.schemas.votes import CastDraft
+from folkmoot.views.schemas import AgreeingAnswer
+from folkmoot.views.schemas.votes import CastDraft
 
 from .council import QUICK, describe_vote
 from .laws import Request

@@ -13,8 +13,8 @@ from random import Random
 from statistics import median
 from typing import NamedTuple
 
-from node.views.queries.ballots.voting_time import risks_lapse
-from protocol.council.voting.decision_record import read_decision
+from folkmoot.views.queries.ballots.voting_time import risks_lapse
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
 from tests.support.councils.council_replicas import Program
 from tests.support.councils.honest_voters import try_vote

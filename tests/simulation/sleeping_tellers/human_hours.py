@@ -11,9 +11,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from protocol.council.rules import NEWEST_RULES
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members
 from tests.simulation.simulation import InvariantViolation
 from tests.support.councils.honest_voters import try_vote

@@ -11,9 +11,9 @@ from collections import Counter
 from dataclasses import dataclass, field
 from typing import Any
 
-from protocol.council.operations.members import leave_message
-from protocol.council.voting.decision_record import read_decision
-from protocol.keys import LEAVE_DOMAIN, sign
+from folkmoot_protocol.council.operations.members import leave_message
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.keys import LEAVE_DOMAIN, sign
 from tests.attacks.councils import found_with_members
 from tests.simulation.simulation import InvariantViolation
 from tests.support.councils.council_replicas import Program

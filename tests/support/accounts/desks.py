@@ -9,21 +9,21 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
-from node.cli.terminal.context import CommandContext
-from node.errors import Refused
-from node.features.accounts.schemas import BankAnswer
-from node.features.year import bank_command
-from node.features.year.bank_queries import compare_statement
-from node.features.year.queries import build_reversal
-from node.formats.file_formats.accounts.bank_file import read_bank_file
-from node.views.messages.people import PeopleNames
-from protocol.codec import decode
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.cli.terminal.context import CommandContext
+from folkmoot.errors import Refused
+from folkmoot.features.accounts.schemas import BankAnswer
+from folkmoot.features.year import bank_command
+from folkmoot.features.year.bank_queries import compare_statement
+from folkmoot.features.year.queries import build_reversal
+from folkmoot.formats.file_formats.accounts.bank_file import read_bank_file
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.life.commune import MemoryService
 from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.councils.small_councils import Person, World
 
-_NUMBERS = sys.modules.get("node.features.year.bank_numbers_queries")
+_NUMBERS = sys.modules.get("folkmoot.features.year.bank_numbers_queries")
 """None in the earlier releases with which the generated years also run this module. Their comparison takes none."""
 ADA = Person("Ada")
 WATER = Line("2025-04-20", -3100, "Waterworks", "water")

@@ -5,11 +5,11 @@ from typing import Any
 
 import msgspec
 
-from protocol.codec import encode
-from protocol.council.voting.certificate import Certificate, build_certificate
-from protocol.council.voting.decision_record import decision_message
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.log.operation import Draft, Envelope, decode_envelope
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.voting.certificate import Certificate, build_certificate
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Draft, Envelope, decode_envelope
 from tests.support.assemblies.assembly_evenings import AssemblyEvening
 from tests.support.councils.small_councils import attachment, public_key
 

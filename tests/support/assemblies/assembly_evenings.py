@@ -39,16 +39,16 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from protocol.codec import decode, encode
-from protocol.council.assembly.item_ballot import ItemBallot
-from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES, SHARES_RULES
-from protocol.council.council import Council
-from protocol.council.operation_outcomes import RefusedOperation
-from protocol.council.operations.members import leave_message, revocation_message
-from protocol.council.teller_tasks.base import TellerAction
-from protocol.council.voting.decision_record import is_decision_adopted, read_decision
-from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
-from protocol.log.operation import Content, Draft, Envelope, decode_envelope
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.assembly.item_ballot import ItemBallot
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES, SHARES_RULES
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operation_outcomes import RefusedOperation
+from folkmoot_protocol.council.operations.members import leave_message, revocation_message
+from folkmoot_protocol.council.teller_tasks.base import TellerAction
+from folkmoot_protocol.council.voting.decision_record import is_decision_adopted, read_decision
+from folkmoot_protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, Draft, Envelope, decode_envelope
 from tests.attacks.councils import QuorumWorld
 from tests.support.councils.council_replicas import Computer, Computers, Program
 from tests.support.councils.secret_ballots import encrypt_vote

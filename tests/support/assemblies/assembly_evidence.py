@@ -4,14 +4,14 @@ from typing import Any
 
 import msgspec
 
-from protocol.council.assembly.assembly_file import AssemblyFile, build_assembly_file
-from protocol.council.assembly.evidence import EvidenceFindings, check_evidence
-from protocol.council.charter import parse_charter
-from protocol.council.operations.kinds import parse_body
-from protocol.council.voting.certificate import Certificate, read_certificate, verify_certificate
-from protocol.council.voting.certificate_format import AssemblyEvidence
-from protocol.errors import Malformed, Refusal
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.council.assembly.assembly_file import AssemblyFile, build_assembly_file
+from folkmoot_protocol.council.assembly.evidence import EvidenceFindings, check_evidence
+from folkmoot_protocol.council.charter import parse_charter
+from folkmoot_protocol.council.operations.kinds import parse_body
+from folkmoot_protocol.council.voting.certificate import Certificate, read_certificate, verify_certificate
+from folkmoot_protocol.council.voting.certificate_format import AssemblyEvidence
+from folkmoot_protocol.errors import Malformed, Refusal
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.support.assemblies.assembly_certificates import make_lookup
 from tests.support.assemblies.assembly_evenings import AssemblyEvening
 from tests.support.councils.small_councils import public_key

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.assemblies.small_assemblies import AssemblyCouncil
 
 ROOF = ("A new roof", "ordinary", None, None, False)

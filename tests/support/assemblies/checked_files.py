@@ -2,13 +2,13 @@
 
 from msgspec.structs import replace
 
-from node.engine.serialization.log_export import LogHead
-from protocol.council.assembly.assembly_file import build_assembly_file
-from protocol.council.federation.trace_legs import build_first_leg
-from protocol.council.voting.certificate import build_certificate
-from protocol.light_client.trace import TRACE_FORMAT, Trace
-from protocol.light_client.trace_leg import TraceLeg
-from protocol.log.operation import Envelope
+from folkmoot.engine.serialization.log_export import LogHead
+from folkmoot_protocol.council.assembly.assembly_file import build_assembly_file
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg
+from folkmoot_protocol.council.voting.certificate import build_certificate
+from folkmoot_protocol.light_client.trace import TRACE_FORMAT, Trace
+from folkmoot_protocol.light_client.trace_leg import TraceLeg
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import World
 from tests.support.replication.log_files import pack_log

@@ -16,10 +16,10 @@ The words are those of `tests/support/assemblies/assembly_evenings.py`, and thes
 from collections.abc import Iterable
 from typing import Any, Final
 
-from protocol.council.assembly.elections import ELECTION_RULE, build_election_choice, build_election_terms
-from protocol.council.assembly.item_ballot import ItemBallot
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.council import Council
+from folkmoot_protocol.council.assembly.elections import ELECTION_RULE, build_election_choice, build_election_terms
+from folkmoot_protocol.council.assembly.item_ballot import ItemBallot
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.council import Council
 from tests.support.assemblies.assembly_evenings import (
     DAY,
     MIDNIGHT,

@@ -3,13 +3,13 @@
 from collections.abc import Sequence
 from typing import Any
 
-from node.features.assembly import queries
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from protocol.council.assembly.charter_rules import Counted
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SECRET_RULES, SHARES_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import Membership
-from protocol.log.operation import Content
+from folkmoot.features.assembly import queries
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot_protocol.council.assembly.charter_rules import Counted
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SECRET_RULES, SHARES_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.log.operation import Content
 from tests.attacks.councils import membership
 from tests.pages.halls import admit_member
 from tests.support.councils.secret_ballots import MemoryKeys, encrypt_vote

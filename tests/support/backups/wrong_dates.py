@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from unittest.mock import patch
 
-from protocol.time_units import DAY_SECONDS
+from folkmoot_protocol.time_units import DAY_SECONDS
 
 
 @contextmanager

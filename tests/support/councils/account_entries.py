@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, TRANSIT_ACCOUNT, Account
-from protocol.council.units import MINUTES
+from folkmoot_protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, TRANSIT_ACCOUNT, Account
+from folkmoot_protocol.council.units import MINUTES
 from tests.attacks.councils import membership
 from tests.support.councils.small_councils import Person, World
 

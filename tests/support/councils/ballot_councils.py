@@ -2,10 +2,10 @@
 
 from typing import Any
 
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.certificate import Certificate, build_certificate
-from protocol.log.operation import Content, Envelope
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.certificate import Certificate, build_certificate
+from folkmoot_protocol.log.operation import Content, Envelope
 from tests.support.councils.small_councils import Person, Teller, World, small_charter
 
 ADA, BEN, CYD = Person("Ada"), Person("Ben"), Person("Cyd")

@@ -5,10 +5,10 @@ from collections.abc import Iterable
 
 import pytest
 
-from protocol.council.council import Council
-from protocol.council.rules import NEWEST_RULES
-from protocol.council.voting.certificate import build_certificate, verify_certificate
-from protocol.log.operation import Draft, Envelope
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.voting.certificate import build_certificate, verify_certificate
+from folkmoot_protocol.log.operation import Draft, Envelope
 from tests.attacks.councils import copy_council
 from tests.support.councils.council_replicas import Computers
 from tests.support.councils.operation_delivery import build_replica, comparable_state

@@ -6,9 +6,9 @@ number of operations that only prepare the case, and for secret ballots the tell
 
 from itertools import cycle, islice, zip_longest
 
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.log.operation import Content, Draft
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.log.operation import Content, Draft
 from tests.attacks.councils import QuorumWorld, membership
 from tests.support.councils.operation_delivery import build_replica
 from tests.support.councils.real_charters import EarlyWitness

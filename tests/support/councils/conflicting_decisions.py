@@ -7,12 +7,12 @@ operations are written before the tellers sign the council's next state.
 
 from typing import Any, Final
 
-from protocol.council.operations.kinds import enrolment_message
-from protocol.council.operations.members import program_message, revocation_message
-from protocol.ids import Membership, format_operation_id
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
-from protocol.log.operation import Content
-from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.council.operations.members import program_message, revocation_message
+from folkmoot_protocol.ids import Membership, format_operation_id
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.support.councils.council_steps import STEPS, exchange, run_tellers, sign_due_epoch
 from tests.support.councils.ordinary_rules import ORDINARY_RULES
 from tests.support.councils.random_councils import RandomCouncil, pick

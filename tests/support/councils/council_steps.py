@@ -9,17 +9,17 @@ from typing import Any, Final
 
 import msgspec
 
-from protocol.council.charter import TELLER_PROFILES
-from protocol.council.council import Council, Heads
-from protocol.council.epoch.record import ComposedEpoch, seal_epoch
-from protocol.council.epoch.signatures import sign_epoch, sign_replacement
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.kinds import TellersChange, enrolment_message, node_message
-from protocol.council.operations.members import leave_message, revocation_message
-from protocol.council.rules import NEWEST_RULES
-from protocol.errors import Refusal
-from protocol.ids import Membership
-from protocol.keys import (
+from folkmoot_protocol.council.charter import TELLER_PROFILES
+from folkmoot_protocol.council.council import Council, Heads
+from folkmoot_protocol.council.epoch.record import ComposedEpoch, seal_epoch
+from folkmoot_protocol.council.epoch.signatures import sign_epoch, sign_replacement
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.kinds import TellersChange, enrolment_message, node_message
+from folkmoot_protocol.council.operations.members import leave_message, revocation_message
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.keys import (
     ENROLMENT_DOMAIN,
     LEAVE_DOMAIN,
     NODE_DOMAIN,
@@ -28,7 +28,7 @@ from protocol.keys import (
     derive_public_key,
     sign,
 )
-from protocol.log.operation import Content, Draft
+from folkmoot_protocol.log.operation import Content, Draft
 from tests.support.councils.operation_delivery import closure, deliver
 from tests.support.councils.ordinary_rules import ORDINARY_RULES
 from tests.support.councils.random_councils import HALLS, NAMES, SITES, RandomCouncil, pick

@@ -2,11 +2,11 @@
 
 from typing import Any
 
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.decision_record import read_decision
-from protocol.log.operation import Content
-from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.small_councils import Person, seed
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, decide, open_ballot, run_tellers

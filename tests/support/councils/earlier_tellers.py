@@ -1,8 +1,8 @@
 """Ballots whose tellers are no longer those of the council, because of when or on which epoch they were opened."""
 
-from protocol.council.charter import SECRET_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.tellers.teller_profiles import TELLER_PROFILES
+from folkmoot_protocol.council.charter import SECRET_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.tellers.teller_profiles import TELLER_PROFILES
 from tests.attacks.councils import new_tellers
 from tests.support.councils.former_tellers import copy_world
 from tests.support.councils.real_charters import DAY, PLAIN

@@ -4,9 +4,9 @@ from typing import Any
 
 from msgspec import to_builtins
 
-from node.formats.parsing.pledges import build_pledge_question
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot.formats.parsing.pledges import build_pledge_question
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers

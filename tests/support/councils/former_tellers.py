@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from copy import copy
 from typing import Any
 
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import copy_council, new_tellers
 from tests.support.councils.real_charters import DAY, FOUR_TELLERS, HOUR, PLAIN, Street, build_setup_charter
 from tests.support.councils.small_councils import Person, Teller, World

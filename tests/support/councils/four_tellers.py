@@ -8,9 +8,9 @@ from heapq import heappop, heappush
 from itertools import count
 from typing import Any
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.log.operation import Content, Draft, Envelope
-from protocol.tellers.agreement import NIL_VALUE, Agreement
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.log.operation import Content, Draft, Envelope
+from folkmoot_protocol.tellers.agreement import NIL_VALUE, Agreement
 from tests.attacks.councils import copy_council
 from tests.support.councils.small_councils import Teller, World
 

@@ -4,9 +4,9 @@ that it drafts.
 
 from types import SimpleNamespace
 
-from node.errors import Refused
-from node.views.queries.ballots.ballots import build_vote_draft
-from protocol.ids import parse_operation_id
+from folkmoot.errors import Refused
+from folkmoot.views.queries.ballots.ballots import build_vote_draft
+from folkmoot_protocol.ids import parse_operation_id
 from tests.life.commune import MemoryService
 
 

@@ -4,9 +4,9 @@ from collections.abc import Mapping, Sequence
 from random import Random
 from typing import Any
 
-from protocol.ids import Membership
-from protocol.keys import derive_public_key
-from protocol.log.operation import Draft
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Draft
 from tests.property.idea_groups import random_answers
 from tests.support.councils.small_councils import Person, World, attachment, template_charter
 

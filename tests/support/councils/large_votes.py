@@ -1,7 +1,7 @@
 """An open vote in a council of any size, for measuring what its pages cost."""
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, World, attachment, small_charter
 from tests.vectors.council_histories import PunctualWitness, run_tellers
 

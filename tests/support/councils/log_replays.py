@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 from random import Random
 
-from node.engine.councils.state_cache import pack_state, unpack_state
-from protocol.council.council import Council
-from protocol.log.operation import Envelope
+from folkmoot.engine.councils.state_cache import pack_state, unpack_state
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.operation_delivery import build_replica, comparable_state
 
 __all__ = ["assert_replays_agree"]

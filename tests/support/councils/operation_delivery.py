@@ -5,17 +5,17 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Any
 
-from protocol.council.council import Council
-from protocol.council.household import rota_lists
-from protocol.council.household.idea_questions import IdeaQuestions
-from protocol.council.household.lists import Lists
-from protocol.council.household.meetings import Meetings
-from protocol.council.household.orders import Orders
-from protocol.council.household.quick_questions import QuickQuestions
-from protocol.council.operation_outcomes import InsertOutcome, KnownOperation, WaitingOperation
-from protocol.council.operations.annotations import Hide, SayInApp, Undertake
-from protocol.council.voting.ballot import Ballot
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.household import rota_lists
+from folkmoot_protocol.council.household.idea_questions import IdeaQuestions
+from folkmoot_protocol.council.household.lists import Lists
+from folkmoot_protocol.council.household.meetings import Meetings
+from folkmoot_protocol.council.household.orders import Orders
+from folkmoot_protocol.council.household.quick_questions import QuickQuestions
+from folkmoot_protocol.council.operation_outcomes import InsertOutcome, KnownOperation, WaitingOperation
+from folkmoot_protocol.council.operations.annotations import Hide, SayInApp, Undertake
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.log.operation import Envelope
 
 __all__ = ["assert_consistent", "build_replica", "closure", "comparable_state", "deliver"]
 

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from protocol.council.rules import NEWEST_RULES, RETIRED_RULES, RULES_BY_VERSION
+from folkmoot_protocol.council.rules import NEWEST_RULES, RETIRED_RULES, RULES_BY_VERSION
 
 __all__ = ["ORDINARY_RULES"]
 

@@ -1,7 +1,7 @@
 """Turn the draft of a plan's step into what a test council signs."""
 
-from node.client.fields import read_body
-from protocol.ids import parse_operation_id
+from folkmoot.client.fields import read_body
+from folkmoot_protocol.ids import parse_operation_id
 
 
 def unpack_draft(draft):

@@ -8,14 +8,14 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from node.web.pages.found_parent_council import ENDORSEMENT_THRESHOLD
-from protocol.council.assembly.elections import build_election_choice, build_election_terms
-from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES, TELLER_PROFILES, Charter
-from protocol.council.epoch.motions import MAX_MOTIONS
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.voting.ballot_terms import get_notice_period, read_effect
-from protocol.council.voting.decision_record import is_decision_adopted
-from protocol.ids import format_operation_id
+from folkmoot.web.pages.found_parent_council import ENDORSEMENT_THRESHOLD
+from folkmoot_protocol.council.assembly.elections import build_election_choice, build_election_terms
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES, TELLER_PROFILES, Charter
+from folkmoot_protocol.council.epoch.motions import MAX_MOTIONS
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.voting.ballot_terms import get_notice_period, read_effect
+from folkmoot_protocol.council.voting.decision_record import is_decision_adopted
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import QuorumWorld, insert_signed_epoch, new_tellers, sign_new_teller
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, Street, build_adoption, build_setup_charter
 from tests.support.councils.sleeping_councils import Vote

@@ -1,8 +1,8 @@
 """Authorise a program to write for a member, and write as that program."""
 
-from protocol.council.operations.members import program_message
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.operations.members import program_message
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import membership
 from tests.support.councils.small_councils import Person, World, attachment, public_key, seed
 

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.charter import NEWEST_RULES
 from tests.pages.halls import admit_member
 from tests.support.councils.real_charters import DAY
 from tests.support.councils.small_councils import Person, World, small_charter

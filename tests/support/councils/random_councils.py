@@ -10,14 +10,14 @@ from dataclasses import dataclass, field
 from functools import cache
 from typing import Any, Final, TypeVar
 
-from protocol.council.charter import Charter
-from protocol.council.council import Council
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION
-from protocol.council.teller_tasks.ballots import BallotTasks
-from protocol.ids import Membership
-from protocol.log.operation import Content, Envelope
-from protocol.tellers.agreement_steps import Timeouts
+from folkmoot_protocol.council.charter import Charter
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.rules import NEWEST_RULES, RULES_BY_VERSION
+from folkmoot_protocol.council.teller_tasks.ballots import BallotTasks
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.log.operation import Content, Envelope
+from folkmoot_protocol.tellers.agreement_steps import Timeouts
 from tests.support.councils.operation_delivery import build_replica
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter
 

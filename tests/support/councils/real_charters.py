@@ -3,12 +3,12 @@
 from collections.abc import Sequence
 from typing import Any
 
-from node.engine.councils.founding_rules import create_founding_charter
-from node.engine.councils.minimum_size import compute_minimum_size
-from protocol.council.charter import NEWEST_RULES, Charter, create_charter
-from protocol.council.teller_tasks.early_close import may_end_early
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.decision_record import read_decision
+from folkmoot.engine.councils.founding_rules import create_founding_charter
+from folkmoot.engine.councils.minimum_size import compute_minimum_size
+from folkmoot_protocol.council.charter import NEWEST_RULES, Charter, create_charter
+from folkmoot_protocol.council.teller_tasks.early_close import may_end_early
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import QuorumWorld, membership
 from tests.support.councils.small_councils import Person, Teller, World
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, decide, run_tellers

@@ -3,10 +3,10 @@
 from collections import Counter
 from typing import Any
 
-from node.features.money.debts_queries import list_debts
-from protocol.council.accounting.closed_periods import compute_balances_digest
-from protocol.log.operation import Draft, Envelope
-from protocol.time_units import DAY_MS
+from folkmoot.features.money.debts_queries import list_debts
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot_protocol.log.operation import Draft, Envelope
+from folkmoot_protocol.time_units import DAY_MS
 from tests.attacks.councils import copy_council, found_with_members, membership
 from tests.support.councils.account_entries import account_balances, lines_of
 from tests.support.councils.arrival_orders import check_arrival_orders

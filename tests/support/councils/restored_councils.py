@@ -3,10 +3,10 @@
 import copy
 from typing import Any
 
-from protocol.codec import decode
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.federation.epochs_to_carry import find_next_carriage
-from protocol.log.operation import MAX_PARTS
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.federation.epochs_to_carry import find_next_carriage
+from folkmoot_protocol.log.operation import MAX_PARTS
 from tests.attacks.councils import copy_council, new_tellers
 from tests.support.councils.small_councils import Person, Teller, World, build_epoch_operation
 from tests.support.federations.federations import deliver_epochs

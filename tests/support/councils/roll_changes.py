@@ -1,7 +1,7 @@
 """Change members' devices and keys, and let the teller sign the changes."""
 
-from protocol.council.operations.kinds import enrolment_message
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
 from tests.attacks.councils import membership
 from tests.support.councils.small_councils import Person, World
 

@@ -3,13 +3,13 @@
 from random import Random
 from typing import Any, Final
 
-from protocol.council.charter import NEWEST_RULES, SECRET_RULES, TELLER_PROFILES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.decision_record import read_decision
-from protocol.log.operation import Content
-from protocol.secret_ballots.threshold_encryption import seal_vote
-from protocol.tellers.secret_votes import encode_secret_choice, get_choice_format
+from folkmoot_protocol.council.charter import NEWEST_RULES, SECRET_RULES, TELLER_PROFILES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.secret_ballots.threshold_encryption import seal_vote
+from folkmoot_protocol.tellers.secret_votes import encode_secret_choice, get_choice_format
 from tests.attacks.councils import QuorumWorld, membership
 from tests.support.councils.small_councils import Person, Teller, World, small_charter
 from tests.vectors.council_histories import PunctualWitness

@@ -2,8 +2,8 @@
 
 from collections.abc import Callable, Iterable
 
-from protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
-from protocol.log.operation import Content, Draft, Envelope
+from folkmoot_protocol.council.teller_tasks.next_action import TellerAction, TellerTasks
+from folkmoot_protocol.log.operation import Content, Draft, Envelope
 from tests.attacks.councils import copy_council
 
 from .secret_ballots import MemoryKeys

@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from protocol.codec import encode
-from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
-from protocol.council.voting.decision_record import is_decision_adopted, read_decision
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.federation.epochs_to_carry import list_unreported_standpoints
+from folkmoot_protocol.council.voting.decision_record import is_decision_adopted, read_decision
 from tests.attacks.councils import found_with_members
 from tests.support.councils.council_replicas import Computer, Computers
 from tests.support.councils.small_councils import Teller, seed

@@ -10,17 +10,17 @@ from functools import lru_cache
 from hashlib import sha256
 from typing import Any
 
-from protocol import keys
-from protocol.council.charter import Charter, create_charter
-from protocol.council.council import Council, Heads
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch
-from protocol.council.operation_outcomes import InsertedOperation, InsertOutcome
-from protocol.council.operations.kinds import enrolment_message, node_message, teller_message
-from protocol.council.rules import NEWEST_RULES
-from protocol.errors import Refusal
-from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, sign
-from protocol.log.operation import Content, Draft, Envelope, select_inline_contents
+from folkmoot_protocol import keys
+from folkmoot_protocol.council.charter import Charter, create_charter
+from folkmoot_protocol.council.council import Council, Heads
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation, InsertOutcome
+from folkmoot_protocol.council.operations.kinds import enrolment_message, node_message, teller_message
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, Draft, Envelope, select_inline_contents
 
 __all__ = ["Invitation", "Person", "Teller", "World", "small_charter"]
 

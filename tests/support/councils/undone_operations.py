@@ -9,15 +9,15 @@ from functools import cache
 
 from sortedcontainers import SortedList
 
-from protocol.council.charter import Charter
-from protocol.council.council import Council
-from protocol.council.epoch.branch import Branch, BranchEpoch
-from protocol.council.membership.roll import Member
-from protocol.council.membership.write_access import Standings
-from protocol.council.operations.kinds import OPERATION_KINDS
-from protocol.council.voting.all_ballots import REQUESTS_TO_TELLERS
-from protocol.log.dag import Dag
-from protocol.log.operation import Envelope, Operation
+from folkmoot_protocol.council.charter import Charter
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.epoch.branch import Branch, BranchEpoch
+from folkmoot_protocol.council.membership.roll import Member
+from folkmoot_protocol.council.membership.write_access import Standings
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS
+from folkmoot_protocol.council.voting.all_ballots import REQUESTS_TO_TELLERS
+from folkmoot_protocol.log.dag import Dag
+from folkmoot_protocol.log.operation import Envelope, Operation
 
 from .operation_delivery import build_replica
 
@@ -110,7 +110,7 @@ def _classify_type(cls: type) -> str:
     for category, classes in _CATEGORIES.items():
         if issubclass(cls, classes):
             return category
-    return "own" if cls.__module__.startswith("protocol.") else "foreign"
+    return "own" if cls.__module__.startswith("folkmoot_protocol.") else "foreign"
 
 
 def _describe(council: Council, skipped: Set[str]) -> _State:

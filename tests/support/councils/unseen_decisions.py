@@ -1,7 +1,7 @@
 """Decisions that a few people prepare where the other members do not see them."""
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.log.operation import Draft
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.log.operation import Draft
 from tests.attacks.councils import copy_council
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, Street
 from tests.support.councils.small_councils import Person

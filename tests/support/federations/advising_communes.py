@@ -5,8 +5,8 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 from typing import Any
 
-from protocol.council.voting.decision_record import read_decision
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.network.councils import all_envelopes, submit
 from tests.support.councils.real_charters import HOUR, PLAIN
 from tests.support.federations.busy_communes import AskedCommunes

@@ -2,8 +2,8 @@
 
 from typing import Any, Final
 
-from node.views.queries.federation.matters import is_bound_by
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot.views.queries.federation.matters import is_bound_by
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import QuorumWorld
 from tests.support.councils.small_councils import Person, Teller, World, seed, template_charter
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE

@@ -13,19 +13,19 @@ from itertools import pairwise
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted
-from node.engine.federation.answer_ballots import AnswerBallots
-from node.engine.federation.endorsement_ballots import EndorsementBallots
-from node.engine.storage.store import Store
-from node.engine.tellers.relayed_questions import check_with_parent
-from node.views.messages.federation.waiting_details import word_question, write_ballot_sheet
-from protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, TELLER_PROFILES, create_charter
-from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.decision_record import read_decision
-from protocol.log.operation import Content, Envelope, select_inline_contents
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Accepted
+from folkmoot.engine.federation.answer_ballots import AnswerBallots
+from folkmoot.engine.federation.endorsement_ballots import EndorsementBallots
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.relayed_questions import check_with_parent
+from folkmoot.views.messages.federation.waiting_details import word_question, write_ballot_sheet
+from folkmoot_protocol.council.charter import FEDERATION_NOTICE, NEWEST_RULES, TELLER_PROFILES, create_charter
+from folkmoot_protocol.council.federation.epochs_to_carry import list_unreported_standpoints
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.log.operation import Content, Envelope, select_inline_contents
 from tests.attacks.councils import QuorumWorld, leave
 from tests.attacks.valleys import DELEGATE, Valley
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness

@@ -7,11 +7,11 @@ from itertools import count
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.federation.answer_ballots import AnswerBallots
-from node.engine.storage.store import Store
-from node.views.messages.federation.waiting_details import write_ballot_sheet
-from protocol.council.rules import NEWEST_RULES
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.federation.answer_ballots import AnswerBallots
+from folkmoot.engine.storage.store import Store
+from folkmoot.views.messages.federation.waiting_details import write_ballot_sheet
+from folkmoot_protocol.council.rules import NEWEST_RULES
 from tests.attacks.councils import leave
 from tests.support.councils.small_councils import wire
 from tests.support.federations.towers import DAY, build_tower, set_clocks

@@ -2,7 +2,7 @@
 
 from itertools import pairwise
 
-from node.engine.federation.decision_delivery import DecisionCarrier
+from folkmoot.engine.federation.decision_delivery import DecisionCarrier
 from tests.support.federations.false_reports import on_a_node
 
 __all__ = ["bring_traces_down"]

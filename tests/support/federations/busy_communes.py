@@ -4,11 +4,11 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from node.engine.councils.voters_decide import build_voters_terms
-from node.views.messages.federation.answer_title import ANSWER_TITLE
-from node.views.queries.federation.answer_ballots import compute_answer_deadline
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.voters_decide import build_voters_terms
+from folkmoot.views.messages.federation.answer_title import ANSWER_TITLE
+from folkmoot.views.queries.federation.answer_ballots import compute_answer_deadline
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness, build_setup_charter
 from tests.support.councils.small_councils import Person, World, default_rules
 from tests.support.federations.endorsing_federations import TieredWorld, found_federation

@@ -2,11 +2,11 @@
 
 from typing import Any
 
-from protocol.codec import encode
-from protocol.council.federation.trace_legs import build_first_leg
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.light_client.survey_sums import SumProof, SurveyStatements, build_survey_question
-from protocol.light_client.trace_leg import TraceLeg
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.light_client.survey_sums import SumProof, SurveyStatements, build_survey_question
+from folkmoot_protocol.light_client.trace_leg import TraceLeg
 from tests.support.councils.small_councils import World, seed
 from tests.support.federations.federations import found_test_commune
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers

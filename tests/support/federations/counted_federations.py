@@ -8,11 +8,11 @@ from tempfile import mkdtemp
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.federation.head_count_delivery import START_FACT, HeadCountCarrier
-from node.engine.storage.store import Store
-from node.views.queries.federation.member_answers import map_answers_to
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.federation.head_count_delivery import START_FACT, HeadCountCarrier
+from folkmoot.engine.storage.store import Store
+from folkmoot.views.queries.federation.member_answers import map_answers_to
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import leave
 from tests.support.councils.real_charters import HOUR, EarlyWitness
 from tests.support.councils.restored_councils import carry_all

@@ -7,11 +7,11 @@ from html import unescape
 from pathlib import Path
 from typing import Any
 
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.ids import format_operation_id
-from protocol.log.operation import Content
-from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF, TieredWorld
 from tests.support.federations.federations import VALLEY, build_mandate, found_parent, submit_application

@@ -11,12 +11,12 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
-from protocol.codec import decode, encode
-from protocol.council.epoch.record import EpochState
-from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
-from protocol.council.operation_outcomes import InsertedOperation, RefusedOperation
-from protocol.ids import digest
-from protocol.log.operation import MAX_PARTS, Content
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.epoch.record import EpochState
+from folkmoot_protocol.council.federation.epochs_to_carry import list_unreported_standpoints
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation, RefusedOperation
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.log.operation import MAX_PARTS, Content
 from tests.attacks.councils import forge_epoch, insert_signed_epoch
 from tests.support.councils.random_councils import pick
 from tests.support.councils.small_councils import Person, seed

@@ -5,10 +5,10 @@ enough of its communes have endorsed it, which means that they agree. Keys and s
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.decision_record import read_decision
-from protocol.council.voting.endorsement import build_endorsement_question
-from protocol.tellers.ballot_question import BallotQuestion
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.council.voting.endorsement import build_endorsement_question
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion
 from tests.support.councils.small_councils import Person, World, attachment, seed, small_charter
 from tests.support.federations.federations import (
     VALLEY,

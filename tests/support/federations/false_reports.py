@@ -5,15 +5,15 @@ from contextlib import closing
 import msgspec
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from protocol.codec import decode, encode
-from protocol.council.voting.decision_record import decision_message
-from protocol.ids import digest
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.light_client.trace import TRACE_FORMAT, Trace
-from protocol.log.operation import MAX_PARTS, Content
-from protocol.tellers.signatures import pack_signatures
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.light_client.trace import TRACE_FORMAT, Trace
+from folkmoot_protocol.log.operation import MAX_PARTS, Content
+from folkmoot_protocol.tellers.signatures import pack_signatures
 from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import Teller, wire
 from tests.support.federations.federations import decide

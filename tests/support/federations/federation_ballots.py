@@ -4,8 +4,8 @@ result.
 
 from typing import Any, Final
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import copy_council
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.small_councils import Person, seed

@@ -5,14 +5,14 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from node.api.routes.federation_start import submit_start
-from node.engine.federation.seat_applications import verify_application
-from node.engine.home.keystore import NodeKeys
-from node.engine.serialization.seat_application import pack_application
-from node.views.queries.federation.federation_start import plan_start
-from protocol.codec import decode
-from protocol.council.charter import NEWEST_RULES, create_charter
-from protocol.council.federation.epochs_to_carry import build_seat_application
+from folkmoot.api.routes.federation_start import submit_start
+from folkmoot.engine.federation.seat_applications import verify_application
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.serialization.seat_application import pack_application
+from folkmoot.views.queries.federation.federation_start import plan_start
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.charter import NEWEST_RULES, create_charter
+from folkmoot_protocol.council.federation.epochs_to_carry import build_seat_application
 from tests.attacks.councils import copy_council, leave, new_tellers
 from tests.support.councils.restored_councils import replace_teller
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire

@@ -5,20 +5,20 @@ which follow a council without its log.
 from collections.abc import Iterable, Sequence
 from typing import Any, Final
 
-from protocol.codec import encode
-from protocol.council.council import Council
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.base import LATEST
-from protocol.council.operations.seats import Mandated
-from protocol.ids import digest
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
-from protocol.light_client.epoch_chain import EpochChain
-from protocol.light_client.epoch_link import EpochLink
-from protocol.light_client.founding import read_founding_link
-from protocol.light_client.mandate import Delegate, delegate_message
-from protocol.light_client.roll import RollSummary, read_roll
-from protocol.log.operation import Content, Envelope
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.base import LATEST
+from folkmoot_protocol.council.operations.seats import Mandated
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
+from folkmoot_protocol.light_client.epoch_chain import EpochChain
+from folkmoot_protocol.light_client.epoch_link import EpochLink
+from folkmoot_protocol.light_client.founding import read_founding_link
+from folkmoot_protocol.light_client.mandate import Delegate, delegate_message
+from folkmoot_protocol.light_client.roll import RollSummary, read_roll
+from folkmoot_protocol.log.operation import Content, Envelope
 from tests.attacks.councils import QuorumWorld, found_with_members
 from tests.support.councils.small_councils import Person, Teller, World, template_charter
 

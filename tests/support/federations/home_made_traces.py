@@ -1,9 +1,9 @@
 """Traces of councils that a stranger has founded at home, so that she can sign any field with any value."""
 
-from protocol.codec import encode
-from protocol.council.voting.decision_record import decision_message
-from protocol.ids import digest
-from protocol.keys import (
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import (
     DECISION_DOMAIN,
     ENROLMENT_DOMAIN,
     EPOCH_DOMAIN,
@@ -12,8 +12,8 @@ from protocol.keys import (
     REPLACEMENT_DOMAIN,
     sign,
 )
-from protocol.light_client.mandate import delegate_message
-from protocol.tellers.signatures import epoch_message
+from folkmoot_protocol.light_client.mandate import delegate_message
+from folkmoot_protocol.tellers.signatures import epoch_message
 from tests.support.councils.small_councils import seed
 from tests.support.federations.made_up_traces import HER_TELLER, STRANGER
 

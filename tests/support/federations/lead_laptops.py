@@ -4,12 +4,12 @@ from contextlib import closing, contextmanager
 
 import trio
 
-from node.client.person import Person as KeyHolder
-from node.engine.councils.council_service import CouncilService
-from node.engine.home.keystore import Keystore, NodeKeys
-from node.engine.storage.store import Store
-from node.runtime.run import read_clock
-from protocol.ids import format_operation_id
+from folkmoot.client.person import Person as KeyHolder
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.home.keystore import Keystore, NodeKeys
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.run import read_clock
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.real_charters import PLAIN
 from tests.support.councils.small_councils import seed, wire
 from tests.support.federations.leads import Cedar

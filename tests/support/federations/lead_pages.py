@@ -2,8 +2,8 @@
 
 from contextlib import asynccontextmanager
 
-from node.views.queries.federation.leads import build_answer_standing
-from protocol.ids import format_operation_id
+from folkmoot.views.queries.federation.leads import build_answer_standing
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import wire
 from tests.support.pages.page_client import open_pages, plain_page_text
 

@@ -4,9 +4,9 @@ from random import Random
 
 from msgspec.structs import replace
 
-from protocol.council.charter import SECRET_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.charter import SECRET_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import QuorumWorld, membership
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness, build_setup_charter
 from tests.support.councils.restored_councils import carry_all

@@ -4,9 +4,9 @@ from types import SimpleNamespace
 
 from msgspec.structs import replace
 
-from node.engine.tellers.closing_times import find_closing_time
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.decision_record import read_decision
+from folkmoot.engine.tellers.closing_times import find_closing_time
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import QuorumWorld
 from tests.support.councils.real_charters import HOUR, PLAIN, EarlyWitness, TimedWitness, build_setup_charter
 from tests.support.councils.restored_councils import carry_all

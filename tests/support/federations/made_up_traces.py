@@ -2,14 +2,14 @@
 
 from msgspec.structs import replace
 
-from protocol.codec import decode, encode
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.voting.decision_record import decision_message
-from protocol.ids import digest
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.light_client.trace import TRACE_FORMAT, Trace
-from protocol.log.operation import MAX_PARTS
-from protocol.tellers.signatures import pack_signatures
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.light_client.trace import TRACE_FORMAT, Trace
+from folkmoot_protocol.log.operation import MAX_PARTS
+from folkmoot_protocol.tellers.signatures import pack_signatures
 from tests.support.councils.small_councils import Person, Teller, seed
 from tests.support.federations.federation_ballots import SIMPLE
 from tests.support.federations.federations import epochs_of

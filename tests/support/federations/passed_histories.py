@@ -5,7 +5,7 @@ from typing import NamedTuple
 import trio
 import trio.testing
 
-from protocol.log.operation import Envelope
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.real_charters import DAY
 from tests.support.councils.small_councils import Person
 from tests.support.federations.answering_tiers import build_instruction, found_tiers, run_tower, seat_tiers

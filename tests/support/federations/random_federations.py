@@ -8,9 +8,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from protocol.council.epoch.signatures import pack_signatures, sign_replacement
-from protocol.errors import Refusal
-from protocol.log.operation import Content, Envelope
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_replacement
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.log.operation import Content, Envelope
 from tests.attacks.councils import forge_epoch, new_tellers
 from tests.support.councils.random_councils import pick
 from tests.support.councils.small_councils import Person, Teller, World, seed

@@ -2,10 +2,10 @@
 
 from functools import partial
 
-from node.support.reading_pass import create_pass
-from node.testing import settled
-from node.views.queries.federation.reading_passes import list_readings
-from protocol.keys import derive_public_key, sign
+from folkmoot.support.reading_pass import create_pass
+from folkmoot.testing import settled
+from folkmoot.views.queries.federation.reading_passes import list_readings
+from folkmoot_protocol.keys import derive_public_key, sign
 from tests.support.federations.towers import DAY
 
 

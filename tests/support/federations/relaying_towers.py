@@ -8,13 +8,13 @@ import trio
 import trio.testing
 from msgspec import to_builtins
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.relayed_leads import LEAD_MARK
-from node.engine.federation.endorsement_ballots import EndorsementBallots
-from node.engine.storage.store import Store
-from node.engine.tellers.relayed_questions import check_relay
-from node.views.messages.federation.waiting_details import word_question
-from protocol.council.operations.seats import Instruct
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.relayed_leads import LEAD_MARK
+from folkmoot.engine.federation.endorsement_ballots import EndorsementBallots
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.relayed_questions import check_relay
+from folkmoot.views.messages.federation.waiting_details import word_question
+from folkmoot_protocol.council.operations.seats import Instruct
 from tests.support.councils.small_councils import attachment, wire
 from tests.support.federations.towers import DAY, build_tower, set_clocks
 from tests.vectors.council_histories import run_tellers

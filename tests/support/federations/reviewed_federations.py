@@ -2,9 +2,9 @@
 
 from typing import Any, Final
 
-from protocol.council.federation.reviews import list_open_questions
-from protocol.ids import Membership, format_operation_id
-from protocol.light_client.reviews import compute_question_id
+from folkmoot_protocol.council.federation.reviews import list_open_questions
+from folkmoot_protocol.ids import Membership, format_operation_id
+from folkmoot_protocol.light_client.reviews import compute_question_id
 from tests.attacks.councils import copy_council
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.federations.endorsing_federations import WINDOW, TieredWorld, found_commune, found_federation

@@ -4,10 +4,10 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
-from node.views.queries.federation.result_reports import ReportedResult, TextAbove
-from node.views.schemas.ballots import CandidateLine, GivenLine, ResultLine
-from node.views.schemas.news import TextOutcome
-from protocol.ids import format_operation_id
+from folkmoot.views.queries.federation.result_reports import ReportedResult, TextAbove
+from folkmoot.views.schemas.ballots import CandidateLine, GivenLine, ResultLine
+from folkmoot.views.schemas.news import TextOutcome
+from folkmoot_protocol.ids import format_operation_id
 
 _HEADING: Final[dict[str, Any]] = {
     "id": format_operation_id(bytes([1]) * 32),

@@ -2,9 +2,9 @@
 
 from pathlib import Path
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.serialization.key_offers import CouncilAddress
-from node.engine.storage.store import Store
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot.engine.storage.store import Store
 from tests.support.councils.small_councils import Person, Teller, World, seed, wire
 from tests.support.federations.federations import decide, found_parent, found_test_commune
 

@@ -2,13 +2,13 @@
 
 from fractions import Fraction
 
-from node.engine.federation.recounts import list_due_recounts
-from protocol.council.charter import create_charter
-from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.teller_tasks.recounts import compute_closing_time
-from protocol.council.voting.decision_record import read_decision
+from folkmoot.engine.federation.recounts import list_due_recounts
+from folkmoot_protocol.council.charter import create_charter
+from folkmoot_protocol.council.federation.epochs_to_carry import list_unreported_standpoints
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.recounts import compute_closing_time
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import QuorumWorld, leave
 from tests.support.councils.real_charters import DAY, HOUR, EarlyWitness
 from tests.support.councils.restored_councils import carry_all

@@ -4,11 +4,11 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import Any
 
-from protocol.council.federation.trace_legs import build_first_leg, build_next_leg
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.light_client.trace import TRACE_FORMAT, Trace, TraceStep, VerifiedTrace, verify_leg, verify_trace
-from protocol.light_client.trace_leg import TraceLeg
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg, build_next_leg
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.light_client.trace import TRACE_FORMAT, Trace, TraceStep, VerifiedTrace, verify_leg, verify_trace
+from folkmoot_protocol.light_client.trace_leg import TraceLeg
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person, Teller
 from tests.support.federations.federation_ballots import SIMPLE, YES

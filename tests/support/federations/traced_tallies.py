@@ -4,8 +4,8 @@ from functools import cache
 from types import SimpleNamespace
 from typing import NamedTuple
 
-from protocol.council.federation.trace_legs import build_first_leg, build_next_leg
-from protocol.light_client.trace import TRACE_FORMAT, Trace, verify_leg
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg, build_next_leg
+from folkmoot_protocol.light_client.trace import TRACE_FORMAT, Trace, verify_leg
 from tests.attacks.councils import leave
 from tests.support.councils.changing_rolls import readmit
 from tests.support.councils.roll_changes import enrol

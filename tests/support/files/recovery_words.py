@@ -4,7 +4,7 @@ import base64
 import unicodedata
 from typing import Final
 
-from node.engine.home.recovery_words import LANGUAGES, seed_to_numbers, seed_to_words
+from folkmoot.engine.home.recovery_words import LANGUAGES, seed_to_numbers, seed_to_words
 
 SEED: Final = bytes(range(32, 64))
 WORDS: Final = seed_to_words(SEED).split()

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
-from node.support.gc_pause import paused_gc
+from folkmoot.support.gc_pause import paused_gc
 
 ROOT = Path(__file__).parents[3]
 GENERATED = {

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import TypeVar
 
-from node.runtime.demo.moved_clock import MovedClock, follow_clock
+from folkmoot.runtime.demo.moved_clock import MovedClock, follow_clock
 from tests.support.harness.busy_threads import is_any_thread_busy
 
 __all__ = ["BLINK", "HASTE", "Clock", "use_clock"]

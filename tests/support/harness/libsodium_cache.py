@@ -10,8 +10,8 @@ from unittest.mock import patch
 
 from nacl.pwhash import argon2id
 
-from protocol import ed25519, keys
-from protocol.secret_ballots import elliptic_curve_group
+from folkmoot_protocol import ed25519, keys
+from folkmoot_protocol.secret_ballots import elliptic_curve_group
 
 __all__ = ["cache_libsodium", "uncached_libsodium"]
 

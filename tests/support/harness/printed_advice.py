@@ -5,7 +5,7 @@ import shlex
 
 import click
 
-import cli
+from folkmoot import command_line as cli
 
 VALUE = "VALUE"
 """Stands for a value that the program fills in."""

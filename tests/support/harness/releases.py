@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.support.system import lock_file
+from folkmoot.support.system import lock_file
 
 _ROOT = Path(__file__).parents[3]
 PREVIOUS_RELEASE = "cde513ae9"

@@ -5,7 +5,7 @@ from typing import Any
 from hypothesis import settings
 from hypothesis import strategies as st
 
-from protocol.council.rules import RULES_BY_VERSION
+from folkmoot_protocol.council.rules import RULES_BY_VERSION
 from tests.support.councils.council_steps import STEPS, play_steps
 
 __all__ = ["letters", "limit_examples", "orders", "steps", "texts", "values", "versions", "villages"]

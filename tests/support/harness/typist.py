@@ -9,7 +9,7 @@ from typing import NamedTuple
 import click
 import pytest
 
-import cli
+from folkmoot import command_line as cli
 from tests.support.nodes.homes import PASSPHRASE
 
 
@@ -70,7 +70,7 @@ def type_line(home, who, line, *, sign=False, agree=lambda question: True):
         patch.setattr("getpass.getpass", passphrase)
         patch.setattr("click.confirm", confirm)
         patch.setattr("click.prompt", prompt)
-        patch.setattr("node.cli.terminal.script_detection.read_parent_command", lambda: ["bash"])
+        patch.setattr("folkmoot.cli.terminal.script_detection.read_parent_command", lambda: ["bash"])
         try:
             cli.main(words if "--as" in words or who is None else ["--as", who, *words])
         except SystemExit as exit:

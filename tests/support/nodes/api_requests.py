@@ -11,7 +11,7 @@ from random import Random
 from typing import Any, Final
 from urllib.parse import quote, urlencode
 
-from protocol.codec import encode
+from folkmoot_protocol.codec import encode
 
 __all__ = ["Api", "ApiRequest", "find_schema_violation"]
 

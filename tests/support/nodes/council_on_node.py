@@ -3,15 +3,15 @@
 from dataclasses import dataclass, field
 from typing import Any
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted
-from node.views.queries.ballots import ballots
-from node.views.schemas.ballots import BallotAnswer
-from node.views.schemas.votes import CastAnswer
-from protocol.council.council import Council
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_did_key
-from protocol.log.operation import Content
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Accepted
+from folkmoot.views.queries.ballots import ballots
+from folkmoot.views.schemas.ballots import BallotAnswer
+from folkmoot.views.schemas.votes import CastAnswer
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_did_key
+from folkmoot_protocol.log.operation import Content
 from tests.support.councils.small_councils import Person, Teller, World, wire
 
 ADA, BEN, CLEO, DAN = (Person(name) for name in ("Ada", "Ben", "Cleo", "Dan"))

@@ -6,9 +6,8 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from folkmoot import Person
+from folkmoot.runtime.demo.village import Home
 from folkmoot.testing import people
-
-from node.runtime.demo.village import Home
 
 EXAMPLES = Path(__file__).parents[3] / "docs" / "examples"
 QUICK = {"durations": {"notice": 0, "discussion": 0, "grace": 1}, "size": {"min": 1, "reason": "a test"}}

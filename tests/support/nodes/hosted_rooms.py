@@ -4,9 +4,9 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 
-from node.engine.storage.store import Store
-from node.runtime.hosting.room_registry import RoomRegistry
-from node.runtime.hosting.wake_record import WakeRecord, load_wake_record
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.hosting.room_registry import RoomRegistry
+from folkmoot.runtime.hosting.wake_record import WakeRecord, load_wake_record
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.hosts import HostHome
 

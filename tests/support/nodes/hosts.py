@@ -13,18 +13,18 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.runtime.demo.village import free_ports
-from node.runtime.hosting.room_registry import RoomRegistry
-from node.support import private_files
-from node.support.tls import create_unverified_context
-from node.testing import node_at
-from protocol.codec import encode
-from protocol.council.voting.ballot import Ballot
-from protocol.ids import format_did_key, format_operation_id, parse_operation_id
-from protocol.keys import SESSION_DOMAIN, sign
-from protocol.log.operation import Content, Draft
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.runtime.hosting.room_registry import RoomRegistry
+from folkmoot.support import private_files
+from folkmoot.support.tls import create_unverified_context
+from folkmoot.testing import node_at
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.ids import format_did_key, format_operation_id, parse_operation_id
+from folkmoot_protocol.keys import SESSION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, Draft
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import Person, World, attachment, small_charter, wire
 from tests.support.nodes.homes import SETTINGS, Home

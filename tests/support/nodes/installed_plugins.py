@@ -10,7 +10,7 @@ from typing import Final
 
 import pytest
 
-from node.plugins.loading import load_plugins
+from folkmoot.plugins.loading import load_plugins
 
 __all__ = ["ROOT", "SEED_LIBRARY", "install_with_pip", "use_plugins", "write_guide_example", "write_plugin"]
 

@@ -15,14 +15,14 @@ from typing import TYPE_CHECKING, Any
 
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted
-from node.engine.home.config import load_config
-from node.engine.home.keystore import NodeKeys
-from node.engine.storage.store import Store
-from node.testing import give_keys
-from protocol.ids import OperationId, format_operation_id, parse_operation_id
-from protocol.log.operation import Draft
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Accepted
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.storage.store import Store
+from folkmoot.testing import give_keys
+from folkmoot_protocol.ids import OperationId, format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import Draft
 from tests.support.councils.small_councils import Person, attachment
 
 if TYPE_CHECKING:

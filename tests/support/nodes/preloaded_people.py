@@ -7,7 +7,6 @@ from unittest import mock
 
 from folkmoot import Person
 from folkmoot.testing import people
-
 from tests.warm_moot import PreloadedMoot
 
 __all__ = ["preloaded_people"]

@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.views.queries.discussion import proposals
-from node.views.schemas import ProposalAnswer
-from protocol.keys import derive_public_key
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.views.queries.discussion import proposals
+from folkmoot.views.schemas import ProposalAnswer
+from folkmoot_protocol.keys import derive_public_key
 from tests.support.councils.small_councils import Person, World, seed, small_charter
 from tests.support.nodes.council_on_node import ADA, BEN, CLEO, TELLERS, CouncilOnNode
 

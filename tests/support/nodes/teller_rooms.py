@@ -12,17 +12,17 @@ from unittest import mock
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.database import copy_database
-from node.engine.storage.store import Store
-from node.engine.tellers.clock import Clock
-from node.engine.tellers.last_minute import LastMinute
-from node.engine.tellers.teller import Teller as NodeTeller
-from node.engine.transport.errors import HostError
-from node.support.isolated_tasks import FaultCounter
-from protocol.council.charter import ASSEMBLY_RULES
-from protocol.council.rules import NEWEST_RULES
-from protocol.council.voting.ballot import Ballot
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.database import copy_database
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.clock import Clock
+from folkmoot.engine.tellers.last_minute import LastMinute
+from folkmoot.engine.tellers.teller import Teller as NodeTeller
+from folkmoot.engine.transport.errors import HostError
+from folkmoot.support.isolated_tasks import FaultCounter
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.voting.ballot import Ballot
 from tests.attacks.councils import found_with_members, membership, new_tellers
 from tests.support.assemblies.assembly_evenings import RULES, describe_result
 from tests.support.councils.small_councils import Person, Teller, wire
@@ -57,7 +57,7 @@ class StandInHost:
 
 
 class Computer:
-    """A node that is wired as in `node/runtime/`. skew: how far its clock is ahead, ms."""
+    """A node that is wired as in `node/folkmoot/runtime/`. skew: how far its clock is ahead, ms."""
 
     def __init__(self, room: "Room", who: Teller, peers: set[bytes]) -> None:
         self.room = room

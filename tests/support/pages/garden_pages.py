@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.discussion.proposals import build_proposal_answer
-from protocol.council.charter import NEWEST_RULES
-from protocol.ids import format_operation_id
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.discussion.proposals import build_proposal_answer
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World, small_charter

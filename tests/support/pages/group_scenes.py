@@ -6,12 +6,12 @@ from zipfile import ZipFile
 
 import trio
 
-from protocol.codec import decode, encode
-from protocol.council.operations.kinds import enrolment_message
-from protocol.ids import format_did_key, parse_did_key, parse_operation_id
-from protocol.ids import format_operation_id as text
-from protocol.keys import POSSESSION_DOMAIN, SESSION_DOMAIN, sign
-from protocol.log.operation import Draft
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.ids import format_did_key, parse_did_key, parse_operation_id
+from folkmoot_protocol.ids import format_operation_id as text
+from folkmoot_protocol.keys import POSSESSION_DOMAIN, SESSION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Draft
 from tests.attacks.councils import revoke
 from tests.support.councils.small_councils import Person, World, attachment, public_key, small_charter
 from tests.support.pages.page_client import open_pages

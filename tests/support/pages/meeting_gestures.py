@@ -2,10 +2,10 @@
 
 import secrets
 
-from node.features.meeting.gestures import Gesture
-from protocol.codec import encode
-from protocol.ids import parse_operation_id
-from protocol.keys import ROOM_DOMAIN, sign
+from folkmoot.features.meeting.gestures import Gesture
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import parse_operation_id
+from folkmoot_protocol.keys import ROOM_DOMAIN, sign
 
 __all__ = ["press_gesture", "sign_gesture"]
 

@@ -1,7 +1,7 @@
 """Links to "Move to this computer", as a host or a stranger writes them."""
 
-from node.runtime.gateway.invitation import GatewayInvitation, format_invitation
-from node.web.council_move import MovingCouncil, format_move_text
+from folkmoot.runtime.gateway.invitation import GatewayInvitation, format_invitation
+from folkmoot.web.council_move import MovingCouncil, format_move_text
 from tests.support.councils.small_councils import Teller
 
 

@@ -4,7 +4,7 @@ from collections import Counter
 
 from playwright.sync_api import Page
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import BEN, SETTINGS, Phones, RunningHall
 from tests.pages.shortcuts import open_phone
 from tests.pages.waiting import wait_until

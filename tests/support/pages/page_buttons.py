@@ -9,9 +9,9 @@ from html.parser import HTMLParser
 from pathlib import Path
 from typing import NamedTuple
 
-from node.support.hook_registry import feature_files
-from node.web import static_files
-from protocol.council.operations.kinds import OPERATION_KINDS
+from folkmoot.support.hook_registry import feature_files
+from folkmoot.web import static_files
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS
 
 __all__ = ["Button", "find_buttons", "find_links", "signs"]
 

@@ -10,18 +10,18 @@ from typing import Any
 
 import trio
 
-from node.api.token_auth import Application
-from node.engine.context import NodeContext
-from node.engine.councils.teller_key_answers import TellerKeyAnswers
-from node.engine.home.config import Settings
-from node.engine.home.keystore import NodeKeys
-from node.runtime.run import Node
-from node.testing import LOOPBACK, node_at
-from node.web.app import build_application
-from node.web.auth.sign_in_links import SignInLinks
-from node.web.server.address import HallAddress
-from node.web.visits import Hall
-from protocol.ids import format_operation_id
+from folkmoot.api.token_auth import Application
+from folkmoot.engine.context import NodeContext
+from folkmoot.engine.councils.teller_key_answers import TellerKeyAnswers
+from folkmoot.engine.home.config import Settings
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.runtime.run import Node
+from folkmoot.testing import LOOPBACK, node_at
+from folkmoot.web.app import build_application
+from folkmoot.web.auth.sign_in_links import SignInLinks
+from folkmoot.web.server.address import HallAddress
+from folkmoot.web.visits import Hall
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, World, seed, wire
 
 __all__ = ["PageClient", "open_pages"]

@@ -13,15 +13,15 @@ from uuid import uuid4
 
 import msgspec
 
-from node.formats.i18n.languages import load_language
-from node.formats.i18n.script_texts import build_words_script, list_script_texts
-from node.web import static_files
-from node.web.log_copies import CopyRequest, build_copy_reply
-from node.web.server.script_bundle import bundle_script
-from protocol.codec import encode
-from protocol.council.council import Council
-from protocol.ids import format_operation_id
-from protocol.log.operation import Content, Envelope, select_inline_contents
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.formats.i18n.script_texts import build_words_script, list_script_texts
+from folkmoot.web import static_files
+from folkmoot.web.log_copies import CopyRequest, build_copy_reply
+from folkmoot.web.server.script_bundle import bundle_script
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Content, Envelope, select_inline_contents
 
 __all__ = ["LogInMemory", "Phone", "PhoneFailure", "Server", "run_phones", "serve"]
 

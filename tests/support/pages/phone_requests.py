@@ -7,10 +7,10 @@ from dataclasses import dataclass, field, replace
 
 import trio
 
-from node.web.app import build_application
-from node.web.server.address import HallAddress
-from node.web.visits import Hall
-from protocol.ids import format_operation_id
+from folkmoot.web.app import build_application
+from folkmoot.web.server.address import HallAddress
+from folkmoot.web.visits import Hall
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.pages.page_client import open_pages
 

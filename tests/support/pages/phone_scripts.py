@@ -7,9 +7,9 @@ from typing import Any
 
 import trio
 
-from node.web.server.script_bundle import bundle_script
-from node.web.static_files import load_scripts
-from protocol.ids import format_operation_id
+from folkmoot.web.server.script_bundle import bundle_script
+from folkmoot.web.static_files import load_scripts
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.pages.page_client import PageClient
 

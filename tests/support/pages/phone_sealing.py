@@ -7,11 +7,11 @@ from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
 
-from node.web.log_copies import list_roll
-from node.web.server.script_bundle import bundle_script
-from node.web.static_files import find_static_file, load_scripts
-from protocol.codec import encode
-from protocol.ids import format_operation_id
+from folkmoot.web.log_copies import list_roll
+from folkmoot.web.server.script_bundle import bundle_script
+from folkmoot.web.static_files import find_static_file, load_scripts
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import format_operation_id
 
 __all__ = ["Phone", "open_phone", "pack_copy"]
 

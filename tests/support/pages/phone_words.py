@@ -8,11 +8,11 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
-from node.formats.i18n.languages import load_language
-from node.formats.i18n.script_texts import build_words_script, list_script_texts
-from node.web.server.script_bundle import bundle_script
-from node.web.static_files import load_scripts
-from protocol.ids import format_operation_id
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.formats.i18n.script_texts import build_words_script, list_script_texts
+from folkmoot.web.server.script_bundle import bundle_script
+from folkmoot.web.static_files import load_scripts
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.pages.page_client import PageClient
 

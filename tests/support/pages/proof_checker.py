@@ -9,9 +9,9 @@ from html import unescape
 from pathlib import Path
 from typing import Any
 
-from node.support.hook_registry import feature_files
-from node.web import static_files
-from node.web.server.script_bundle import bundle_script
+from folkmoot.support.hook_registry import feature_files
+from folkmoot.web import static_files
+from folkmoot.web.server.script_bundle import bundle_script
 
 __all__ = ["check_files", "read_texts", "run_with_scripts"]
 

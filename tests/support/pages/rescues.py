@@ -8,13 +8,13 @@ from typing import Any
 
 import trio
 
-from node.runtime.demo.hosted_phone import HostedPhone
-from node.runtime.demo.people import Neighbour
-from protocol.codec import decode, encode
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.ids import format_operation_id
-from protocol.keys import SESSION_DOMAIN, sign
+from folkmoot.runtime.demo.hosted_phone import HostedPhone
+from folkmoot.runtime.demo.people import Neighbour
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import SESSION_DOMAIN, sign
 from tests.attacks.councils import found_with_members, new_tellers
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import Person, Teller, World, build_epoch_operation

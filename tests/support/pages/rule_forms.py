@@ -3,7 +3,7 @@
 import re
 from typing import Any
 
-from protocol.codec import decode
+from folkmoot_protocol.codec import decode
 
 __all__ = ["read_proposed"]
 

@@ -2,8 +2,8 @@
 
 from collections import defaultdict
 
-from protocol.codec import encode
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.life.commune import DAY
 from tests.pages.halls import ADA, BEN, CLEO, admit_member
 from tests.support.councils.real_charters import EarlyWitness

@@ -2,7 +2,7 @@
 
 from contextlib import asynccontextmanager
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.federations.tallies import Tree, found_commune, found_federation
 from tests.support.pages.page_client import plain_page_text
 from tests.support.pages.tier_pages import deliver, get_path, open_hall

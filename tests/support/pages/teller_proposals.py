@@ -1,9 +1,9 @@
 """A council of five, in which each member lists a computer, and Cleo proposes tellers with a program of her own."""
 
-from protocol.council.operations.kinds import TellerKeys, TellersChange, node_message, teller_message
-from protocol.ids import format_operation_id
-from protocol.keys import NODE_DOMAIN, TELLER_DOMAIN, sign
-from protocol.log.operation import Content
+from folkmoot_protocol.council.operations.kinds import TellerKeys, TellersChange, node_message, teller_message
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import NODE_DOMAIN, TELLER_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content
 from tests.support.councils.concurrent_logs import let_tellers_answer
 from tests.support.councils.small_councils import Teller, seed
 from tests.support.pages.signing_scenes import CLEO, DAY, Commune

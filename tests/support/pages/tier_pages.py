@@ -4,7 +4,7 @@ import re
 from contextlib import asynccontextmanager
 from html import unescape
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import wire
 from tests.support.federations.towers import set_clocks
 from tests.support.pages.page_client import open_pages

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterable, Iterator
 
-from node.engine.serialization.log_export import LogHead, pack_envelope, pack_head
-from protocol.log.operation import Envelope
+from folkmoot.engine.serialization.log_export import LogHead, pack_envelope, pack_head
+from folkmoot_protocol.log.operation import Envelope
 
 
 def pack_log(head: LogHead, log: Iterable[tuple[Envelope, Iterable[bytes]]]) -> Iterator[bytes]:

@@ -3,11 +3,11 @@
 from collections.abc import Iterable
 from io import BytesIO
 
-from node.engine.serialization.log_export import LogHead, check_log
-from protocol.council.council import Council
-from protocol.council.operations.members import revocation_message
-from protocol.keys import REVOCATION_DOMAIN, sign
-from protocol.log.operation import Content, Draft, Envelope
+from folkmoot.engine.serialization.log_export import LogHead, check_log
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.keys import REVOCATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, Draft, Envelope
 from tests.support.councils.small_councils import (
     Invitation,
     Person,

@@ -6,9 +6,9 @@ from contextlib import suppress
 
 import trio
 
-from node.engine.transport import Stream
-from node.engine.transport.errors import NotConnected, ProtocolUnsupported, StreamError, StreamReset
-from node.engine.transport.events import Connected, Disconnected, EventBus
+from folkmoot.engine.transport import Stream
+from folkmoot.engine.transport.errors import NotConnected, ProtocolUnsupported, StreamError, StreamReset
+from folkmoot.engine.transport.events import Connected, Disconnected, EventBus
 
 Handler = Callable[[Stream], Awaitable[None]]
 Tap = Callable[[bytes, bytes, str, bytes], None]

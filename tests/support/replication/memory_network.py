@@ -12,7 +12,7 @@ from unittest.mock import patch
 import trio
 import trio.testing
 
-from protocol.log.operation import Envelope
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.small_councils import Person, Teller
 
 from .memory_host import MemoryHost, Tap
@@ -121,8 +121,8 @@ def _seed_everything(seed: int) -> Iterator[None]:
         with (
             patch("trio._core._run._ALLOW_DETERMINISTIC_SCHEDULING", True),
             patch("trio._core._run._r", random.Random(seed)),
-            patch("node.engine.councils.validation.monotonic", lambda: 0.0),
-            patch("node.engine.p2p.push_queue.random", SimpleNamespace(uniform=draw_delay)),
+            patch("folkmoot.engine.councils.validation.monotonic", lambda: 0.0),
+            patch("folkmoot.engine.p2p.push_queue.random", SimpleNamespace(uniform=draw_delay)),
         ):
             yield
     finally:

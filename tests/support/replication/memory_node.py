@@ -8,13 +8,13 @@ from random import Random
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted, AlreadyStored
-from node.engine.p2p.gossip import Gossip
-from node.engine.p2p.sync import Syncer, SyncObserver
-from node.engine.storage.store import Store
-from protocol.errors import Malformed
-from protocol.log.operation import Envelope, select_inline_contents
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Accepted, AlreadyStored
+from folkmoot.engine.p2p.gossip import Gossip
+from folkmoot.engine.p2p.sync import Syncer, SyncObserver
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.operation import Envelope, select_inline_contents
 from tests.support.councils.small_councils import wire
 
 from .memory_host import MemoryHost

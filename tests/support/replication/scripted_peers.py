@@ -4,7 +4,7 @@ from contextlib import suppress
 
 import trio
 
-from node.engine.p2p.sync_messages import (
+from folkmoot.engine.p2p.sync_messages import (
     MAX_FRAME,
     Frame,
     Hello,
@@ -13,9 +13,9 @@ from node.engine.p2p.sync_messages import (
     decode_frame,
     encode_frame,
 )
-from node.engine.p2p.sync_session import SYNC_PROTOCOL
-from node.engine.transport import Stream
-from node.engine.transport.errors import HostError
+from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL
+from folkmoot.engine.transport import Stream
+from folkmoot.engine.transport.errors import HostError
 
 from .memory_host import MemoryHost
 from .memory_node import MemoryNode

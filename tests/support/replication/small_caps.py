@@ -6,9 +6,9 @@ from contextlib import ExitStack, contextmanager
 from pkgutil import resolve_name
 from unittest.mock import patch
 
-LIMBO = "protocol.council.core.MAX_LIMBO"
-GREETING_EPOCHS = "node.engine.p2p.sync_messages.MAX_EPOCHS"
-BYTES_BEFORE_GREETING = "node.engine.p2p.sync_session._MAX_EPOCH_BYTES"
+LIMBO = "folkmoot_protocol.council.core.MAX_LIMBO"
+GREETING_EPOCHS = "folkmoot.engine.p2p.sync_messages.MAX_EPOCHS"
+BYTES_BEFORE_GREETING = "folkmoot.engine.p2p.sync_session._MAX_EPOCH_BYTES"
 
 
 @contextmanager
@@ -17,7 +17,11 @@ def lower_caps(caps: Mapping[str, object]) -> Iterator[None]:
 
     caps: full name -> value. An unknown name raises `AttributeError`.
     """
-    modules = [module for name, module in sys.modules.items() if name.startswith(("node.engine", "protocol.council"))]
+    modules = [
+        module
+        for name, module in sys.modules.items()
+        if name.startswith(("folkmoot.engine", "folkmoot_protocol.council"))
+    ]
     with ExitStack() as stack:
         for path, value in caps.items():
             owner_name, _, name = path.rpartition(".")

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from node.runtime.demo.village import free_ports
+from folkmoot.runtime.demo.village import free_ports
 
 __all__ = ["count_issued", "run_authority"]
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home import ssh_agent
+from folkmoot.engine.home import ssh_agent
 
 needs_agent = pytest.mark.skipif(shutil.which("ssh-agent") is None, reason="ssh-agent is not installed")
 

@@ -2,7 +2,7 @@
 
 from itertools import count
 
-from node.features.accounts.entry_lines import NamedAccount, NamedEntry, NamedLine
+from folkmoot.features.accounts.entry_lines import NamedAccount, NamedEntry, NamedLine
 
 __all__ = ["ALL", "KITCHEN", "TILL", "entries_with_fund", "make_entry", "member_account", "member_entries"]
 

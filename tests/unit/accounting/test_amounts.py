@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.features.accounts.amounts import (
+from folkmoot.features.accounts.amounts import (
     MAX_AMOUNT,
     Money,
     UnclearAmount,
@@ -13,8 +13,8 @@ from node.features.accounts.amounts import (
     list_currencies,
     parse_amount,
 )
-from node.formats.i18n.languages import list_languages, load_language
-from protocol.council.units import get_decimal_places
+from folkmoot.formats.i18n.languages import list_languages, load_language
+from folkmoot_protocol.council.units import get_decimal_places
 from tests.support.harness.table_tests import for_each_row
 
 UNITS = st.sampled_from(("EUR", "CHF", "JPY", "KWD", "HUF"))

@@ -1,6 +1,6 @@
 """Tests of accounting entries that concern the common fund, and their effect on it."""
 
-from node.features.accounts.common_fund import (
+from folkmoot.features.accounts.common_fund import (
     COUNT_HEADING,
     TILL,
     FundMovement,
@@ -9,7 +9,7 @@ from node.features.accounts.common_fund import (
     list_pots,
     make_entry_lines,
 )
-from protocol.council.operations.accounts import Entry
+from folkmoot_protocol.council.operations.accounts import Entry
 from tests.support.harness.table_tests import for_each_row
 
 ADA, ALL, KITCHEN, CASH = ("member", b"a" * 32), ("ours", b""), ("ours", b"kitchen"), ("place", TILL)

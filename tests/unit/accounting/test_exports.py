@@ -10,13 +10,13 @@ import pytest
 from hypothesis import given as drawn
 from hypothesis import strategies as st
 
-from node.errors import Refused
-from node.features.accounts.entry_lines import NamedEntry
-from node.features.accounts.exports import FORMATS, export_entries, get_export_format, list_table_rows
-from node.formats.file_formats.accounts.column_titles import ENGLISH_TITLES
-from node.formats.file_formats.accounts.expense_app_file import read_expense_file
-from node.formats.file_formats.spreadsheets.workbook import read_sheets
-from node.support.text_files import split_lines
+from folkmoot.errors import Refused
+from folkmoot.features.accounts.entry_lines import NamedEntry
+from folkmoot.features.accounts.exports import FORMATS, export_entries, get_export_format, list_table_rows
+from folkmoot.formats.file_formats.accounts.column_titles import ENGLISH_TITLES
+from folkmoot.formats.file_formats.accounts.expense_app_file import read_expense_file
+from folkmoot.formats.file_formats.spreadsheets.workbook import read_sheets
+from folkmoot.support.text_files import split_lines
 from tests.support.harness.strategies import letters
 
 from .sample_book import ALL, KITCHEN, TILL, entries_with_fund, make_entry, member_account

@@ -1,5 +1,5 @@
-from node.features.accounts.opening_debts import find_member_by_name, list_opening_debts
-from node.formats.file_formats.accounts.expense_app_file import ImportedBalances
+from folkmoot.features.accounts.opening_debts import find_member_by_name, list_opening_debts
+from folkmoot.formats.file_formats.accounts.expense_app_file import ImportedBalances
 
 PEOPLE = {"Ana Ruiz": "a", "Ben": "b", "Ana Paz": "p", "Cleo": "c"}
 

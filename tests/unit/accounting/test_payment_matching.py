@@ -1,9 +1,9 @@
 import pytest
 
-from node.features.accounts.payment_matching import BankEntry, CounterAccount, MatchedPayment, match_payments
-from node.formats.file_formats.accounts.bank_file import mark_payments
-from node.formats.file_formats.accounts.bank_statement import Payment
-from node.formats.file_formats.spreadsheets.word_matching import normalize_words
+from folkmoot.features.accounts.payment_matching import BankEntry, CounterAccount, MatchedPayment, match_payments
+from folkmoot.formats.file_formats.accounts.bank_file import mark_payments
+from folkmoot.formats.file_formats.accounts.bank_statement import Payment
+from folkmoot.formats.file_formats.spreadsheets.word_matching import normalize_words
 from tests.support.harness.step_counter import count_instructions
 from tests.support.harness.table_tests import for_each_row
 

@@ -1,7 +1,7 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.features.accounts.period_totals import draw_audit_sample, sum_cash_flow
+from folkmoot.features.accounts.period_totals import draw_audit_sample, sum_cash_flow
 
 from .sample_book import KITCHEN, TILL, make_entry, member_account
 

@@ -4,8 +4,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.features.accounts.bill_splitting import split_bill
-from node.features.accounts.settlement import (
+from folkmoot.features.accounts.bill_splitting import split_bill
+from folkmoot.features.accounts.settlement import (
     Debts,
     Transfer,
     compute_debts,

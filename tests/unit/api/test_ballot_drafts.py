@@ -5,8 +5,8 @@ from datetime import timedelta
 from pathlib import Path
 
 import pytest
-from folkmoot import Person, Program, Refused
 
+from folkmoot import Person, Program, Refused
 from tests.support.assemblies.small_assemblies import ADA, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import attachment, wire
 from tests.support.nodes.preloaded_people import preloaded_people

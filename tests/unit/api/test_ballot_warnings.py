@@ -2,14 +2,14 @@
 
 import pytest
 
-from node.formats.i18n.languages import Language
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_votes_to_cast
-from node.views.queries.ballots.ballot_warnings import describe_reversal
-from node.views.queries.ballots.ballots import build_ballot_answer
-from node.web.notifications.email_digests import _format_item
-from node.web.notifications.push_messages import build_push_message
-from protocol.ids import format_operation_id
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_votes_to_cast
+from folkmoot.views.queries.ballots.ballot_warnings import describe_reversal
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer
+from folkmoot.web.notifications.email_digests import _format_item
+from folkmoot.web.notifications.push_messages import build_push_message
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.real_charters import DAY, PLAIN, Street, build_setup_charter
 from tests.support.councils.small_councils import Person, World
 from tests.support.federations.federations import build_mandate

@@ -4,16 +4,16 @@ from itertools import permutations
 
 import pytest
 
-from node.client.federation_start import check_start_plan
-from node.errors import Refused
-from node.runtime.maintenance.council_doctor import examine_stray_tellers
-from node.views.messages.people import PeopleNames
-from node.views.queries.councils import build_council_answer
-from node.views.queries.federation.applicant_codes import find_own_code
-from node.views.queries.federation.federation_start import can_start
-from node.views.queries.federation.founder_decisions import list_lone_decisions
-from node.views.queries.tellers.teller_exchange import build_exchange_answer
-from node.web.components.tellers.tellers import list_teller_status
+from folkmoot.client.federation_start import check_start_plan
+from folkmoot.errors import Refused
+from folkmoot.runtime.maintenance.council_doctor import examine_stray_tellers
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.councils import build_council_answer
+from folkmoot.views.queries.federation.applicant_codes import find_own_code
+from folkmoot.views.queries.federation.federation_start import can_start
+from folkmoot.views.queries.federation.founder_decisions import list_lone_decisions
+from folkmoot.views.queries.tellers.teller_exchange import build_exchange_answer
+from folkmoot.web.components.tellers.tellers import list_teller_status
 from tests.attacks.councils import new_tellers
 from tests.support.councils.real_charters import build_adoption
 from tests.support.councils.restored_councils import replace_teller

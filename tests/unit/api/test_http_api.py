@@ -17,23 +17,31 @@ from typing import Any
 import msgspec
 import pytest
 
-from node.api.server import HOST, open_listener
-from node.api.token_auth import ensure_token, read_token
-from node.client import Client, Event
-from node.engine.councils.event_feed import Subscription
-from node.engine.home.config import Config
-from node.engine.serialization.invitation_ticket import parse_ticket
-from node.errors import Refused
-from node.runtime.demo.village import free_ports
-from node.views.schemas import Accepted, CouncilAnswer, DraftAnswer, DraftAsked, NodeAnswer, OperationAnswer, Outcome
-from node.views.schemas.events import EVENTS
-from node.views.schemas.hall import HallAnswer
-from node.views.schemas.maintenance import HeadsAnswer
-from protocol.codec import encode
-from protocol.council.operations.kinds import node_message
-from protocol.ids import format_did_key, format_node_key, format_operation_id, parse_operation_id
-from protocol.keys import NODE_DOMAIN, SESSION_DOMAIN, derive_public_key, sign
-from protocol.log.operation import Content, Draft, Envelope, select_inline_contents
+from folkmoot.api.server import HOST, open_listener
+from folkmoot.api.token_auth import ensure_token, read_token
+from folkmoot.client import Client, Event
+from folkmoot.engine.councils.event_feed import Subscription
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.serialization.invitation_ticket import parse_ticket
+from folkmoot.errors import Refused
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.views.schemas import (
+    Accepted,
+    CouncilAnswer,
+    DraftAnswer,
+    DraftAsked,
+    NodeAnswer,
+    OperationAnswer,
+    Outcome,
+)
+from folkmoot.views.schemas.events import EVENTS
+from folkmoot.views.schemas.hall import HallAnswer
+from folkmoot.views.schemas.maintenance import HeadsAnswer
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operations.kinds import node_message
+from folkmoot_protocol.ids import format_did_key, format_node_key, format_operation_id, parse_operation_id
+from folkmoot_protocol.keys import NODE_DOMAIN, SESSION_DOMAIN, derive_public_key, sign
+from folkmoot_protocol.log.operation import Content, Draft, Envelope, select_inline_contents
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, RunningNode, run_in_thread
 
 # These tests share one node, so they run on the same worker.
@@ -314,7 +322,7 @@ class Member:
 
 @pytest.fixture(scope="module")
 def ana(here: RunningNode, council: str) -> Member:
-    from node.engine.home.keystore import Keystore
+    from folkmoot.engine.home.keystore import Keystore
 
     opened = Keystore(here.home.config.keys_dir).unlock("ana", PASSPHRASE.encode())
     return Member(here.home.client(), council, opened.device_seed)
@@ -577,7 +585,9 @@ def test_another_program_on_the_port_is_detected(tmp_path: Path) -> None:
 
 
 def test_a_request_on_a_closing_connection_is_repeated_if_safe(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("node.client.connection._IDLE_SECONDS", float("inf"))  # independent of this computer's speed
+    monkeypatch.setattr(
+        "folkmoot.client.connection._IDLE_SECONDS", float("inf")
+    )  # independent of this computer's speed
     home = Home(tmp_path / "home")
     ensure_token(home.config.token_path)
     methods: list[bytes] = []

@@ -11,10 +11,10 @@ from random import Random
 
 import pytest
 
-from node.api.token_auth import read_token
-from node.views.schemas import MemberAnswer, NodeAnswer, OperationAnswer, Outcome
-from node.views.schemas.maintenance import BundleTaken
-from protocol.codec import encode
+from folkmoot.api.token_auth import read_token
+from folkmoot.views.schemas import MemberAnswer, NodeAnswer, OperationAnswer, Outcome
+from folkmoot.views.schemas.maintenance import BundleTaken
+from folkmoot_protocol.codec import encode
 from tests.support.harness.repetitions import repetitions
 from tests.support.nodes.api_requests import Api
 from tests.support.nodes.homes import Home, RunningNode, run_in_thread

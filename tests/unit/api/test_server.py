@@ -16,11 +16,11 @@ from h2.connection import H2Connection
 from h2.events import ConnectionTerminated, StreamEnded
 from trio.testing import wait_all_tasks_blocked
 
-from node.api.http_connection_limits import ConnectionLimits
-from node.api.server import HOST, open_listener, serve
-from node.api.token_auth import Receive, Scope, Send
-from node.embedding import run_node
-from node.support.isolated_tasks import FaultCounter
+from folkmoot.api.http_connection_limits import ConnectionLimits
+from folkmoot.api.server import HOST, open_listener, serve
+from folkmoot.api.token_auth import Receive, Scope, Send
+from folkmoot.embedding import run_node
+from folkmoot.support.isolated_tasks import FaultCounter
 from tests.support.harness.clocks import Clock
 from tests.support.nodes.homes import SETTINGS
 
@@ -30,7 +30,7 @@ pytestmark = pytest.mark.trio
 @pytest.fixture
 def quick(clock: Clock, monkeypatch: pytest.MonkeyPatch) -> Clock:
     """Make the server use the test's clock for its timeouts of idle connections, too."""
-    monkeypatch.setattr("node.api.hypercorn_patches.monotonic", clock.current_time)
+    monkeypatch.setattr("folkmoot.api.hypercorn_patches.monotonic", clock.current_time)
     return clock
 
 
@@ -274,8 +274,8 @@ async def test_a_request_ends_when_its_http2_connection_breaks() -> None:
 
 @pytest.mark.slow
 async def test_the_api_limits_connections_without_the_token(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("node.runtime.run._API_CONNECTIONS", 1, raising=False)
-    monkeypatch.setattr("node.api.hypercorn_patches.monotonic", lambda: 0.0)  # No connection ends for being idle.
+    monkeypatch.setattr("folkmoot.runtime.run._API_CONNECTIONS", 1, raising=False)
+    monkeypatch.setattr("folkmoot.api.hypercorn_patches.monotonic", lambda: 0.0)  # No connection ends for being idle.
     (tmp_path / "settings.toml").write_text(SETTINGS)
     async with run_node(tmp_path) as node, AsyncExitStack() as stack:
 

@@ -9,18 +9,18 @@ from typing import Any
 
 import pytest
 
-from node.api.app import build_application
-from node.api.routes import log
-from node.engine.councils.program_limits import limit_program
-from node.engine.councils.scheduled_returns import list_scheduled_returns
-from node.engine.home.start_record import RESTORE_FACT
-from node.web.admin.founding_draft import build_founding_body
-from protocol.codec import encode
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.operations.kinds import CharterChange
-from protocol.council.rules import VERSIONS
-from protocol.ids import format_operation_id
-from protocol.log.operation import Draft, Envelope, decode_envelope
+from folkmoot.api.app import build_application
+from folkmoot.api.routes import log
+from folkmoot.engine.councils.program_limits import limit_program
+from folkmoot.engine.councils.scheduled_returns import list_scheduled_returns
+from folkmoot.engine.home.start_record import RESTORE_FACT
+from folkmoot.web.admin.founding_draft import build_founding_body
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.operations.kinds import CharterChange
+from folkmoot_protocol.council.rules import VERSIONS
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Draft, Envelope, decode_envelope
 from tests.support.councils.small_councils import Person, World, attachment, small_charter, wire
 from tests.support.federations.federation_starts import found_valley
 from tests.support.files.source_files import ROOT, relative_path
@@ -142,7 +142,11 @@ async def test_no_program_can_propose_rules_under_which_a_minority_takes_over(ha
 def test_no_route_takes_operations_without_the_checks() -> None:
     """Find the routes in the source, so that a new one cannot be forgotten."""
     checks, takers = {"submit_signed", "submit_from_browser", "check_signed"}, []
-    for path in (path for part in ("views", "api", "web", "features") for path in (ROOT / "node" / part).rglob("*.py")):
+    for path in (
+        path
+        for part in ("views", "api", "web", "features")
+        for path in (ROOT / "node" / "folkmoot" / part).rglob("*.py")
+    ):
         text = path.read_text()
         if path.stem.endswith("demo"):  # a client of the API
             continue

@@ -6,17 +6,17 @@ from random import Random
 from typing import Any
 
 import pytest
-from folkmoot import Person, Program, Refused
 from msgspec import inspect
 
-from node.client.deciding import refuse_malformed
-from node.client.fields import sign_fields
-from node.client.signer import build_body
-from node.support.size_limits import Excess
-from protocol.codec import encode
-from protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
-from protocol.keys import OPERATION_DOMAIN, sign
-from protocol.log.operation import MAX_CONTENTS, MAX_HEADER, MAX_INLINE, Content
+from folkmoot import Person, Program, Refused
+from folkmoot.client.deciding import refuse_malformed
+from folkmoot.client.fields import sign_fields
+from folkmoot.client.signer import build_body
+from folkmoot.support.size_limits import Excess
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
+from folkmoot_protocol.keys import OPERATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import MAX_CONTENTS, MAX_HEADER, MAX_INLINE, Content
 from tests.support.councils.small_councils import World
 from tests.support.nodes.homes import PASSPHRASE, RunningNode, run_in_thread
 from tests.support.pages.page_client import open_pages

@@ -2,10 +2,10 @@
 
 import pytest
 
-from node.views.queries.motions.motion_drafts import build_motion_plan
-from protocol.council.charter import GROUP_RULES, NEWEST_RULES
-from protocol.council.operations.ballot_effects import read_effect
-from protocol.ids import format_operation_id
+from folkmoot.views.queries.motions.motion_drafts import build_motion_plan
+from folkmoot_protocol.council.charter import GROUP_RULES, NEWEST_RULES
+from folkmoot_protocol.council.operations.ballot_effects import read_effect
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave
 from tests.support.councils.real_charters import Street, build_setup_charter
 from tests.support.councils.small_councils import Person

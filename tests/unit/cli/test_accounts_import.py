@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from node.formats.file_formats.spreadsheets.workbook import read_sheets
+from folkmoot.formats.file_formats.spreadsheets.workbook import read_sheets
 from tests.support.nodes.homes import two_members
 
 HELPED = "who helped;whom;hours\nAna;Benny;3\nBenny;Ana;0,5\nZoe;Ana;1\n"

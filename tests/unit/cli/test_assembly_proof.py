@@ -5,7 +5,7 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from protocol.council.assembly.assembly_file import build_assembly_file
+from folkmoot_protocol.council.assembly.assembly_file import build_assembly_file
 from tests.support.assemblies.assembly_certificates import certify, forge_certificate, make_lookup
 from tests.support.assemblies.assembly_evenings import AssemblyEvening
 from tests.support.nodes.homes import Home

@@ -7,13 +7,13 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.home.keystore import Keystore
-from node.engine.storage.store import Store
-from node.formats.parsing.dates import today
-from node.runtime.run import read_clock
-from node.views.schemas.pending import TurnAnswer
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.home.keystore import Keystore
+from folkmoot.engine.storage.store import Store
+from folkmoot.formats.parsing.dates import today
+from folkmoot.runtime.run import read_clock
+from folkmoot.views.schemas.pending import TurnAnswer
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.assemblies.assembly_pages import appoint_proxy
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import Person

@@ -7,9 +7,9 @@ from functools import partial
 from zipfile import ZIP_STORED
 
 import pytest
-from folkmoot import Refused
 
-from node.runtime.demo.village import PASSPHRASE
+from folkmoot import Refused
+from folkmoot.runtime.demo.village import PASSPHRASE
 from scripts.npm import assemble
 from tests.support.files.located_files import LATITUDE, build_photo, embed_in_pdf, pack
 from tests.support.harness.dialogues import converse

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.terminal.prompts import propose
-from node.runtime.maintenance.backup_encryption import is_encrypted
+from folkmoot.cli.terminal.prompts import propose
+from folkmoot.runtime.maintenance.backup_encryption import is_encrypted
 from tests.support.backups.home_scenes import ok, used_home
 from tests.support.harness.dialogues import CTRL_C, CTRL_D, converse
 from tests.warm_moot import PreloadedMoot

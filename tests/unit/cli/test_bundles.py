@@ -7,17 +7,17 @@ from pathlib import Path
 import pytest
 from msgspec.structs import replace
 
-from node.cli.terminal.formatting import now_ms
-from node.engine.home.config import Config
-from node.engine.serialization.bundles import format_slip
-from node.runtime.run import lock_home
-from node.testing import give_keys
-from node.views.schemas import Outcome
-from node.views.schemas.maintenance import BundleTaken
-from protocol.codec import encode
-from protocol.ids import format_operation_id
-from protocol.log.bundle import Bundle, BundleHeader, pack_envelope, pack_header
-from protocol.log.operation import Envelope
+from folkmoot.cli.terminal.formatting import now_ms
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.serialization.bundles import format_slip
+from folkmoot.runtime.run import lock_home
+from folkmoot.testing import give_keys
+from folkmoot.views.schemas import Outcome
+from folkmoot.views.schemas.maintenance import BundleTaken
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.bundle import Bundle, BundleHeader, pack_envelope, pack_header
+from folkmoot_protocol.log.operation import Envelope
 from tests.network.councils import all_envelopes, keys_of
 from tests.support.federations.federations import build_mandate, decide, found_parent, found_test_commune, seat_council
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, MemberPair, run_in_thread, two_members
@@ -108,7 +108,7 @@ def test_a_vote_on_a_proposal_that_arrived_late_waits_for_its_discussion(
 ) -> None:
     ana, ben = places
     with monkeypatch.context() as earlier:
-        earlier.setattr("node.client.connection.read_wall_clock", lambda: now_ms() - 10 * 86_400_000)
+        earlier.setattr("folkmoot.client.connection.read_wall_clock", lambda: now_ms() - 10 * 86_400_000)
         ben.sign("propose", "A ladder", "--text", "For the apples.")
     assert ben.moot("show", "A ladder", "--json").json["ripe"]["sure"] is False
     vote = ("ballot", "open", "A ladder?", "--proposal", "A ladder")

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from node.client import Client
-from node.views.schemas import Accepted, AwayAsked, MotionAnswer, NodeAnswer
-from protocol.council.charter import NEWEST_RULES
+from folkmoot.client import Client
+from folkmoot.views.schemas import Accepted, AwayAsked, MotionAnswer, NodeAnswer
+from folkmoot_protocol.council.charter import NEWEST_RULES
 from tests.support.nodes.homes import PATIENCE, two_members
 
 

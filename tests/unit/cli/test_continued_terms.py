@@ -4,13 +4,13 @@ from contextlib import ExitStack, closing
 
 import pytest
 import trio
-from folkmoot import Person, Refused
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.home.keystore import Keystore
-from node.engine.storage.store import Store
-from node.runtime.run import read_clock
-from protocol.ids import format_operation_id
+from folkmoot import Person, Refused
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.home.keystore import Keystore
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.run import read_clock
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.federations.lost_phones import lose_phone
 from tests.support.harness.typist import type_line
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home, run_in_thread

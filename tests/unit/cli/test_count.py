@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-import cli
+from folkmoot import command_line as cli
 
 ROOT = Path(__file__).parents[3]
 
@@ -267,12 +267,12 @@ def test_unreadable_file_is_reported(moot: Moot, tmp_path: Path, monkeypatch: py
 
 
 def test_the_command_loads_no_rules_until_it_counts() -> None:
-    code = "import sys, node.features.count.command; print(*sys.modules)"
+    code = "import sys, folkmoot.features.count.command; print(*sys.modules)"
     done = subprocess.run([sys.executable, "-c", code], cwd=ROOT, capture_output=True, text=True, check=True)
     loaded = set(done.stdout.split())
     assert not loaded & {
-        "protocol.counting.rules",
-        "node.formats.file_formats.elections",
-        "node.formats.charts",
+        "folkmoot_protocol.counting.rules",
+        "folkmoot.formats.file_formats.elections",
+        "folkmoot.formats.charts",
         "fractions",
     }

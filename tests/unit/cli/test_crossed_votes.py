@@ -13,7 +13,7 @@ NOTE = "Your “Yes” stands. Your “No” does not count."
 @pytest.mark.slow
 @pytest.mark.parametrize("is_clear", [False, True])
 def test_crossed_votes_are_reported_until_one_more_is_cast(tmp_path, monkeypatch, is_clear):
-    monkeypatch.setattr("node.views.queries.last_answers._CLEAR_LEAD_MS", -(10**9) if is_clear else 10**9)
+    monkeypatch.setattr("folkmoot.views.queries.last_answers._CLEAR_LEAD_MS", -(10**9) if is_clear else 10**9)
     names, vote = ("ana", "ben", "cyd"), ("--as", "ben", "vote", "A bridge?")
     with run_in_thread(tmp_path / "home") as running:
         home = running.home

@@ -4,11 +4,11 @@ import re
 
 import pytest
 
-import cli
-from node.cli.actions.federation.federation_output import _list_rows
-from node.cli.actions.federation.question_progress import format_stages
-from node.views.schemas.federation_state import FederationActivity, QuestionProgress, SeatActivity
-from node.views.schemas.seats import BranchLine
+from folkmoot import command_line as cli
+from folkmoot.cli.actions.federation.federation_output import _list_rows
+from folkmoot.cli.actions.federation.question_progress import format_stages
+from folkmoot.views.schemas.federation_state import FederationActivity, QuestionProgress, SeatActivity
+from folkmoot.views.schemas.seats import BranchLine
 from tests.support.nodes.homes import PASSPHRASE, Home
 from tests.support.nodes.two_computers import WAIT, start_two_computers, wait_until
 from tests.unit.cli.test_terminal_width import open_screen

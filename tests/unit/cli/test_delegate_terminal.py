@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.ssh_agent import format_fingerprint, list_identities
-from node.views.schemas.votes import SecrecyAnswer
-from protocol.ids import parse_did_key
+from folkmoot.engine.home.ssh_agent import format_fingerprint, list_identities
+from folkmoot.views.schemas.votes import SecrecyAnswer
+from folkmoot_protocol.ids import parse_did_key
 from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 from tests.support.nodes.two_computers import WAIT, TwoComputers, start_two_computers, wait_until
 from tests.support.services.ssh_agents import imitate_card, needs_agent, run_agent

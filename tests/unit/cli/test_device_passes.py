@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.keystore import Keystore
-from node.engine.home.recovery_words import seed_to_words
-from node.views.schemas.hall import HallAnswer
+from folkmoot.engine.home.keystore import Keystore
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.views.schemas.hall import HallAnswer
 from tests.support.nodes.homes import (
     CHEAP,
     PASSPHRASE,

@@ -7,17 +7,17 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.config import Config
-from node.testing import give_keys
-from node.views.schemas import CouncilLine, Outcome, ProposalAnswer, ProposalLine
-from node.views.schemas.maintenance import BundleTaken
-from protocol.codec import encode
-from protocol.council.epoch.signatures import pack_signatures, sign_replacement
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.errors import Refusal
-from protocol.ids import format_operation_id
-from protocol.log.bundle import BundleHeader, pack_envelope, pack_header
-from protocol.log.operation import Envelope
+from folkmoot.engine.home.config import Config
+from folkmoot.testing import give_keys
+from folkmoot.views.schemas import CouncilLine, Outcome, ProposalAnswer, ProposalLine
+from folkmoot.views.schemas.maintenance import BundleTaken
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_replacement
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.bundle import BundleHeader, pack_envelope, pack_header
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import new_tellers
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import Person, Teller, World, build_epoch_operation, small_charter, wire

@@ -41,7 +41,7 @@ def test_only_a_person_is_asked_and_before_her_passphrase(mill, line, monkeypatc
     assert type_line(mill.home, "ana", advice).end == "done"
     meant = type_line(mill.home, "ana", line)
     assert (meant.end, len(list_doubts(meant))) == ("signs", 1), meant.screen
-    monkeypatch.setattr("node.cli.terminal.consent.is_run_by_script", lambda *_: True)
+    monkeypatch.setattr("folkmoot.cli.terminal.consent.is_run_by_script", lambda *_: True)
     scripted = type_line(mill.home, "ana", line)
     assert (scripted.end, list_doubts(scripted)) == ("signs", [])
 

@@ -6,12 +6,12 @@ from contextlib import closing
 
 import pytest
 import trio
-from folkmoot import Person
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.home.keystore import Keystore
-from node.engine.storage.store import Store
-from protocol.ids import format_operation_id
+from folkmoot import Person
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.home.keystore import Keystore
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.real_charters import HOUR
 from tests.support.federations.busy_communes import AskedCommunes
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home, run_in_thread

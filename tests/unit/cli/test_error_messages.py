@@ -10,8 +10,8 @@ from unittest import mock
 
 import pytest
 
-from node.engine.home.keystore import Keystore
-from node.runtime.demo.village import Home as NodeProcess
+from folkmoot.engine.home.keystore import Keystore
+from folkmoot.runtime.demo.village import Home as NodeProcess
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread, two_members
 from tests.warm_moot import PreloadedMoot
 

@@ -2,11 +2,11 @@
 
 import pytest
 
-from node.cli.actions.wait_for_effect import describe_motion_status
-from node.views.messages.people import PeopleNames
-from node.views.queries.councils import build_council_line
-from node.views.queries.federation.delegate_assents import list_delegate_assents
-from node.views.queries.motions.motions import build_motion_answer
+from folkmoot.cli.actions.wait_for_effect import describe_motion_status
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.councils import build_council_line
+from folkmoot.views.queries.federation.delegate_assents import list_delegate_assents
+from folkmoot.views.queries.motions.motions import build_motion_answer
 from tests.attacks.councils import leave
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE, DelegateFederation
 from tests.support.nodes.homes import open_service

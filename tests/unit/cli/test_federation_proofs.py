@@ -7,16 +7,16 @@ import re
 import pytest
 import trio
 
-from node.cli.actions.proofs.votes import check_votes
-from node.engine.councils.council_service import CouncilService
-from node.engine.home.keystore import Keystore, NodeKeys
-from node.engine.storage.store import Store
-from node.formats.documents.certificate_file import to_json
-from node.testing import give_keys
-from protocol.council.federation.trace_legs import build_first_leg
-from protocol.council.voting.certificate import build_certificate, read_certificate
-from protocol.ids import format_operation_id
-from protocol.light_client.trace import TRACE_FORMAT, Trace
+from folkmoot.cli.actions.proofs.votes import check_votes
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.home.keystore import Keystore, NodeKeys
+from folkmoot.engine.storage.store import Store
+from folkmoot.formats.documents.certificate_file import to_json
+from folkmoot.testing import give_keys
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg
+from folkmoot_protocol.council.voting.certificate import build_certificate, read_certificate
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.light_client.trace import TRACE_FORMAT, Trace
 from tests.support.assemblies.checked_files import export_log
 from tests.support.councils.small_councils import seed
 from tests.support.federations.endorsing_federations import found_commune, found_federation
@@ -34,7 +34,7 @@ STRANGER = "You are not a member of it"
 def terminal(monkeypatch):
     steps = [f"actions.proofs.{name}" for name in ("report", "traces", "votes")]
     for module in ("commands.trace", "commands.verify", *steps):
-        monkeypatch.setattr(f"node.cli.{module}.is_read_at_terminal", lambda: True)
+        monkeypatch.setattr(f"folkmoot.cli.{module}.is_read_at_terminal", lambda: True)
 
 
 def save_files(world, id):

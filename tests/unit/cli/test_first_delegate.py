@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from node.cli.terminal.formatting import now_ms
-from protocol.time_units import DAY_MS
+from folkmoot.cli.terminal.formatting import now_ms
+from folkmoot_protocol.time_units import DAY_MS
 from tests.support.harness.typist import type_line
 from tests.support.nodes.two_computers import WAIT, start_two_computers
 
@@ -30,7 +30,7 @@ def test_each_screen_fits_the_stage(tmp_path, monkeypatch):
         assert "It is proposed to let ben represent us" in waiting
         assert "mandate give me" not in waiting
         with monkeypatch.context() as patch:
-            patch.setattr("node.cli.actions.federation.delegate_motions.now_ms", lambda: now_ms() + DAY_MS)
+            patch.setattr("folkmoot.cli.actions.federation.delegate_motions.now_ms", lambda: now_ms() + DAY_MS)
             a_day_later = read("ana", "mandate give ben --for 30d", "signs")
         assert re.search(r"until .*", a_day_later)[0] == re.search(r"until .*", offered)[0]
         valley.sign("cleo", "mandate", "give", "ben", "-c", "Mill", *WAIT)

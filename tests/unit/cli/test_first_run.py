@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 
-from node.api.token_auth import ensure_token
-from node.client import stop
+from folkmoot.api.token_auth import ensure_token
+from folkmoot.client import stop
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread
 from tests.warm_moot import PreloadedMoot
 

@@ -2,10 +2,10 @@
 
 import pytest
 
-from node.cli.actions.first_sync import wait_for_first_sync
-from node.engine.home.keystore import NodeKeys
-from node.views.queries.councils import list_unsynced_councils
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.first_sync import wait_for_first_sync
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.views.queries.councils import list_unsynced_councils
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.stories import Start
 from tests.support.councils.small_councils import seed, wire
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, MemberPair, found_together, run_in_thread

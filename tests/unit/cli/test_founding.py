@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.cli.actions.founding import build_charter
+from folkmoot.cli.actions.founding import build_charter
 
 
 @pytest.mark.parametrize(

@@ -8,9 +8,9 @@ from typing import Any
 
 import pytest
 
-from node.testing import QUICK
-from node.views.schemas.ballot_drafts import SHORT_NOTICE
-from protocol.ids import format_node_key
+from folkmoot.testing import QUICK
+from folkmoot.views.schemas.ballot_drafts import SHORT_NOTICE
+from folkmoot_protocol.ids import format_node_key
 from tests.support.harness.clocks import Clock
 from tests.support.harness.repetitions import covered_by
 from tests.support.nodes.homes import PATIENCE, Home, admit_all, run_in_thread

@@ -4,9 +4,9 @@ import shlex
 
 import pytest
 
-from node.errors import Refused
-from node.support.name_matching import is_named_in_full
-from node.views.schemas import AgreeingAnswer, CouncilLine, MemberAnswer
+from folkmoot.errors import Refused
+from folkmoot.support.name_matching import is_named_in_full
+from folkmoot.views.schemas import AgreeingAnswer, CouncilLine, MemberAnswer
 from tests.support.nodes.homes import PASSPHRASE
 from tests.support.nodes.shared_computer import WAIT, found_mill
 from tests.support.nodes.two_computers import start_two_computers

@@ -10,10 +10,10 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from node.cli.actions.members.joining import choose_distinct_name
-from node.cli.commands.join import _wait
-from node.errors import Refused
-from node.views.schemas import CouncilLine, JoinAnswer
+from folkmoot.cli.actions.members.joining import choose_distinct_name
+from folkmoot.cli.commands.join import _wait
+from folkmoot.errors import Refused
+from folkmoot.views.schemas import CouncilLine, JoinAnswer
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, clone_home, run_in_thread
 
 # All tests begin with the same people, who join only once, so they stay on one worker.

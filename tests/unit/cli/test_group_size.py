@@ -7,8 +7,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from node.cli.actions.founding import build_charter
-from node.cli.actions.members.group_size import ask_group_size, compute_minimum_size, set_size_defaults
+from folkmoot.cli.actions.founding import build_charter
+from folkmoot.cli.actions.members.group_size import ask_group_size, compute_minimum_size, set_size_defaults
 from tests.support.councils.small_councils import Person, World
 from tests.support.nodes.homes import Home, run_in_thread
 

@@ -7,10 +7,10 @@ from pathlib import Path
 import click
 import pytest
 
-import cli
-from node.cli.terminal.aliases import ALIASES, find_subcommand
-from node.cli.terminal.hint_words import HINTS, SUBJECTS
-from node.support.manual import MANUAL
+from folkmoot import command_line as cli
+from folkmoot.cli.terminal.aliases import ALIASES, find_subcommand
+from folkmoot.cli.terminal.hint_words import HINTS, SUBJECTS
+from folkmoot.support.manual import MANUAL
 from scripts.command_tree import walk_commands
 
 GUESSES = [line for line in Path(__file__).with_name("guesses.txt").read_text().splitlines() if line[0] != "#"]

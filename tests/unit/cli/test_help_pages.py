@@ -5,7 +5,7 @@ import re
 import click
 import pytest
 
-from node.cli.terminal.help_pages import JsonPart, describe_json_output, format_short_page
+from folkmoot.cli.terminal.help_pages import JsonPart, describe_json_output, format_short_page
 from scripts.command_tree import walk_commands
 
 
@@ -73,7 +73,9 @@ def test_new_commands_name_a_type_for_their_json() -> None:
     """
     outputs = [describe_json_output(ctx.command) for ctx in walk_commands()]
     in_prose = sum(any(part.keys or "these fields" in part.introduction for part in parts) for parts in outputs)
-    assert in_prose <= 144, "print a Struct of node/views/schemas/, and end the docstring with `JSON: the NameAnswer.`"
+    assert in_prose <= 144, (
+        "print a Struct of node/folkmoot/views/schemas/, and end the docstring with `JSON: the NameAnswer.`"
+    )
 
 
 def test_no_top_level_command_is_added() -> None:

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.actions.motions import motions
-from node.views.queries.motions import assent_operations, motion_drafts
-from node.views.schemas import ProposalAnswer
+from folkmoot.cli.actions.motions import motions
+from folkmoot.views.queries.motions import assent_operations, motion_drafts
+from folkmoot.views.schemas import ProposalAnswer
 from tests.support.nodes.homes import PATIENCE, run_in_thread
 from tests.unit.cli.test_motions import Hall
 

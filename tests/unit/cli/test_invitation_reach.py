@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.cli.actions.members.invitation_reach import warn_if_local_only
-from node.engine.serialization.invitation_ticket import select_addresses
+from folkmoot.cli.actions.members.invitation_reach import warn_if_local_only
+from folkmoot.engine.serialization.invitation_ticket import select_addresses
 
 HOME = ["/ip4/192.168.1.20/tcp/4747", "/ip4/127.0.0.1/tcp/4747"]
 

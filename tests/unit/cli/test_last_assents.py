@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 
-from node.cli.actions.motions import motions
+from folkmoot.cli.actions.motions import motions
 from tests.support.nodes.homes import PASSPHRASE, Home, run_in_thread
 
 WARNING = "even if you withdraw or answer differently"

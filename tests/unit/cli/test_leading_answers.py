@@ -4,10 +4,10 @@ import re
 from types import SimpleNamespace
 
 import pytest
-from folkmoot import Refused
 
-from node.engine.home.keystore import Secrets
-from protocol.ids import format_operation_id
+from folkmoot import Refused
+from folkmoot.engine.home.keystore import Secrets
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.real_charters import PLAIN
 from tests.support.federations.brought_traces import bring_traces_down
 from tests.support.federations.lead_laptops import BUDGET, ask, open_laptop, open_own_ballot

@@ -2,10 +2,10 @@
 
 import io
 
-from node.cli.actions.proofs.files import check_file
-from node.engine.serialization.log_export import LogHead, pack_envelope, pack_head
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.log.operation import Envelope
+from folkmoot.cli.actions.proofs.files import check_file
+from folkmoot.engine.serialization.log_export import LogHead, pack_envelope, pack_head
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers
 

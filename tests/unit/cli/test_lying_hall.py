@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.recovery_words import seed_to_words
-from node.engine.serialization.phone_code import format_phone_code
-from protocol.ids import format_did_key
+from folkmoot.engine.home.recovery_words import seed_to_words
+from folkmoot.engine.serialization.phone_code import format_phone_code
+from folkmoot_protocol.ids import format_did_key
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.homes import PASSPHRASE, Home, run_in_thread
 

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.actions.motions.charter import parse_mandate_duration
-from node.cli.terminal.formatting import format_deadline
-from node.views.schemas import CouncilLine
+from folkmoot.cli.actions.motions.charter import parse_mandate_duration
+from folkmoot.cli.terminal.formatting import format_deadline
+from folkmoot.views.schemas import CouncilLine
 from tests.support.harness.typist import type_line
 from tests.support.nodes.homes import Home
 from tests.support.nodes.two_computers import (

@@ -3,9 +3,9 @@
 import shlex
 
 import pytest
-from folkmoot import Person
 
-from node.errors import Refused
+from folkmoot import Person
+from folkmoot.errors import Refused
 from tests.support.harness.releases import RELEASE_0_6
 from tests.support.harness.typist import type_line
 from tests.support.nodes.homes import PASSPHRASE, Home, run_previous_release

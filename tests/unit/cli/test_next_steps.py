@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterator
 
 import pytest
-from folkmoot import Person
 
+from folkmoot import Person
 from tests.support.nodes.example_programs import QUICK
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE
 from tests.support.nodes.preloaded_people import preloaded_people

@@ -15,11 +15,11 @@ from pathlib import Path
 
 import pytest
 
-from node.api.server import open_listener
-from node.api.token_auth import ensure_token
-from node.client import process_of
-from node.engine.storage.store import Store
-from node.views.schemas import CouncilLine
+from folkmoot.api.server import open_listener
+from folkmoot.api.token_auth import ensure_token
+from folkmoot.client import process_of
+from folkmoot.engine.storage.store import Store
+from folkmoot.views.schemas import CouncilLine
 from tests.support.harness.child_processes import run_child
 from tests.support.harness.clocks import BLINK
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, SETTINGS, Home, RunningNode, run_in_thread
@@ -144,8 +144,8 @@ def test_another_homes_node_on_a_stale_port_is_not_mistaken_for_ours(here: Runni
 ELSEWHERE = """
 import subprocess, sys
 from pathlib import Path
-from node.engine.home.config import Config
-from node.runtime.run import lock_home
+from folkmoot.engine.home.config import Config
+from folkmoot.runtime.run import lock_home
 
 with lock_home(config := Config(Path(sys.argv[1]))), subprocess.Popen(["cat"]) as stranger:
     config.lock_path.write_text(str(stranger.pid))
@@ -203,7 +203,7 @@ def test_stopping_a_frozen_node_times_out(tmp_path: Path, monkeypatch: pytest.Mo
     os.kill(process, signal.SIGSTOP)
     try:
         with monkeypatch.context() as patch:
-            patch.setattr("node.client.connection._STOP_SECONDS", 0.0)
+            patch.setattr("folkmoot.client.connection._STOP_SECONDS", 0.0)
             done = home.moot("node", "stop")
     finally:
         os.kill(process, signal.SIGCONT)

@@ -14,18 +14,18 @@ from typing import BinaryIO
 import pytest
 import trio
 
-from node.cli.actions.node_start import follow_start
-from node.client import connection, stop
-from node.engine.councils.council_service import CouncilService
-from node.engine.home import start_progress
-from node.engine.home.config import Config
-from node.engine.home.keystore import NodeKeys
-from node.engine.home.start_progress import StartProgress, write_start_progress
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.runtime import run
-from node.runtime.startup.home_lock import lock_home
-from node.testing import give_keys
+from folkmoot.cli.actions.node_start import follow_start
+from folkmoot.client import connection, stop
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.home import start_progress
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.home.start_progress import StartProgress, write_start_progress
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.runtime import run
+from folkmoot.runtime.startup.home_lock import lock_home
+from folkmoot.testing import give_keys
 from tests.support.councils.small_councils import World
 from tests.support.harness.child_processes import run_child
 from tests.support.nodes.homes import Home, run_in_thread

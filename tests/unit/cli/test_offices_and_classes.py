@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from msgspec.structs import replace
 
-from protocol.council.operations.ballots import OpenBallot
+from folkmoot_protocol.council.operations.ballots import OpenBallot
 from tests.support.nodes.shared_computer import SECONDS, WAIT, Hall, found_mill
 
 pytestmark = pytest.mark.xdist_group("divided")
@@ -69,7 +69,7 @@ def test_typed_names_and_minutes_follow_the_real_candidates(hall: Hall, tmp_path
         return OpenBallot(question=replace(question, options=question.options[::-1]), **fields)
 
     with monkeypatch.context() as dishonest_program:
-        dishonest_program.setattr("node.cli.actions.ballots.ballot_opening.OpenBallot", swap_labels)
+        dishonest_program.setattr("folkmoot.cli.actions.ballots.ballot_opening.OpenBallot", swap_labels)
         people = ("--option", "cleo", "--option", "ben", "--weight", "cleo=2")
         ballot = hall.open("cleo", "Who bakes?", "--rule", "approval", "--elect", "Baker", *people, "--in", "5m")
     for who in ("ana", "ben"):

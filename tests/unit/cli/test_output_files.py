@@ -7,11 +7,11 @@ import click
 import pytest
 from click.testing import CliRunner
 
-from node.cli.terminal.output_files import check_new_file, force_option, write_file
-from node.cli.terminal.text_options import unify_line_ends
-from node.errors import Refused
-from node.support.text_decoding import decode_text
-from protocol.errors import Malformed
+from folkmoot.cli.terminal.output_files import check_new_file, force_option, write_file
+from folkmoot.cli.terminal.text_options import unify_line_ends
+from folkmoot.errors import Refused
+from folkmoot.support.text_decoding import decode_text
+from folkmoot_protocol.errors import Malformed
 
 
 @click.command()

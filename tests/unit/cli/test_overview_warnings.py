@@ -7,10 +7,10 @@ from contextlib import closing
 import pytest
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.home.keystore import Keystore, NodeKeys
-from node.engine.storage.store import Store
-from node.runtime.run import read_clock
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.home.keystore import Keystore, NodeKeys
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.run import read_clock
 from tests.support.councils.small_councils import seed, wire
 from tests.support.federations.answering_towers import FERRY, AnsweringTower
 from tests.support.federations.towers import DAY

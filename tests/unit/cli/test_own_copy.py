@@ -8,15 +8,15 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from node.cli.actions.own_copy import list_claims
-from node.engine.councils.council_service import CouncilService
-from node.engine.home.keystore import Keystore, NodeKeys
-from node.engine.storage.store import Store
-from node.testing import give_keys
-from node.views.queries.comparisons import compare_claims, list_own_councils
-from node.views.schemas.comparisons import OLDER_THAN_COPY
-from protocol.council.assembly.assembly_file import read_assembly_file
-from protocol.council.voting.certificate import read_certificate
+from folkmoot.cli.actions.own_copy import list_claims
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.home.keystore import Keystore, NodeKeys
+from folkmoot.engine.storage.store import Store
+from folkmoot.testing import give_keys
+from folkmoot.views.queries.comparisons import compare_claims, list_own_councils
+from folkmoot.views.schemas.comparisons import OLDER_THAN_COPY
+from folkmoot_protocol.council.assembly.assembly_file import read_assembly_file
+from folkmoot_protocol.council.voting.certificate import read_certificate
 from tests.support.assemblies.checked_files import SavingCouncil
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV
 from tests.support.councils.small_councils import Person, seed
@@ -84,13 +84,13 @@ def test_a_person_reads_the_warning_first_and_is_not_asked_for_a_needless_seal(s
     genuine, rival = street.files["yours"]["certificate"], street.files["contradicts"]["log"]
     doubts = ("calls itself", "Add --seal")
     assert all(doubt in verify(street.home, tmp_path, genuine) for doubt in doubts)
-    monkeypatch.setattr("node.cli.actions.proofs.report.is_read_at_terminal", lambda: True)
+    monkeypatch.setattr("folkmoot.cli.actions.proofs.report.is_read_at_terminal", lambda: True)
     assert not any(doubt in verify(street.home, tmp_path, genuine) for doubt in doubts)
     assert verify(street.home, tmp_path, rival).startswith("Warning: This contradicts your copy")
 
 
 def test_a_terminal_gets_the_verdict_first_and_genuine_only_from_a_copy(street, tmp_path, monkeypatch) -> None:
-    monkeypatch.setattr("node.cli.commands.verify.is_read_at_terminal", lambda: True)
+    monkeypatch.setattr("folkmoot.cli.commands.verify.is_read_at_terminal", lambda: True)
     beginnings = {verdict: f"Warning: {answer}" for verdict, answer in ANSWERS.items()} | {"yours": "Genuine"}
     for verdict, files in street.files.items():
         assert verify(street.home, tmp_path, files["certificate"]).startswith(beginnings[verdict])
@@ -105,7 +105,7 @@ def test_a_terminal_gets_the_verdict_first_and_genuine_only_from_a_copy(street, 
 
 
 def test_a_lesser_problem_does_not_hide_that_the_copy_disagrees(street, tmp_path, monkeypatch) -> None:
-    monkeypatch.setattr("node.cli.commands.verify.is_read_at_terminal", lambda: True)
+    monkeypatch.setattr("folkmoot.cli.commands.verify.is_read_at_terminal", lambda: True)
     without_epochs = replace(read_assembly_file(street.files["contradicts"]["assembly"]), epochs=[])
     (tmp_path / "file").write_bytes(without_epochs.encode())
     done = street.home.moot("verify", str(tmp_path / "file"))

@@ -7,14 +7,14 @@ from contextlib import closing
 import msgspec
 import pytest
 import trio
-from folkmoot import Refused
 
-from node.client.person import Person as KeyHolder
-from node.engine.councils.council_service import CouncilService
-from node.engine.home.keystore import Keystore, NodeKeys, Secrets
-from node.engine.storage.store import Store
-from node.runtime.run import read_clock
-from protocol.ids import format_operation_id
+from folkmoot import Refused
+from folkmoot.client.person import Person as KeyHolder
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.home.keystore import Keystore, NodeKeys, Secrets
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.run import read_clock
+from folkmoot_protocol.ids import format_operation_id
 from scripts.npm import assemble
 from tests.support.councils.small_councils import seed, wire
 from tests.support.federations.answering_towers import FERRY, TEXT, AnsweringTower

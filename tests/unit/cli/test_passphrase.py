@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.terminal import passphrase
-from node.errors import Refused
+from folkmoot.cli.terminal import passphrase
+from folkmoot.errors import Refused
 
 ROOT = Path(__file__).parents[3]
 
@@ -71,8 +71,8 @@ def test_a_closed_descriptor_is_refused_with_advice(pipe: tuple[int, int]) -> No
 CODE = """
 import sys
 import click
-from node.cli.terminal import passphrase
-from node.errors import Refused
+from folkmoot.cli.terminal import passphrase
+from folkmoot.errors import Refused
 try:
     print("GOT", passphrase.choose_passphrase("Passphrase: "))
 except Refused as refused:

@@ -86,7 +86,7 @@ def test_the_file_opens_no_recovery_words_and_locks_no_backup(home, tmp_path):
 
 def test_a_mistyped_name_gets_no_key(home, monkeypatch):
     home.person("ana")
-    monkeypatch.setattr("node.cli.actions.first_run.has_terminal", lambda: True)
+    monkeypatch.setattr("folkmoot.cli.actions.first_run.has_terminal", lambda: True)
     assert home.moot("council", "found", "--name", "Hill", "--as", "anna").code == 1
     assert "anna" not in home.moot("key", "list").out
 

@@ -6,9 +6,9 @@ import subprocess
 
 import pytest
 
-from node.cli.terminal.advice import make_pasteable
-from node.formats.parsing.ballot_question import describe_answer_format
-from protocol.counting.rules import COUNTING_RULES
+from folkmoot.cli.terminal.advice import make_pasteable
+from folkmoot.formats.parsing.ballot_question import describe_answer_format
+from folkmoot_protocol.counting.rules import COUNTING_RULES
 from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 from tests.support.nodes.two_computers import WAIT, start_two_computers
 from tests.unit.engine.federation.test_answer_totals import SETTINGS, build_question

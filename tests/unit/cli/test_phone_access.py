@@ -7,13 +7,13 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from node.engine.home.config import Config, Settings, load_config
-from node.engine.home.phone_access import KEY_FILE, find_phone_access
-from node.errors import Refused
-from node.runtime.demo.certificates import write_domain_certificate
-from node.runtime.demo.village import Home as NodeProcess
-from node.runtime.demo.wifi import choose_wifi_ip
-from node.views.schemas.hall import HallAnswer
+from folkmoot.engine.home.config import Config, Settings, load_config
+from folkmoot.engine.home.phone_access import KEY_FILE, find_phone_access
+from folkmoot.errors import Refused
+from folkmoot.runtime.demo.certificates import write_domain_certificate
+from folkmoot.runtime.demo.village import Home as NodeProcess
+from folkmoot.runtime.demo.wifi import choose_wifi_ip
+from folkmoot.views.schemas.hall import HallAnswer
 from tests.support.nodes.homes import Home
 
 NAME = "laptop.localhost"
@@ -24,7 +24,7 @@ NAME = "laptop.localhost"
 def test_commands_know_the_address_behind_a_proxy(
     tmp_path: Path, request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("node.runtime.maintenance.hall_doctor.resolve_name", lambda name: ["127.0.0.1"])
+    monkeypatch.setattr("folkmoot.runtime.maintenance.hall_doctor.resolve_name", lambda name: ["127.0.0.1"])
     home = Home(tmp_path / "laptop")
     with home.config.settings_path.open("a") as settings:
         settings.write(f'hall = "{NAME}"\n')

@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 
-from node.cli.terminal.formatting import indent
-from node.views.schemas import Outcome
-from protocol.log.operation import Envelope
+from folkmoot.cli.terminal.formatting import indent
+from folkmoot.views.schemas import Outcome
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, CommandResult, Home, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 from tests.warm_moot import PreloadedMoot
@@ -175,7 +175,7 @@ def test_a_terminal_asks_before_signing_for_a_missing_file(group, warm_moot, tmp
         return client.send("/v1/operations", Envelope(envelope.operation, kept).encode(), Outcome).id
 
     (offer := tmp_path / "offer.txt").write_text("9000")
-    monkeypatch.setattr("node.client.signer.submit_operation", withhold_file)
+    monkeypatch.setattr("folkmoot.client.signer.submit_operation", withhold_file)
     version = group.sign("ana", "propose", "Gutter", "--text", "As offered.", "--attach", str(offer))["proposal"]
     motion = group.sign("ana", "assent", version)["motion"]
     vote = group.sign("ana", "ballot", "open", "Mend?", "--proposal", version, "--adopt", "--in", "60d", *WAIT)[

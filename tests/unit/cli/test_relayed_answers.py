@@ -4,14 +4,14 @@ from contextlib import closing
 
 import pytest
 import trio
-from folkmoot import Person
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.home.keystore import Keystore
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.runtime.run import read_clock
-from protocol.ids import format_operation_id
+from folkmoot import Person
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.home.keystore import Keystore
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.runtime.run import read_clock
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.federations.relaying_towers import OLD_TITLE, TEXT, TITLE, AskingTower
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, Home, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal

@@ -4,16 +4,16 @@ import json
 import os
 
 import pytest
-from folkmoot import Person
 
-from node.cli.actions.motions import motions
-from node.cli.commands.subcommands import _ballot_cast
-from node.client import Client
-from node.client.enrolment import build_founding, build_teller, get_node_proofs, submit_founding
-from node.engine.home.keystore import Secrets
-from node.errors import Refused
-from node.views.schemas import Outcome
-from node.views.schemas.ballots import BallotAnswer
+from folkmoot import Person
+from folkmoot.cli.actions.motions import motions
+from folkmoot.cli.commands.subcommands import _ballot_cast
+from folkmoot.client import Client
+from folkmoot.client.enrolment import build_founding, build_teller, get_node_proofs, submit_founding
+from folkmoot.engine.home.keystore import Secrets
+from folkmoot.errors import Refused
+from folkmoot.views.schemas import Outcome
+from folkmoot.views.schemas.ballots import BallotAnswer
 from tests.support.councils.small_councils import small_charter
 from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 from tests.support.nodes.two_computers import WAIT, wait_until

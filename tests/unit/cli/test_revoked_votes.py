@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from node.engine.home.keystore import Keystore
+from folkmoot.engine.home.keystore import Keystore
 from tests.support.nodes.homes import CHEAP, PASSPHRASE
 from tests.support.nodes.shared_computer import WAIT, Hall, found_mill
 

@@ -4,9 +4,9 @@ import sys
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from protocol.ids import format_operation_id
-from protocol.log.operation import decode_envelope
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.support.councils.small_councils import default_rules
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE
 from tests.support.federations.federations import VALLEY
@@ -18,7 +18,9 @@ pytestmark = pytest.mark.slow
 @pytest.fixture
 def scene(monkeypatch):
     """Return a commune with Ben as its delegate, and the id of a text that he is asked to take up."""
-    monkeypatch.setattr("node.engine.home.keystore.Secrets.delegate_seed", lambda *_: BEN.device_seed(DELEGATE_DEVICE))
+    monkeypatch.setattr(
+        "folkmoot.engine.home.keystore.Secrets.delegate_seed", lambda *_: BEN.device_seed(DELEGATE_DEVICE)
+    )
     with default_rules("folkmoot/8"):  # Newer rules give no effect to a closing on the text of another.
         us = Commune()
     us.decide(us.term(BEN))

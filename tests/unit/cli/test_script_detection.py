@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-import node
+import folkmoot
 from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 
@@ -15,9 +15,9 @@ pytestmark = pytest.mark.slow
 
 PROBE = f"""#!{sys.executable} -S
 import sys
-sys.path.insert(0, {str(Path(node.__file__).parent.parent)!r})
-from node.cli.terminal.script_detection import is_run_by_script
-from node.support import system
+sys.path.insert(0, {str(Path(folkmoot.__file__).parent.parent)!r})
+from folkmoot.cli.terminal.script_detection import is_run_by_script
+from folkmoot.support import system
 if "no-proc" in sys.argv:
     system._PROCESSES = system.Path("missing")
 with open("answers", "a") as file:
@@ -69,7 +69,7 @@ def test_only_a_file_that_chooses_the_command_is_a_script(tmp_path: Path, comman
 @pytest.mark.parametrize("is_linux", [True, False])
 def test_the_parent_is_read_only_within_its_job(is_linux: bool) -> None:
     code = (
-        f"import os; from node.support import system; system._is_linux = lambda: {is_linux}; "
+        f"import os; from folkmoot.support import system; system._is_linux = lambda: {is_linux}; "
         "print(system.read_parent_command()[:2]); os.setpgrp(); print(system.read_parent_command())"
     )
     output = subprocess.check_output(["sh", "-c", f"{shlex.join([sys.executable, '-c', code])}; exit"], text=True)

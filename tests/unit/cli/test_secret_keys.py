@@ -2,7 +2,7 @@
 
 from http.client import HTTPConnection
 
-from node.engine.home.keystore import Keystore
+from folkmoot.engine.home.keystore import Keystore
 from tests.support.files.recovery_words import reveals_key
 from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 

@@ -6,10 +6,10 @@ from unittest import mock
 
 import pytest
 
-from node.client.signer import _seal_choice
-from node.views.schemas.votes import SealingAnswer
-from protocol.council.operations.ballots import CastBody
-from protocol.secret_ballots.elliptic_curve_group import multiply_base
+from folkmoot.client.signer import _seal_choice
+from folkmoot.views.schemas.votes import SealingAnswer
+from folkmoot_protocol.council.operations.ballots import CastBody
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import multiply_base
 from tests.support.nodes.shared_computer import WAIT, Hall, found_mill
 from tests.walkthroughs.terminal import Step, Terminal
 
@@ -109,7 +109,9 @@ def test_an_unencrypted_vote_in_a_secret_ballot_is_not_sent(hall: Hall) -> None:
     although it does not count.
     """
     ballot = hall.open("ana", "Sealed?", "--secret", "--in", "5m")
-    with mock.patch("node.client.signer._build_vote", lambda draft, id, choice, attached, why: CastBody(id, 0, choice)):
+    with mock.patch(
+        "folkmoot.client.signer._build_vote", lambda draft, id, choice, attached, why: CastBody(id, 0, choice)
+    ):
         done = hall.moot("ben", "ballot", "cast", ballot, "yes")
     assert done.code == 1
     assert "nothing was sent" in done.err

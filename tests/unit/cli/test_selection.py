@@ -9,13 +9,13 @@ from typing import Final
 import click
 import pytest
 
-from node.cli.actions.federation.seats import pick_application
-from node.cli.terminal.selection import pick_operation
-from node.errors import Refused
-from node.views.schemas import Resolved
-from node.views.schemas.people import PersonAnswer
-from node.views.schemas.seats import ApplicationAnswer, SeatsAnswer
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.federation.seats import pick_application
+from folkmoot.cli.terminal.selection import pick_operation
+from folkmoot.errors import Refused
+from folkmoot.views.schemas import Resolved
+from folkmoot.views.schemas.people import PersonAnswer
+from folkmoot.views.schemas.seats import ApplicationAnswer, SeatsAnswer
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, run_in_thread
 
 FOUND = ("--as", "ana", "council", "found", "--name", "Mill")

@@ -14,9 +14,9 @@ from pathlib import Path
 
 import pytest
 
-from node.client import stop
-from node.engine.home.config import Settings, load_config
-from node.runtime.maintenance.systemd import UNIT_NAME, Unit, is_systemd_running
+from folkmoot.client import stop
+from folkmoot.engine.home.config import Settings, load_config
+from folkmoot.runtime.maintenance.systemd import UNIT_NAME, Unit, is_systemd_running
 from scripts.libraries import PINNED
 from tests.support.nodes.homes import Home
 from tests.warm_moot import PreloadedMoot

@@ -6,9 +6,9 @@ from types import SimpleNamespace
 
 import pytest
 
-from node.engine.home.keystore import Secrets
-from node.errors import Refused
-from node.runtime.run import read_clock
+from folkmoot.engine.home.keystore import Secrets
+from folkmoot.errors import Refused
+from folkmoot.runtime.run import read_clock
 from scripts.npm import assemble
 from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.federations.lead_laptops import open_laptop

@@ -14,9 +14,9 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.commands import completion
-from node.cli.terminal.completion import quote_for_bash, split_line
-from node.cli.terminal.formatting import print_columns, print_json, print_lines
+from folkmoot.cli.commands import completion
+from folkmoot.cli.terminal.completion import quote_for_bash, split_line
+from folkmoot.cli.terminal.formatting import print_columns, print_json, print_lines
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 
 pytestmark = pytest.mark.xdist_group("shell-use")

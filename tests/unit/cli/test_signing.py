@@ -5,14 +5,14 @@ import ast
 import pytest
 from msgspec.structs import fields
 
-from node.client.signer import AttachmentList, _build_vote, build_body
-from node.views.schemas.votes import CastDraft, SealingAnswer
-from protocol.council.operations.annotations import SayInApp
-from protocol.council.operations.kinds import OPERATION_KINDS, Amend, ReplacementOffer
-from protocol.ids import format_did_key, format_operation_id
-from protocol.log.operation import ATTACHMENT, PART
-from protocol.secret_ballots.elliptic_curve_group import multiply_base
-from protocol.tellers.votes_hidden_until_close import compute_commitment, open_box, unpack_boxes
+from folkmoot.client.signer import AttachmentList, _build_vote, build_body
+from folkmoot.views.schemas.votes import CastDraft, SealingAnswer
+from folkmoot_protocol.council.operations.annotations import SayInApp
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS, Amend, ReplacementOffer
+from folkmoot_protocol.ids import format_did_key, format_operation_id
+from folkmoot_protocol.log.operation import ATTACHMENT, PART
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import multiply_base
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, open_box, unpack_boxes
 from tests.support.councils.small_councils import Teller
 from tests.support.files.source_files import find_files, parse_file, relative_path
 

@@ -13,10 +13,10 @@ from pathlib import Path
 import click
 import pytest
 
-from node.cli.actions.offline_node import open_offline_node
-from node.cli.actions.stored_log import StoredLogClient
-from node.engine.councils import state_cache
-from node.runtime.maintenance.systemd import UNIT_NAME, Unit
+from folkmoot.cli.actions.offline_node import open_offline_node
+from folkmoot.cli.actions.stored_log import StoredLogClient
+from folkmoot.engine.councils import state_cache
+from folkmoot.runtime.maintenance.systemd import UNIT_NAME, Unit
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 
@@ -74,8 +74,8 @@ cli.main(["council", "list"])
 def test_reading_loads_neither_libp2p_nor_routes_that_it_does_not_request(stopped):
     environment = {**os.environ, "MOOT_HOME": str(stopped[0].path)}
     words = set(subprocess.check_output([sys.executable, "-c", LIST_MODULES], env=environment, text=True).split())
-    assert {"Mill", "node.api.routes.councils"} <= words
-    assert not words & {"libp2p", "node.runtime.run", "node.features.year.routes"}
+    assert {"Mill", "folkmoot.api.routes.councils"} <= words
+    assert not words & {"libp2p", "folkmoot.runtime.run", "folkmoot.features.year.routes"}
 
 
 def test_questions_about_other_nodes_are_answered_without_a_network(stopped):
@@ -187,14 +187,14 @@ def test_an_older_format_is_read_but_not_migrated(stopped, tmp_path):
 
 
 def test_a_faulty_libsodium_reads_nothing(stopped, monkeypatch):
-    monkeypatch.setattr("node.support.library_check.is_libsodium_sound", lambda: False)
+    monkeypatch.setattr("folkmoot.support.library_check.is_libsodium_sound", lambda: False)
     assert "accepts invalid secret votes" in stopped[0].moot("show").err
 
 
 READ_AND_DIE = """
 import os, pathlib, sys
-from node.engine.home.config import load_config
-from node.engine.home.snapshot import create_snapshot_folder, write_snapshot
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.snapshot import create_snapshot_folder, write_snapshot
 config = load_config(pathlib.Path(sys.argv[1]))
 with create_snapshot_folder(config) as folder:
     write_snapshot(config, load_config(pathlib.Path(folder)))

@@ -13,8 +13,8 @@ from pathlib import Path
 
 import pytest
 
-import cli
-from node.cli.terminal.formatting import (
+from folkmoot import command_line as cli
+from folkmoot.cli.terminal.formatting import (
     indent,
     print_columns,
     print_data,
@@ -25,12 +25,12 @@ from node.cli.terminal.formatting import (
     print_tree,
     short_id,
 )
-from node.cli.terminal.prompts import ask_yes_no
-from node.cli.terminal.selection import format_council_argument
-from node.support.manual import MANUAL
-from node.support.text_width import cut_text, measure_width, wrap_text
-from node.views.schemas import CouncilLine
-from protocol.ids import format_operation_id
+from folkmoot.cli.terminal.prompts import ask_yes_no
+from folkmoot.cli.terminal.selection import format_council_argument
+from folkmoot.support.manual import MANUAL
+from folkmoot.support.text_width import cut_text, measure_width, wrap_text
+from folkmoot.views.schemas import CouncilLine
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.nodes.homes import PATIENCE, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 
@@ -69,7 +69,7 @@ def test_a_cut_leaves_room_for_the_ellipsis() -> None:
 
 
 def test_ascii_is_measured_without_the_library() -> None:
-    program = "import sys; from node.support.text_width import wrap_text; wrap_text('a b', 1); sys.exit('wcwidth' in sys.modules)"
+    program = "import sys; from folkmoot.support.text_width import wrap_text; wrap_text('a b', 1); sys.exit('wcwidth' in sys.modules)"
     assert subprocess.run([sys.executable, "-c", program], check=False).returncode == 0
 
 

@@ -11,17 +11,17 @@ from xml.etree import ElementTree
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.home.config import Config
-from node.engine.home.keystore import Keystore
-from node.engine.storage.store import Store
-from node.views.queries.federation import traces
-from node.views.schemas import Outcome
-from protocol.codec import decode, encode
-from protocol.ids import format_did_key, format_operation_id, parse_operation_id
-from protocol.light_client.trace import TRACE_FORMAT, Trace
-from protocol.light_client.trace_leg import TraceLeg
-from protocol.log.operation import Content, decode_envelope
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.home.keystore import Keystore
+from folkmoot.engine.storage.store import Store
+from folkmoot.views.queries.federation import traces
+from folkmoot.views.schemas import Outcome
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.ids import format_did_key, format_operation_id, parse_operation_id
+from folkmoot_protocol.light_client.trace import TRACE_FORMAT, Trace
+from folkmoot_protocol.light_client.trace_leg import TraceLeg
+from folkmoot_protocol.log.operation import Content, decode_envelope
 from tests.support.councils.small_councils import Person, wire
 from tests.support.federations import traced_tallies
 from tests.support.federations.brought_traces import bring_traces_down

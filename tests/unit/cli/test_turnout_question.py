@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.client.charters import build_new_charter
-from protocol.council.charter import parse_charter
+from folkmoot.client.charters import build_new_charter
+from folkmoot_protocol.council.charter import parse_charter
 from tests.support.harness.typist import type_line
 from tests.support.nodes.homes import run_in_thread
 
@@ -34,7 +34,7 @@ def test_the_question_has_both_prices_and_what_joining_a_federation_takes(home):
 
 @pytest.mark.parametrize(("answer", "quorum"), [(1, 15), (2, 6)])
 def test_the_answer_becomes_the_charter(home, monkeypatch, answer, quorum):
-    monkeypatch.setattr("node.cli.actions.motions.charter_prices.ask_number", lambda *_: answer)
+    monkeypatch.setattr("folkmoot.cli.actions.motions.charter_prices.ask_number", lambda *_: answer)
     typed = type_line(home, "ana", f"{FOUND} --people 30", sign=True, agree=lambda question: "invit" not in question)
     assert typed.end == "done", typed.screen
     charter = parse_charter(home.moot("council", "charter", "--json").json["charter"])

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.cli.actions.motions.charter import parse_threshold
-from node.errors import Refused
+from folkmoot.cli.actions.motions.charter import parse_threshold
+from folkmoot.errors import Refused
 
 
 @pytest.mark.parametrize("share", ["at_least:0/1", "more_than:0/1", "at_least:1/0"])

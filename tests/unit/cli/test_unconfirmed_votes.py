@@ -65,7 +65,7 @@ def test_a_delegate_is_warned_until_the_teller_above_confirms(tmp_path):
 @pytest.mark.long
 @pytest.mark.usefixtures("preloaded_commands")
 def test_a_silent_node_is_stopped_with_a_note(tmp_path, monkeypatch):
-    monkeypatch.setattr("node.cli.actions.ballots.unconfirmed_votes._SECONDS_BEFORE_STOP", 0.01)
+    monkeypatch.setattr("folkmoot.cli.actions.ballots.unconfirmed_votes._SECONDS_BEFORE_STOP", 0.01)
     laptop = Home(tmp_path / "laptop")
     laptop.person("ben")
     with socket.create_server(("127.0.0.1", 0)) as silent:

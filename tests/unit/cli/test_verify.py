@@ -13,29 +13,29 @@ import msgspec
 import pytest
 import trio
 
-from node.cli.actions.proofs.files import check_file
-from node.cli.actions.proofs.votes import check_votes
-from node.engine.councils.council_service import CouncilService
-from node.engine.serialization.log_archive import read_archived_log
-from node.engine.serialization.log_export import LogHead
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.formats.documents.certificate_file import to_json
-from node.formats.parsing.pledges import build_pledge_question
-from node.support.bundle_detection import is_bundle
-from node.views.queries.tellers.seals import compute_council_seal
-from protocol.codec import decode, encode
-from protocol.council import charter as charters
-from protocol.council.assembly.assembly_file import build_assembly_file
-from protocol.council.federation.trace_legs import build_first_leg
-from protocol.council.voting.certificate import build_certificate
-from protocol.council.voting.decision_record import decision_message
-from protocol.ids import digest, format_operation_id
-from protocol.keys import DECISION_DOMAIN, EPOCH_DOMAIN, sign
-from protocol.light_client.trace import TRACE_FORMAT, Trace
-from protocol.log.bundle import MAX_HEADS, BundleHeader, pack_header
-from protocol.log.operation import MAX_PARTS, Envelope
-from protocol.tellers.signatures import epoch_message
+from folkmoot.cli.actions.proofs.files import check_file
+from folkmoot.cli.actions.proofs.votes import check_votes
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.serialization.log_archive import read_archived_log
+from folkmoot.engine.serialization.log_export import LogHead
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.formats.documents.certificate_file import to_json
+from folkmoot.formats.parsing.pledges import build_pledge_question
+from folkmoot.support.bundle_detection import is_bundle
+from folkmoot.views.queries.tellers.seals import compute_council_seal
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council import charter as charters
+from folkmoot_protocol.council.assembly.assembly_file import build_assembly_file
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg
+from folkmoot_protocol.council.voting.certificate import build_certificate
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.ids import digest, format_operation_id
+from folkmoot_protocol.keys import DECISION_DOMAIN, EPOCH_DOMAIN, sign
+from folkmoot_protocol.light_client.trace import TRACE_FORMAT, Trace
+from folkmoot_protocol.log.bundle import MAX_HEADS, BundleHeader, pack_header
+from folkmoot_protocol.log.operation import MAX_PARTS, Envelope
+from folkmoot_protocol.tellers.signatures import epoch_message
 from tests.support.assemblies.checked_files import MINUTE, SavingCouncil, export_log
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD
 from tests.support.councils.secret_ballots import SecretCouncil
@@ -84,7 +84,7 @@ def test_a_terminal_gets_a_short_answer_that_keeps_every_warning(tmp_path, monke
     proofs = [build_certificate(ballot, ballot.final, by_id.__getitem__, casts=casts) for casts in (False, True)]
     home = Home(tmp_path / "home")
     file = tmp_path / "file"
-    monkeypatch.setattr("node.cli.commands.verify.is_read_at_terminal", lambda: True)
+    monkeypatch.setattr("folkmoot.cli.commands.verify.is_read_at_terminal", lambda: True)
 
     def check(data, *options):
         file.write_bytes(data)
@@ -99,7 +99,7 @@ def test_a_terminal_gets_a_short_answer_that_keeps_every_warning(tmp_path, monke
     (seal,) = check(proofs[0].encode(), "--details", "--json").json["seals"]
     assert check(proofs[0].encode(), "--seal", seal).out.startswith("Validly signed, with the seal that you typed")
 
-    monkeypatch.setattr("node.formats.documents.proof_limits.EFFECT_LIMIT", "That a new caveat is known.")
+    monkeypatch.setattr("folkmoot.formats.documents.proof_limits.EFFECT_LIMIT", "That a new caveat is known.")
     assert "Not proved: that a new caveat is known." in check(proofs[0].encode()).out
 
     changed = check(log.replace(b"Genuine", b"Genuino"))
@@ -126,7 +126,7 @@ def test_a_founder_who_signs_her_own_history_under_the_true_seal_gets_warnings(t
     cases = RuleCases()
     cases.replace_without_tellers(Teller("laptop"), cases.founder)
     cases.replace_tellers("4", FOUR_TELLERS, cases.founder)
-    monkeypatch.setattr("node.cli.commands.verify.is_read_at_terminal", lambda: True)
+    monkeypatch.setattr("folkmoot.cli.commands.verify.is_read_at_terminal", lambda: True)
 
     def check():
         (tmp_path / "log").write_bytes(export_log(cases))
@@ -244,7 +244,7 @@ def test_the_label_of_an_option_cannot_pass_for_the_verdict(tmp_path, monkeypatc
     cases.epoch(cases.clock)
     certificate = build_certificate(ballot, ballot.final, load, casts=True)
     trace = Trace(1, TRACE_FORMAT, [build_first_leg(cases.council, load, ballot)], None)
-    monkeypatch.setattr("node.cli.commands.verify.is_read_at_terminal", lambda: True)
+    monkeypatch.setattr("folkmoot.cli.commands.verify.is_read_at_terminal", lambda: True)
     for data in (certificate.encode(), trace.encode(), export_log(cases)):
         (tmp_path / "file").write_bytes(data)
         shown = Home(tmp_path / "home").moot("verify", str(tmp_path / "file")).out
@@ -338,7 +338,7 @@ def test_every_file_shows_pledges_as_amounts_with_quoted_names(tmp_path, monkeyp
     cases.epoch(cases.clock)
     certificate = build_certificate(ballot, ballot.final, load, casts=True)
     trace = Trace(1, TRACE_FORMAT, [build_first_leg(cases.council, load, ballot)], None)
-    monkeypatch.setattr("node.cli.commands.verify.is_read_at_terminal", lambda: True)
+    monkeypatch.setattr("folkmoot.cli.commands.verify.is_read_at_terminal", lambda: True)
     for data in (certificate.encode(), trace.encode(), export_log(cases)):
         (tmp_path / "file").write_bytes(data)
         shown = Home(tmp_path / "home").moot("verify", str(tmp_path / "file")).out
@@ -356,7 +356,7 @@ def test_every_file_says_that_only_a_committee_voted(tmp_path, monkeypatch) -> N
     load = {envelope.operation.id: envelope for envelope in cases.said}.__getitem__
     trace = Trace(1, TRACE_FORMAT, [build_first_leg(cases.council, load, ballot)], None)
     readable = json.dumps(to_json(build_certificate(ballot, ballot.final, load, casts=False))).encode()
-    monkeypatch.setattr("node.cli.commands.verify.is_read_at_terminal", lambda: True)
+    monkeypatch.setattr("folkmoot.cli.commands.verify.is_read_at_terminal", lambda: True)
     home = Home(tmp_path / "home")
     file = tmp_path / "file"
     for data in (trace.encode(), BOM_UTF8 + readable):

@@ -10,8 +10,8 @@ from functools import partial
 
 import pytest
 
-from node.engine.home import kernel_keyring
-from node.engine.home.keystore import Keystore
+from folkmoot.engine.home import kernel_keyring
+from folkmoot.engine.home.keystore import Keystore
 from tests.support.harness.dialogues import CTRL_C, CTRL_D, converse
 from tests.support.nodes.homes import PASSPHRASE, Home, run_in_thread
 from tests.support.nodes.two_computers import SPANS, WAIT, wait_until

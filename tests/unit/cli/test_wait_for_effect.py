@@ -9,11 +9,11 @@ from typing import IO
 
 import pytest
 
-from node.cli.actions.wait_for_effect import announce_wait, describe_motion_status, wait_for_effect, wait_until
-from node.errors import Refused
-from node.views.messages.people import PeopleNames
-from node.views.queries.motions.motions import build_motion_answer
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.wait_for_effect import announce_wait, describe_motion_status, wait_for_effect, wait_until
+from folkmoot.errors import Refused
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.motions.motions import build_motion_answer
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, World
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF, found_federation, found_named_commune
 from tests.support.nodes.homes import PATIENCE, Home, open_service, run_in_thread

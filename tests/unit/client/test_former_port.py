@@ -11,11 +11,11 @@ from threading import Thread
 
 import pytest
 
-from node.api.token_auth import ensure_token
-from node.client import Client
-from node.client.reconnecting_client import ReconnectingClient
-from node.engine.home.config import Config
-from node.errors import Refused
+from folkmoot.api.token_auth import ensure_token
+from folkmoot.client import Client
+from folkmoot.client.reconnecting_client import ReconnectingClient
+from folkmoot.engine.home.config import Config
+from folkmoot.errors import Refused
 from tests.support.files.source_files import ROOT
 from tests.support.nodes.homes import Home
 

@@ -8,9 +8,9 @@ from contextlib import closing
 from functools import partial
 
 import pytest
-from folkmoot import Reader, Refused
 
-from node.client.signer import submit_operation
+from folkmoot import Reader, Refused
+from folkmoot.client.signer import submit_operation
 from scripts.npm import assemble
 from tests.support.councils.small_councils import Person, World
 from tests.support.nodes.example_programs import QUICK, export_key, run_program

@@ -1,9 +1,9 @@
 """Programs form, ask, change and end a committee, and fill an office."""
 
 import pytest
-from folkmoot.testing import people
 
-from protocol.council.charter import SECRET_RULES
+from folkmoot.testing import people
+from folkmoot_protocol.council.charter import SECRET_RULES
 from tests.unit.api.test_ballot_drafts import wait_for_tellers
 from tests.unit.client.test_program_motions import QUICK, get_rule
 

@@ -10,13 +10,13 @@ from threading import Event
 
 import pytest
 import trio
-from folkmoot import Reader, Refused
-from folkmoot.testing import hall_at
 
-from node.client import process_of, waiting
-from node.engine.home.config import load_config
-from node.runtime.demo.village import Home as DemoHome
-from protocol.ids import format_operation_id
+from folkmoot import Reader, Refused
+from folkmoot.client import process_of, waiting
+from folkmoot.engine.home.config import load_config
+from folkmoot.runtime.demo.village import Home as DemoHome
+from folkmoot.testing import hall_at
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.nodes.homes import Home
 
 pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("program lifetime")]
@@ -129,7 +129,7 @@ def test_a_wait_outlasts_a_restart_and_keeps_its_timeout(hall, ana, has_retried)
 
 
 def test_a_timeout_holds_while_the_node_hangs(hall, monkeypatch):
-    monkeypatch.setattr("node.client.reconnecting_client._GRACE_SECONDS", 0)
+    monkeypatch.setattr("folkmoot.client.reconnecting_client._GRACE_SECONDS", 0)
     reader, node = Reader(hall.council, hall.home), process_of(load_config(hall.home))
     os.kill(node, signal.SIGSTOP)
     try:

@@ -6,11 +6,11 @@ from datetime import timedelta
 from pathlib import Path
 
 import pytest
+
+import folkmoot
 from folkmoot import Refused
 from folkmoot.testing import people
-
-import node
-from node.views.schemas import OperationAnswer
+from folkmoot.views.schemas import OperationAnswer
 
 QUICK = {"durations": {"notice": 0, "discussion": 0, "grace": 1}}
 FEDERATING = {"Join", "Mandated", "SeatChild", "Instruct", "Recall"}
@@ -20,7 +20,7 @@ def list_builders(folder, effects):
     """Return the names of the modules in a folder of node/ that build one of these effects."""
     return {
         path.stem
-        for path in (Path(node.__file__).parent / folder).rglob("*.py")
+        for path in (Path(folkmoot.__file__).parent / folder).rglob("*.py")
         if any(effect in path.read_text() for effect in effects)  # avoids parsing most files
         for call in ast.walk(ast.parse(path.read_text()))
         if isinstance(call, ast.Call) and getattr(call.func, "id", getattr(call.func, "attr", "")) in effects

@@ -7,9 +7,9 @@ from contextlib import closing
 
 import msgspec
 import pytest
+
 from folkmoot import Person, Program, Question, Refused
 from folkmoot.testing import federation
-
 from tests.support.councils.real_charters import HOUR
 from tests.support.federations.lead_laptops import ask, open_laptop
 from tests.support.nodes.homes import PASSPHRASE

@@ -4,9 +4,9 @@ import shutil
 from collections.abc import Iterator
 
 import pytest
-from folkmoot import Reader, Refused
 
-from node.cli.terminal.formatting import short_id
+from folkmoot import Reader, Refused
+from folkmoot.cli.terminal.formatting import short_id
 from scripts.npm import assemble
 from tests.support.nodes.example_programs import QUICK, run_program
 from tests.support.nodes.preloaded_people import preloaded_people

@@ -12,10 +12,10 @@ from threading import Thread
 
 import pytest
 
-from node.api.token_auth import ensure_metrics_token, ensure_token, read_token
-from node.client import Client
-from node.engine.home.run_files import RunSecrets, read_run_files, write_run_files
-from node.errors import Refused
+from folkmoot.api.token_auth import ensure_metrics_token, ensure_token, read_token
+from folkmoot.client import Client
+from folkmoot.engine.home.run_files import RunSecrets, read_run_files, write_run_files
+from folkmoot.errors import Refused
 from tests.support.files.source_files import ROOT
 from tests.support.nodes.homes import Home, run_in_thread
 

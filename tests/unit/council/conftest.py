@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from protocol.council.rules import RULES_BY_VERSION, Rules
+from folkmoot_protocol.council.rules import RULES_BY_VERSION, Rules
 from tests.support.councils.small_councils import default_rules
 
 

@@ -4,13 +4,13 @@ from typing import Any
 
 import pytest
 
-from protocol.codec import encode
-from protocol.council.batch_insert import insert_simple_operations
-from protocol.council.council import Council
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.replay_summary import build_replay_summary, restore_discussion
-from protocol.log.batch_decoding import restore_operations
-from protocol.log.operation import Content, Envelope, decode_header
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.batch_insert import insert_simple_operations
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.replay_summary import build_replay_summary, restore_discussion
+from folkmoot_protocol.log.batch_decoding import restore_operations
+from folkmoot_protocol.log.operation import Content, Envelope, decode_header
 from tests.attacks.councils import leave
 from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.councils.small_councils import Person, World, attachment

@@ -2,10 +2,10 @@
 
 import pytest
 
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.core import CoreCouncil
-from protocol.council.council import Council
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.core import CoreCouncil
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import leave
 from tests.support.councils.account_entries import write_entry
 from tests.support.councils.small_councils import Person, World, small_charter

@@ -6,7 +6,7 @@ import pytest
 
 from bench._repeated_bodies import list_bodies
 from bench._repeater import Repeater
-from protocol.council.rules import RULES_BY_VERSION
+from folkmoot_protocol.council.rules import RULES_BY_VERSION
 from tests.attacks.councils import copy_council
 from tests.support.councils.deciding_councils import V3World, cashier_effect
 from tests.support.harness.repetitions import repetitions

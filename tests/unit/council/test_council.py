@@ -3,19 +3,19 @@ from typing import Any
 
 import pytest
 
-from protocol.council.council import Council, Heads
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.operation_outcomes import (
+from folkmoot_protocol.council.council import Council, Heads
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.operation_outcomes import (
     InsertedOperation,
     KnownOperation,
     OperationAdded,
     RefusedOperation,
     WaitingOperation,
 )
-from protocol.errors import Refusal
-from protocol.ids import OperationId
-from protocol.keys import derive_public_key, sign
-from protocol.log.operation import MAX_DEPS, Content, Draft, Envelope
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.ids import OperationId
+from folkmoot_protocol.keys import derive_public_key, sign
+from folkmoot_protocol.log.operation import MAX_DEPS, Content, Draft, Envelope
 from tests.attacks.councils import copy_council, found_with_members, leave, membership
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.small_councils import (

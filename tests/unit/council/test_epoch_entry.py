@@ -10,11 +10,11 @@ from typing import get_args
 import msgspec
 import pytest
 
-from protocol.council.epoch_entry import ENTRY_TYPES, EntryCause, EntryKind
+from folkmoot_protocol.council.epoch_entry import ENTRY_TYPES, EntryCause, EntryKind
 
 VECTORS = Path(__file__).parents[2] / "vectors"
 PROGRAM = """\
-from protocol.council.epoch_entry import EpochEntry, add_cause
+from folkmoot_protocol.council.epoch_entry import EpochEntry, add_cause
 
 def use(entry: EpochEntry, entries: list[EpochEntry]) -> None:
     entries.append({"kind": "join", "parent": b""})

@@ -6,9 +6,9 @@ from typing import Any
 import msgspec
 import pytest
 
-from protocol.council.member_classes import Classes, check_classes, compute_class_weights, divide_roll
-from protocol.errors import Malformed
-from protocol.ids import Membership, format_operation_id
+from folkmoot_protocol.council.member_classes import Classes, check_classes, compute_class_weights, divide_roll
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import Membership, format_operation_id
 from tests.support.councils.small_councils import seed
 from tests.support.harness.table_tests import for_each_row
 

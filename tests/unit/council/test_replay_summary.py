@@ -9,11 +9,16 @@ from copy import deepcopy
 import msgspec
 import pytest
 
-from protocol.council.batch_insert import insert_simple_operations
-from protocol.council.council import Council
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.replay_summary import SUMMARY_VERSION, ReplaySummary, build_replay_summary, restore_discussion
-from protocol.ids import digest
+from folkmoot_protocol.council.batch_insert import insert_simple_operations
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.replay_summary import (
+    SUMMARY_VERSION,
+    ReplaySummary,
+    build_replay_summary,
+    restore_discussion,
+)
+from folkmoot_protocol.ids import digest
 from tests.attacks.councils import leave
 from tests.support.councils.account_entries import confirm_entries, record_bill, write_entry
 from tests.support.councils.small_councils import Person, World, small_charter

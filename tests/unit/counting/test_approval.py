@@ -1,8 +1,8 @@
 from fractions import Fraction
 
-from protocol.counting.approval import approval, score
-from protocol.counting.elections import ApprovalElection, DecidedTie, ScoreElection, Ties
-from protocol.counting.ties import ByOrder
+from folkmoot_protocol.counting.approval import approval, score
+from folkmoot_protocol.counting.elections import ApprovalElection, DecidedTie, ScoreElection, Ties
+from folkmoot_protocol.counting.ties import ByOrder
 
 NAMES = ("Ada", "Ben", "Cleo", "Dov")
 

@@ -1,10 +1,10 @@
 import pytest
 
-from protocol.counting.consent import Block, consent
-from protocol.counting.elections import QuestionElection
-from protocol.counting.majority import ADOPTED_RESULT
-from protocol.counting.thresholds import Threshold, at_least
-from protocol.errors import Malformed
+from folkmoot_protocol.counting.consent import Block, consent
+from folkmoot_protocol.counting.elections import QuestionElection
+from folkmoot_protocol.counting.majority import ADOPTED_RESULT
+from folkmoot_protocol.counting.thresholds import Threshold, at_least
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 

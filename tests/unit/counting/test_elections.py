@@ -5,7 +5,7 @@ from fractions import Fraction
 
 import pytest
 
-from protocol.counting.elections import (
+from folkmoot_protocol.counting.elections import (
     ApprovalElection,
     BudgetElection,
     Project,
@@ -13,7 +13,7 @@ from protocol.counting.elections import (
     RankedElection,
     ScoreElection,
 )
-from protocol.errors import Malformed
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 NAMES = ("Ada", "Ben", "Cleo")

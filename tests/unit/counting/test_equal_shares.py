@@ -3,8 +3,8 @@ from fractions import Fraction
 
 import pytest
 
-from protocol.counting.elections import ApprovalElection, BudgetElection, Project, Result, Support, Weight
-from protocol.counting.equal_shares import (
+from folkmoot_protocol.counting.elections import ApprovalElection, BudgetElection, Project, Result, Support, Weight
+from folkmoot_protocol.counting.equal_shares import (
     EqualSharesRound,
     Purchase,
     Shortfall,
@@ -13,7 +13,7 @@ from protocol.counting.equal_shares import (
     equal_shares_cost,
     equal_shares_points,
 )
-from protocol.counting.ties import ByOrder
+from folkmoot_protocol.counting.ties import ByOrder
 
 
 def budget_election(money: Weight, costs: tuple[Weight, ...], *votes: tuple[Weight, tuple[int, ...]]) -> BudgetElection:

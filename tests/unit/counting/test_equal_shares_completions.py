@@ -2,9 +2,9 @@ from fractions import Fraction
 
 import pytest
 
-from protocol.counting import equal_shares_completions
-from protocol.counting.equal_shares import Purchase, Shortfall
-from protocol.counting.equal_shares_completions import (
+from folkmoot_protocol.counting import equal_shares_completions
+from folkmoot_protocol.counting.equal_shares import Purchase, Shortfall
+from folkmoot_protocol.counting.equal_shares_completions import (
     AddedProject,
     CompletedRule,
     RaisedShares,
@@ -15,7 +15,7 @@ from protocol.counting.equal_shares_completions import (
     equal_shares_cost_add1_utilitarian,
     equal_shares_cost_utilitarian,
 )
-from protocol.counting.ties import ByOrder
+from folkmoot_protocol.counting.ties import ByOrder
 
 from .test_equal_shares import budget_election
 

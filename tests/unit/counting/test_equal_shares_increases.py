@@ -8,11 +8,11 @@ from random import Random
 
 import pytest
 
-from protocol.counting.elections import BudgetElection, Project
-from protocol.counting.equal_shares import buy_projects, value_by_cost, value_by_number
-from protocol.counting.equal_shares_budgets import BudgetSpending, VoterBudgets
-from protocol.counting.equal_shares_increases import TrackedSpending
-from protocol.counting.ties import LISTED_ORDER, Draws
+from folkmoot_protocol.counting.elections import BudgetElection, Project
+from folkmoot_protocol.counting.equal_shares import buy_projects, value_by_cost, value_by_number
+from folkmoot_protocol.counting.equal_shares_budgets import BudgetSpending, VoterBudgets
+from folkmoot_protocol.counting.equal_shares_increases import TrackedSpending
+from folkmoot_protocol.counting.ties import LISTED_ORDER, Draws
 
 MAX_INCREASES = 400
 

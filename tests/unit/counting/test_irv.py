@@ -2,9 +2,9 @@ from fractions import Fraction
 
 import pytest
 
-from protocol.counting.elections import DecidedTie, RankedElection
-from protocol.counting.irv import instant_run_off
-from protocol.errors import Malformed
+from folkmoot_protocol.counting.elections import DecidedTie, RankedElection
+from folkmoot_protocol.counting.irv import instant_run_off
+from folkmoot_protocol.errors import Malformed
 
 from .test_schulze import ranked_election
 

@@ -3,10 +3,10 @@ from typing import Literal
 
 import pytest
 
-from protocol.counting.elections import QuestionElection, Weight
-from protocol.counting.majority import ADOPTED_RESULT, absolute_majority, qualified_majority, simple_majority
-from protocol.counting.thresholds import at_least, more_than
-from protocol.errors import Malformed
+from folkmoot_protocol.counting.elections import QuestionElection, Weight
+from folkmoot_protocol.counting.majority import ADOPTED_RESULT, absolute_majority, qualified_majority, simple_majority
+from folkmoot_protocol.counting.thresholds import at_least, more_than
+from folkmoot_protocol.errors import Malformed
 
 
 def build_question(yes: int, no: int, abstain: int = 0, *, roll: Weight = 30) -> QuestionElection:

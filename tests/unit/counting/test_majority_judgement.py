@@ -2,9 +2,9 @@ from fractions import Fraction
 
 import pytest
 
-from protocol.counting.elections import ScoreElection
-from protocol.counting.majority_judgement import majority_judgement
-from protocol.errors import Malformed
+from folkmoot_protocol.counting.elections import ScoreElection
+from folkmoot_protocol.counting.majority_judgement import majority_judgement
+from folkmoot_protocol.errors import Malformed
 
 
 def build_election(

@@ -2,10 +2,10 @@ from fractions import Fraction
 
 import pytest
 
-from protocol.counting.elections import QuestionElection
-from protocol.counting.majority import simple_majority
-from protocol.counting.plain_data import to_plain_data
-from protocol.errors import Misuse
+from folkmoot_protocol.counting.elections import QuestionElection
+from folkmoot_protocol.counting.majority import simple_majority
+from folkmoot_protocol.counting.plain_data import to_plain_data
+from folkmoot_protocol.errors import Misuse
 
 
 def test_every_type_of_value_becomes_plain_data() -> None:

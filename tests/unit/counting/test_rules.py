@@ -2,7 +2,7 @@ from pathlib import Path
 
 import pytest
 
-from protocol.counting.elections import (
+from folkmoot_protocol.counting.elections import (
     ApprovalElection,
     BudgetElection,
     Project,
@@ -11,10 +11,10 @@ from protocol.counting.elections import (
     Result,
     ScoreElection,
 )
-from protocol.counting.rules import COUNTING_RULES, CountingRule, count_election, find_rule
-from protocol.counting.sortition import Pool
-from protocol.counting.thresholds import at_least
-from protocol.errors import Refusal
+from folkmoot_protocol.counting.rules import COUNTING_RULES, CountingRule, count_election, find_rule
+from folkmoot_protocol.counting.sortition import Pool
+from folkmoot_protocol.counting.thresholds import at_least
+from folkmoot_protocol.errors import Refusal
 from tests.support.harness.table_tests import for_each_row
 
 

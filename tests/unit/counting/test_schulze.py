@@ -2,10 +2,10 @@ from fractions import Fraction
 
 import pytest
 
-from protocol.counting.elections import RankedElection, Weight
-from protocol.counting.schulze import pairwise_matrix, schulze_margins, schulze_winning
-from protocol.counting.thresholds import at_least
-from protocol.errors import Malformed
+from folkmoot_protocol.counting.elections import RankedElection, Weight
+from folkmoot_protocol.counting.schulze import pairwise_matrix, schulze_margins, schulze_winning
+from folkmoot_protocol.counting.thresholds import at_least
+from folkmoot_protocol.errors import Malformed
 
 
 def ranked_election(letters: str, *ballots: tuple[Weight, str], seats: int = 1) -> RankedElection:

@@ -3,8 +3,8 @@ from fractions import Fraction
 
 import pytest
 
-from protocol.counting.sortition import Pool, allocate_seats, sortition
-from protocol.errors import Malformed
+from folkmoot_protocol.counting.sortition import Pool, allocate_seats, sortition
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 HALF = Fraction(1, 2)

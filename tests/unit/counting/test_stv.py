@@ -7,9 +7,9 @@ from fractions import Fraction
 
 import pytest
 
-from protocol.counting.elections import DecidedTie, RankedElection
-from protocol.counting.stv import VOTE_UNIT, Stage, format_votes, stv_scottish
-from protocol.counting.ties import ByOrder
+from folkmoot_protocol.counting.elections import DecidedTie, RankedElection
+from folkmoot_protocol.counting.stv import VOTE_UNIT, Stage, format_votes, stv_scottish
+from folkmoot_protocol.counting.ties import ByOrder
 
 from .test_schulze import ranked_election
 

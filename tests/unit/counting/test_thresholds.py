@@ -2,8 +2,8 @@ from fractions import Fraction
 
 import pytest
 
-from protocol.counting.thresholds import HALF, Threshold, at_least, more_than
-from protocol.errors import Malformed
+from folkmoot_protocol.counting.thresholds import HALF, Threshold, at_least, more_than
+from folkmoot_protocol.errors import Malformed
 
 
 def test_at_least_includes_the_boundary_and_more_than_excludes_it() -> None:

@@ -5,9 +5,9 @@ from hashlib import sha256
 
 import pytest
 
-from protocol.counting import ties
-from protocol.counting.elections import DecidedTie, Result, Ties
-from protocol.counting.ties import (
+from folkmoot_protocol.counting import ties
+from folkmoot_protocol.counting.elections import DecidedTie, Result, Ties
+from folkmoot_protocol.counting.ties import (
     LISTED_ORDER,
     ByLot,
     ByOrder,
@@ -20,7 +20,7 @@ from protocol.counting.ties import (
     fill_seats,
     settle_ties,
 )
-from protocol.errors import Malformed
+from folkmoot_protocol.errors import Malformed
 
 
 def test_fixed_order_elects_the_first_and_excludes_the_last() -> None:

@@ -1,4 +1,4 @@
-from protocol.counting.ties_by_earlier_stage import list_distinct_stages, narrow_by_stages
+from folkmoot_protocol.counting.ties_by_earlier_stage import list_distinct_stages, narrow_by_stages
 
 STAGES = ((5, 5, 4, 9), (6, 6, 6, 0), (7, 7, 7, 0))
 

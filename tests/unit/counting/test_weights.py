@@ -2,9 +2,9 @@ from fractions import Fraction
 
 import pytest
 
-from protocol.counting.approval import approval, score
-from protocol.counting.class_weights import compute_person_weights
-from protocol.counting.elections import (
+from folkmoot_protocol.counting.approval import approval, score
+from folkmoot_protocol.counting.class_weights import compute_person_weights
+from folkmoot_protocol.counting.elections import (
     ApprovalElection,
     BudgetElection,
     Project,
@@ -12,10 +12,10 @@ from protocol.counting.elections import (
     RankedElection,
     ScoreElection,
 )
-from protocol.counting.majority import ADOPTED_RESULT, simple_majority
-from protocol.counting.schulze import schulze_winning
-from protocol.counting.weights import count_in_each_class, count_with_equal_votes, equalize_votes, is_weighted
-from protocol.errors import Malformed
+from folkmoot_protocol.counting.majority import ADOPTED_RESULT, simple_majority
+from folkmoot_protocol.counting.schulze import schulze_winning
+from folkmoot_protocol.counting.weights import count_in_each_class, count_with_equal_votes, equalize_votes, is_weighted
+from folkmoot_protocol.errors import Malformed
 
 HALF = Fraction(1, 2)
 

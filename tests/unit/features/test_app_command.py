@@ -3,8 +3,8 @@
 import re
 from pathlib import Path
 
-from node.features import app
-from node.features.app.starter_command import EXAMPLES
+from folkmoot.features import app
+from folkmoot.features.app.starter_command import EXAMPLES
 from tests.support.nodes.homes import Home, run_in_thread
 
 

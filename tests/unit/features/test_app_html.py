@@ -10,19 +10,19 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.api.routes.signed_operations import check_signed
-from node.features.app import proposal_apps_queries, queries
-from node.features.app.app_html import (
+from folkmoot.api.routes.signed_operations import check_signed
+from folkmoot.features.app import proposal_apps_queries, queries
+from folkmoot.features.app.app_html import (
     MAX_APP_BYTES,
     build_app_headers,
     decode_app_html,
     insert_first_script,
     list_scripts,
 )
-from node.features.app.changes_queries import get_app_changes
-from node.features.app.proposal_apps_queries import App, find_app, list_used_apps, load_app_html
-from node.views.messages.people import PeopleNames
-from protocol.ids import format_operation_id
+from folkmoot.features.app.changes_queries import get_app_changes
+from folkmoot.features.app.proposal_apps_queries import App, find_app, list_used_apps, load_app_html
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.councils.small_councils import Person, World
 from tests.support.harness.step_counter import count_instructions

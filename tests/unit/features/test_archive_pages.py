@@ -15,11 +15,11 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
-from node.features.archive.queries import get_local_day
-from protocol.codec import encode
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.log.operation import MAX_ATTACHMENT
+from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from folkmoot.features.archive.queries import get_local_day
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import MAX_ATTACHMENT
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person
 from tests.support.files.located_files import LATITUDE, build_photo, pack, unpack
@@ -303,7 +303,7 @@ async def test_hosted_archive_is_limited_by_the_servers_quota(tmp_path: Path, mo
         preview = await upload_files(hall, ADA, ("mill.json", write_export(10)))
         assert 150_000_000 < preview["room"] <= 200_000_000
         assert await add_to_archive(hall, ADA, preview)
-        monkeypatch.setattr("node.web.hosted_space._MAX_COUNCIL_BYTES", 100_000)
+        monkeypatch.setattr("folkmoot.web.hosted_space._MAX_COUNCIL_BYTES", 100_000)
         assert "There is no space left for an archive here." in await hall.page(ADA, "/archive/new")
 
 

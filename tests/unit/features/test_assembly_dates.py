@@ -5,10 +5,10 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from node.features.assembly import call_pages, queries
-from node.features.assembly.messages import describe_notice
-from node.formats.i18n.languages import Language
-from node.views.messages.reader_context import Reader
+from folkmoot.features.assembly import call_pages, queries
+from folkmoot.features.assembly.messages import describe_notice
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.reader_context import Reader
 from tests.support.assemblies.small_assemblies import AssemblyCouncil
 
 BERLIN = ZoneInfo("Europe/Berlin")

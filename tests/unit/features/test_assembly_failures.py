@@ -8,15 +8,15 @@ from pathlib import Path
 import pytest
 from msgspec.structs import replace
 
-from node.features.assembly import calendar
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.features.assembly.notice_queries import find_notice_state
-from node.runtime.run import read_clock
-from node.views.queries.ballots.proxies import find_proxy
-from node.web.notifications.chat_messages import build_news
-from node.web.notifications.chat_rooms import ChatRoom
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot.features.assembly import calendar
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot.features.assembly.notice_queries import find_notice_state
+from folkmoot.runtime.run import read_clock
+from folkmoot.views.queries.ballots.proxies import find_proxy
+from folkmoot.web.notifications.chat_messages import build_news
+from folkmoot.web.notifications.chat_rooms import ChatRoom
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave, sign_new_teller
 from tests.life.predictions.terminal import read_commands
 from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path

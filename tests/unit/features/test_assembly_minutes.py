@@ -7,10 +7,10 @@ from typing import NamedTuple
 
 import pytest
 
-from node.features.meeting.current_pending import build_current_point
-from node.views.messages.reader_context import Reader
-from node.views.queries.motions.decisions import list_decisions
-from protocol.ids import format_operation_id
+from folkmoot.features.meeting.current_pending import build_current_point
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.queries.motions.decisions import list_decisions
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave
 from tests.pages.halls import admit_member
 from tests.support.assemblies.assembly_pages import ROOF, build_assembly_path

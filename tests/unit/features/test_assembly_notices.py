@@ -6,14 +6,14 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from node.formats.i18n.languages import load_language
-from node.views.messages.overview import describe_pending_item
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_inbox_items
-from node.views.schemas.pending import TurnAnswer
-from node.web.notifications import chat_messages, email_digests
-from node.web.notifications.chat_rooms import ChatRoom
-from protocol.ids import format_operation_id
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.views.messages.overview import describe_pending_item
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.schemas.pending import TurnAnswer
+from folkmoot.web.notifications import chat_messages, email_digests
+from folkmoot.web.notifications.chat_rooms import ChatRoom
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave
 from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil

@@ -8,16 +8,16 @@ from types import SimpleNamespace
 
 import pytest
 
-from node.engine.councils.count_wait import CountWait
-from node.features.assembly import evening_pages, queries
-from node.features.assembly.evening_pages import USUAL_MINUTES
-from node.views.queries.ballots.ballot_results import build_ballot_result
-from node.views.queries.tellers.seals import compute_council_seal
-from protocol.codec import decode
-from protocol.council.assembly.assembly_file import read_assembly_file, verify_assembly
-from protocol.council.voting.decision_record import read_decision
-from protocol.council.voting.seal import compute_seal
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.count_wait import CountWait
+from folkmoot.features.assembly import evening_pages, queries
+from folkmoot.features.assembly.evening_pages import USUAL_MINUTES
+from folkmoot.views.queries.ballots.ballot_results import build_ballot_result
+from folkmoot.views.queries.tellers.seals import compute_council_seal
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.assembly.assembly_file import read_assembly_file, verify_assembly
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.council.voting.seal import compute_seal
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave, revoke
 from tests.pages.halls import request_to_join
 from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path

@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.keystore import NodeKeys
-from node.runtime.run import read_clock
-from node.testing import give_keys
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.runtime.run import read_clock
+from folkmoot.testing import give_keys
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.assemblies.assembly_pages import ROOF, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, MINUTE, AssemblyCouncil
 from tests.support.nodes.homes import run_in_thread

@@ -7,18 +7,18 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
-from node.cli.actions.discussion.proposals import check_not_reserved
-from node.errors import Refused
-from node.views.messages.people import short_key
-from node.views.pending.registry import list_pending_items
-from node.views.queries.ballots.ballot_states import is_open
-from node.views.queries.discussion.proposals import build_proposal_answer
-from node.views.queries.motions.assent_operations import build_assent_plan
-from protocol.codec import decode
-from protocol.council.assembly.assembly_file import build_assembly_file
-from protocol.council.assembly.elections import build_election_choice, build_election_terms
-from protocol.council.voting.certificate import read_certificate
-from protocol.ids import format_did_key, format_operation_id
+from folkmoot.cli.actions.discussion.proposals import check_not_reserved
+from folkmoot.errors import Refused
+from folkmoot.views.messages.people import short_key
+from folkmoot.views.pending.registry import list_pending_items
+from folkmoot.views.queries.ballots.ballot_states import is_open
+from folkmoot.views.queries.discussion.proposals import build_proposal_answer
+from folkmoot.views.queries.motions.assent_operations import build_assent_plan
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.assembly.assembly_file import build_assembly_file
+from folkmoot_protocol.council.assembly.elections import build_election_choice, build_election_terms
+from folkmoot_protocol.council.voting.certificate import read_certificate
+from folkmoot_protocol.ids import format_did_key, format_operation_id
 from tests.attacks.councils import leave
 from tests.pages.halls import admit_member
 from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path

@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.formats.documents.charter_text import describe_assemblies
-from protocol.codec import decode
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot.formats.documents.charter_text import describe_assemblies
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES
 from tests.support.councils.farm_councils import ADA, make_council
 from tests.support.pages.page_client import open_pages, plain_page_text
 

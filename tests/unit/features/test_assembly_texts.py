@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from protocol.codec import decode
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.support.assemblies.assembly_pages import build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, MINUTE, AssemblyCouncil
 from tests.support.councils.small_councils import Person

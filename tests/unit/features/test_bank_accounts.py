@@ -5,11 +5,11 @@ from pathlib import Path
 
 import pytest
 
-from node.errors import Refused
-from node.formats.file_formats.accounts.bank_file import read_bank_file
-from node.formats.file_formats.accounts.file_accounts import UnclearAccount
-from protocol.errors import Malformed
-from protocol.ids import format_operation_id
+from folkmoot.errors import Refused
+from folkmoot.formats.file_formats.accounts.bank_file import read_bank_file
+from folkmoot.formats.file_formats.accounts.file_accounts import UnclearAccount
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.accounts.bank_files import Line, format_cents, write_statement
 from tests.support.accounts.desks import NOVAK, POWER, WATER, Desk, new_desk, places
 from tests.support.files.workbooks import build_xlsx, xlsx_sheet

@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.errors import Refused
-from node.formats.file_formats.accounts.bank_file import read_bank_file
-from protocol.codec import encode
-from protocol.errors import Malformed
-from protocol.ids import format_operation_id
+from folkmoot.errors import Refused
+from folkmoot.formats.file_formats.accounts.bank_file import read_bank_file
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.accounts.desks import ADA, NOVAK, POWER, WATER, bring, list_open, new_desk, places, type_cash
 from tests.support.pages.page_client import open_pages
@@ -166,7 +166,7 @@ def test_a_person_is_asked_for_the_balance_that_a_file_lacks(
 ) -> None:
     desk = new_desk()
     bring(desk, "csv-plain", MARCH, 0, "--before", "1000")
-    monkeypatch.setattr("node.features.year.bank_command.is_at_terminal", lambda *_, **__: True)
+    monkeypatch.setattr("folkmoot.features.year.bank_command.is_at_terminal", lambda *_, **__: True)
     monkeypatch.setattr("sys.stdin", io.StringIO(f"{typed}\n"))
     bring(desk, "csv-plain", APRIL)
     assert places(desk) == {"bank": balance}

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from node.support.garbled_text import is_garbled
-from protocol.codec import encode
+from folkmoot.support.garbled_text import is_garbled
+from folkmoot_protocol.codec import encode
 from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.accounts.desks import ADA, bring, new_desk, places
 from tests.support.councils.small_councils import World

@@ -6,12 +6,12 @@ from unittest.mock import patch
 
 import pytest
 
-from node.errors import Refused
-from node.features.year import bank_command
-from node.features.year.duplicates_queries import list_duplicates
-from node.features.year.queries import get_period_sums
-from node.views.messages.people import PeopleNames
-from protocol.ids import format_operation_id
+from folkmoot.errors import Refused
+from folkmoot.features.year import bank_command
+from folkmoot.features.year.duplicates_queries import list_duplicates
+from folkmoot.features.year.queries import get_period_sums
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.accounts.desks import Desk, list_open, new_desk, places, type_cash
 from tests.support.accounts.treasury import Treasury

@@ -2,17 +2,17 @@
 
 import pytest
 
-from node.errors import Refused
-from node.features.accounts.entries_command import sign_entry
-from node.features.till.queries import sum_cash_box
-from node.features.year.cash_counts_queries import draft_offsets, find_count_question, list_open_questions
-from node.features.year.cash_opening_queries import list_missing_openings
-from node.features.year.closing_queries import describe_closings
-from node.features.year.duplicates_queries import list_duplicates
-from node.features.year.queries import build_closing
-from node.formats.i18n.languages import Language
-from protocol.council.accounting.closed_periods import compute_balances_digest
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.errors import Refused
+from folkmoot.features.accounts.entries_command import sign_entry
+from folkmoot.features.till.queries import sum_cash_box
+from folkmoot.features.year.cash_counts_queries import draft_offsets, find_count_question, list_open_questions
+from folkmoot.features.year.cash_opening_queries import list_missing_openings
+from folkmoot.features.year.closing_queries import describe_closings
+from folkmoot.features.year.duplicates_queries import list_duplicates
+from folkmoot.features.year.queries import build_closing
+from folkmoot.formats.i18n.languages import Language
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.pages.halls import admit_member
 from tests.support.accounts.bank_files import Line
 from tests.support.accounts.desks import ADA, Desk, new_desk, places, type_cash

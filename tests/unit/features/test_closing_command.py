@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.terminal.formatting import now_ms
-from node.formats.parsing.dates import today
+from folkmoot.cli.terminal.formatting import now_ms
+from folkmoot.formats.parsing.dates import today
 from tests.support.harness.releases import RELEASE_0_6
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, run_in_thread, run_previous_release
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.features.accounts.queries import check_closing_report
-from node.features.year.closing_queries import describe_closings, list_riders
-from protocol.council.units import MINUTES
+from folkmoot.features.accounts.queries import check_closing_report
+from folkmoot.features.year.closing_queries import describe_closings, list_riders
+from folkmoot_protocol.council.units import MINUTES
 from tests.attacks.councils import found_with_members
 from tests.life.commune import MemoryService
 from tests.life.predictions.proposals import attach_closings

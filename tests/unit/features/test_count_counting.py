@@ -2,11 +2,11 @@ from pathlib import Path
 
 import pytest
 
-from node.errors import Refused
-from node.features.count.counting import CountedElection, count_file
-from node.formats.file_formats.elections import ElectionFile, read_blt, read_cvotes, read_pabulib, read_preflib
-from node.formats.parsing.counting_rules import find_rule
-from protocol.counting.elections import BudgetElection, RankedElection
+from folkmoot.errors import Refused
+from folkmoot.features.count.counting import CountedElection, count_file
+from folkmoot.formats.file_formats.elections import ElectionFile, read_blt, read_cvotes, read_pabulib, read_preflib
+from folkmoot.formats.parsing.counting_rules import find_rule
+from folkmoot_protocol.counting.elections import BudgetElection, RankedElection
 from tests.support.harness.table_tests import for_each_row
 
 HALL = Path("hall")

@@ -7,15 +7,15 @@ from typing import Any
 
 import pytest
 
-from node.engine.serialization.votes_export import format_votes
-from node.errors import Refused
-from node.features.count.counting import count_file
-from node.features.count.recount_command import describe_recount
-from node.formats.file_formats.elections import read_election
-from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
-from protocol.counting.rules import COUNTING_RULES, CountingRule
-from protocol.counting.sortition import Pool
-from protocol.tellers.ballot_question import BallotQuestion, tally_votes
+from folkmoot.engine.serialization.votes_export import format_votes
+from folkmoot.errors import Refused
+from folkmoot.features.count.counting import count_file
+from folkmoot.features.count.recount_command import describe_recount
+from folkmoot.formats.file_formats.elections import read_election
+from folkmoot_protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
+from folkmoot_protocol.counting.rules import COUNTING_RULES, CountingRule
+from folkmoot_protocol.counting.sortition import Pool
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion, tally_votes
 from tests.support.harness.repetitions import repetitions
 
 PLAIN = ["Oak", "Elm", "Lime", "Ash", "Müller, Ida", "Yew"]

@@ -4,12 +4,12 @@ from unittest import mock
 
 import pytest
 
-from node.features.accounts.imported_lines_queries import build_imported_marks
-from node.features.accounts.opening_debts import OPENING_DEBT_HEADING
-from node.features.till.contributions_queries import get_household_name, list_fund_debts, list_open_contributions
-from node.views.messages.people import PeopleNames
-from protocol.council.operations.members import leave_message
-from protocol.keys import LEAVE_DOMAIN, sign
+from folkmoot.features.accounts.imported_lines_queries import build_imported_marks
+from folkmoot.features.accounts.opening_debts import OPENING_DEBT_HEADING
+from folkmoot.features.till.contributions_queries import get_household_name, list_fund_debts, list_open_contributions
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.operations.members import leave_message
+from folkmoot_protocol.keys import LEAVE_DOMAIN, sign
 from tests.attacks.councils import membership
 from tests.support.accounts.desks import ADA, Desk, new_desk
 from tests.support.councils import small_councils

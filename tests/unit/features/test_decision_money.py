@@ -6,20 +6,20 @@ from pathlib import Path
 import pytest
 from msgspec import to_builtins
 
-from node.client.fields import read_body
-from node.errors import Refused
-from node.features.till.decision_queries import build_spending, list_overspending
-from node.features.till.schemas import DecisionSums
-from node.features.till.spending_queries import Part
-from node.features.year.bank_queries import compare_statement
-from node.features.year.drafts_queries import draft_assignment, draft_request, list_loose_payments
-from node.features.year.duplicates_queries import list_duplicates
-from node.features.year.messages import format_report
-from node.features.year.queries import get_last_contributions, get_period_sums
-from node.formats.file_formats.accounts.bank_statement import Payment, Statement
-from node.formats.i18n.languages import load_language
-from node.views.messages.people import PeopleNames
-from protocol.ids import format_operation_id
+from folkmoot.client.fields import read_body
+from folkmoot.errors import Refused
+from folkmoot.features.till.decision_queries import build_spending, list_overspending
+from folkmoot.features.till.schemas import DecisionSums
+from folkmoot.features.till.spending_queries import Part
+from folkmoot.features.year.bank_queries import compare_statement
+from folkmoot.features.year.drafts_queries import draft_assignment, draft_request, list_loose_payments
+from folkmoot.features.year.duplicates_queries import list_duplicates
+from folkmoot.features.year.messages import format_report
+from folkmoot.features.year.queries import get_last_contributions, get_period_sums
+from folkmoot.formats.file_formats.accounts.bank_statement import Payment, Statement
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.account_entries import _entry, yes
 from tests.life.bank_payments import put_right
 from tests.life.commune import Commune
@@ -211,6 +211,6 @@ def test_a_transfer_to_a_member_counts_under_the_decisions_of_her_purchases(tran
 def test_each_law_of_money_finds_a_planted_bug(monkeypatch, name, mutant, complaint) -> None:
     c = commune_after(f"{ROUND}; Ada contribute; Ada buy_directly")
     assert list(find_unequal_sums(c)) == []
-    monkeypatch.setattr(f"node.features.till.{name}", mutant)
+    monkeypatch.setattr(f"folkmoot.features.till.{name}", mutant)
     _entry(c, "Ada", "EUR", OURS, _TILL, 1)  # The sums are cached until there is a new entry.
     assert any(complaint in found for found in find_unequal_sums(c))

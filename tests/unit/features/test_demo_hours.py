@@ -1,6 +1,6 @@
 """Tests of the time bank entries in the demonstration of a street."""
 
-from node.features.hours.demo import _HELPED
+from folkmoot.features.hours.demo import _HELPED
 
 
 def test_no_hours_in_the_demonstration_wait_for_nina() -> None:

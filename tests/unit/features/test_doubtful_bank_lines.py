@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from node.formats.file_formats.accounts.bank_file import mark_payments, read_bank_file
-from protocol.ids import format_operation_id
+from folkmoot.formats.file_formats.accounts.bank_file import mark_payments, read_bank_file
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.accounts.desks import NOVAK, OHM, POWER, WATER, bring, list_open, new_desk, places, type_cash
 from tests.support.accounts.treasury import Treasury

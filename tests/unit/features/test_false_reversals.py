@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.errors import Refused
-from node.features.year.queries import build_reversal
-from protocol.codec import encode
+from folkmoot.errors import Refused
+from folkmoot.features.year.queries import build_reversal
+from folkmoot_protocol.codec import encode
 from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.pages.page_client import PageClient, plain_page_text
 from tests.unit.features.test_money_pages import ADA, BEN, CYD, house

@@ -8,23 +8,23 @@ from typing import Any
 
 import pytest
 
-from node.support.hook_registry import ListHook
-from node.views.messages.ballots.ballot_status import describe_ballot_status
-from node.views.messages.discussion.proposal_status import describe_proposal_status
-from node.views.messages.motions.motion_status import describe_motion_status
-from node.views.messages.overview import describe_decision, describe_news, describe_pending_item
-from node.views.pending import inbox, registry
-from node.views.queries import news
-from node.views.queries.motions import decisions
-from node.views.queries.news import list_news
-from node.web import hooks, operation_hooks
-from node.web.hooks import AnswerForm
-from protocol.ids import format_operation_id
+from folkmoot.support.hook_registry import ListHook
+from folkmoot.views.messages.ballots.ballot_status import describe_ballot_status
+from folkmoot.views.messages.discussion.proposal_status import describe_proposal_status
+from folkmoot.views.messages.motions.motion_status import describe_motion_status
+from folkmoot.views.messages.overview import describe_decision, describe_news, describe_pending_item
+from folkmoot.views.pending import inbox, registry
+from folkmoot.views.queries import news
+from folkmoot.views.queries.motions import decisions
+from folkmoot.views.queries.news import list_news
+from folkmoot.web import hooks, operation_hooks
+from folkmoot.web.hooks import AnswerForm
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.stories import commune_after
 from tests.support.pages.page_client import PageClient, open_pages
 
 pytestmark = pytest.mark.trio
-BROKEN = "node.features.meeting.pending"
+BROKEN = "folkmoot.features.meeting.pending"
 
 
 def fail(*_: Any) -> Iterator[Any]:

@@ -7,15 +7,15 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.features.group import pages
-from node.features.group.queries import find_device_grant, list_own_requests
-from node.views.queries import group_moves
-from protocol.codec import decode, encode
-from protocol.council.charter import GROUP_RULES, NEWEST_RULES
-from protocol.council.operations.kinds import enrolment_message
-from protocol.ids import Membership, format_operation_id, parse_did_key
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign, verify
-from protocol.log.operation import Draft, Envelope, decode_envelope
+from folkmoot.features.group import pages
+from folkmoot.features.group.queries import find_device_grant, list_own_requests
+from folkmoot.views.queries import group_moves
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.charter import GROUP_RULES, NEWEST_RULES
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.ids import Membership, format_operation_id, parse_did_key
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign, verify
+from folkmoot_protocol.log.operation import Draft, Envelope, decode_envelope
 from tests.attacks.councils import membership
 from tests.support.councils.small_councils import Person, World, attachment, public_key, seed, small_charter, wire
 from tests.support.federations.federations import decide

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from protocol.council.accounting.accounts import COUNCIL_ACCOUNT, MEMBER_ACCOUNT, Account
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.accounting.accounts import COUNCIL_ACCOUNT, MEMBER_ACCOUNT, Account
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.small_councils import Person, Teller, World, wire
 from tests.support.federations.endorsing_federations import TieredWorld

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership
 from tests.pages.halls import ADA, BEN, CLEO, admit_member, request_to_join
 from tests.support.councils.account_entries import confirm_entries, lines_of, write_entry

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.councils.idea_villages import add_idea, ask_for_ideas, found_village, mark_ideas
 from tests.support.councils.small_councils import Person

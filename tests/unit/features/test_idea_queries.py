@@ -3,13 +3,13 @@
 from collections.abc import Iterable, Mapping
 from zoneinfo import ZoneInfo
 
-from node.features.ideas import messages, queries
-from node.features.ideas.schemas import IdeaQuestionAnswer
-from node.formats.i18n.languages import load_language
-from node.views.messages.reader_context import Reader
-from node.views.pending.registry import list_pending_items
-from node.views.schemas import PersonAnswer
-from protocol.ids import format_operation_id
+from folkmoot.features.ideas import messages, queries
+from folkmoot.features.ideas.schemas import IdeaQuestionAnswer
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.registry import list_pending_items
+from folkmoot.views.schemas import PersonAnswer
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members, membership
 from tests.life.commune import MemoryService
 from tests.support.councils.small_councils import Person, World

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from protocol.ids import format_operation_id
-from protocol.time_units import DAY_MS
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.time_units import DAY_MS
 from tests.attacks.councils import membership
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.councils.small_councils import Person, World

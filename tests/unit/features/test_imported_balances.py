@@ -4,12 +4,12 @@ import re
 
 import pytest
 
-from node.errors import Refused
-from node.features.year.queries import get_period_sums
-from node.formats.file_formats.accounts.bank_file import read_bank_file
-from node.views.messages.people import PeopleNames
-from protocol.council.accounting.closed_periods import compute_balances_digest
-from protocol.ids import format_operation_id
+from folkmoot.errors import Refused
+from folkmoot.features.year.queries import get_period_sums
+from folkmoot.formats.file_formats.accounts.bank_file import read_bank_file
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.accounts.desks import ADA, POWER, WATER, Desk, bring, new_desk, places, type_cash
 from tests.vectors.council_histories import decide

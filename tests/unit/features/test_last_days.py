@@ -5,19 +5,19 @@ from random import Random
 
 import pytest
 
-from node.errors import Refused
-from node.features.accounts.account_exports_queries import list_anonymous_items
-from node.features.accounts.period_totals import sum_cash_flow
-from node.features.year.bank_queries import compare_statement
-from node.features.year.closing_queries import describe_closings
-from node.features.year.messages import format_proposal_text
-from node.features.year.paid_decisions_queries import sum_paid_by_decision
-from node.features.year.queries import build_closing, draw_sample, get_period_sums, list_months, sum_closing
-from node.formats.file_formats.accounts.bank_statement import Payment, Statement
-from node.formats.i18n.languages import load_language
-from node.formats.parsing.dates import day_start
-from node.views.messages.people import PeopleNames
-from protocol.ids import format_operation_id
+from folkmoot.errors import Refused
+from folkmoot.features.accounts.account_exports_queries import list_anonymous_items
+from folkmoot.features.accounts.period_totals import sum_cash_flow
+from folkmoot.features.year.bank_queries import compare_statement
+from folkmoot.features.year.closing_queries import describe_closings
+from folkmoot.features.year.messages import format_proposal_text
+from folkmoot.features.year.paid_decisions_queries import sum_paid_by_decision
+from folkmoot.features.year.queries import build_closing, draw_sample, get_period_sums, list_months, sum_closing
+from folkmoot.formats.file_formats.accounts.bank_statement import Payment, Statement
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.formats.parsing.dates import day_start
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.commune import MemoryService
 from tests.support.assemblies.small_assemblies import MINUTE, AssemblyCouncil
 from tests.support.councils.account_entries import confirm_entries

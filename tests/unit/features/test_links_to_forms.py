@@ -7,8 +7,8 @@ from typing import get_args
 import pytest
 from litestar.routes import HTTPRoute
 
-from node.web.app import build_litestar_app
-from protocol.ids import format_operation_id
+from folkmoot.web.app import build_litestar_app
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import BEN
 from tests.support.assemblies.assembly_pages import ROOF, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, AssemblyCouncil

@@ -7,18 +7,18 @@ from pathlib import Path
 
 import pytest
 
-from node.features.meeting.agenda_pending import build_agenda
-from node.features.meeting.minutes_queries import build_minutes
-from node.features.meeting.schemas import MinutesAnswer
-from node.formats.parsing.dates import today
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_inbox_items
-from node.web.notifications.email_delivery import Mailbox
-from node.web.notifications.email_digests import build_digest
-from protocol.council.household.meetings import compute_minutes_digest
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
-from protocol.time_units import DAY_MS, HOUR_MS
+from folkmoot.features.meeting.agenda_pending import build_agenda
+from folkmoot.features.meeting.minutes_queries import build_minutes
+from folkmoot.features.meeting.schemas import MinutesAnswer
+from folkmoot.formats.parsing.dates import today
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.web.notifications.email_delivery import Mailbox
+from folkmoot.web.notifications.email_digests import build_digest
+from folkmoot_protocol.council.household.meetings import compute_minutes_digest
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.time_units import DAY_MS, HOUR_MS
 from tests.attacks.councils import membership
 from tests.support.councils.farm_councils import ADA, BEN, CYD, hold_pledge_round, make_council
 from tests.support.councils.small_councils import Person, World

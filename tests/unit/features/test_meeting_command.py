@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from node.formats.parsing.durations import format_local_time
+from folkmoot.formats.parsing.durations import format_local_time
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 

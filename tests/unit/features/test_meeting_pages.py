@@ -8,18 +8,18 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from node.engine.councils.visitor_view import VisitorView
-from node.features.meeting.agenda_pending import build_agenda
-from node.features.meeting.current_pending import CurrentAgendaItem, build_current_point
-from node.features.meeting.room_registry import get_rooms
-from node.formats.i18n.languages import Language
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.motions.decisions import list_decisions
-from node.web.notifications.calendar_dates import list_calendar_events
-from node.web.notifications.email_delivery import Mailbox
-from node.web.notifications.email_digests import build_digest
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.features.meeting.agenda_pending import build_agenda
+from folkmoot.features.meeting.current_pending import CurrentAgendaItem, build_current_point
+from folkmoot.features.meeting.room_registry import get_rooms
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.motions.decisions import list_decisions
+from folkmoot.web.notifications.calendar_dates import list_calendar_events
+from folkmoot.web.notifications.email_delivery import Mailbox
+from folkmoot.web.notifications.email_digests import build_digest
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.councils.small_councils import Person, World

@@ -2,9 +2,9 @@
 
 import random
 
-from node.features.meeting.gestures import Gesture, GestureKind
-from node.features.meeting.room import LEADER_TIMEOUT, MeetingRoom, ReceivedGesture
-from protocol.ids import Membership
+from folkmoot.features.meeting.gestures import Gesture, GestureKind
+from folkmoot.features.meeting.room import LEADER_TIMEOUT, MeetingRoom, ReceivedGesture
+from folkmoot_protocol.ids import Membership
 
 ADA, BEN, CYD = (Membership(name * 32) for name in (b"a", b"b", b"c"))
 ALL = {ADA, BEN, CYD}

@@ -5,16 +5,16 @@ from pathlib import Path
 
 import pytest
 
-from node.features.accounts.account_exports_queries import build_export_items
-from node.features.accounts.exports import export_entries
-from node.features.accounts.period_totals import SHARES_HEADING
-from node.features.till.queries import build_common_fund
-from node.features.year.duplicates_queries import list_duplicates
-from node.features.year.messages import format_report
-from node.features.year.queries import get_period_sums
-from node.formats.i18n.languages import load_language
-from node.views.messages.people import PeopleNames
-from protocol.ids import format_operation_id
+from folkmoot.features.accounts.account_exports_queries import build_export_items
+from folkmoot.features.accounts.exports import export_entries
+from folkmoot.features.accounts.period_totals import SHARES_HEADING
+from folkmoot.features.till.queries import build_common_fund
+from folkmoot.features.year.duplicates_queries import list_duplicates
+from folkmoot.features.year.messages import format_report
+from folkmoot.features.year.queries import get_period_sums
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.account_entries import _entry, no, yes
 from tests.life.bank_payments import put_right, undo
 from tests.life.commune import Commune

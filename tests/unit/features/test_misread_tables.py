@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from node.formats.file_formats.accounts.bank_file import read_bank_file
-from node.formats.file_formats.spreadsheets.messages import ERROR_TEXTS
-from node.support.text_files import LineError
+from folkmoot.formats.file_formats.accounts.bank_file import read_bank_file
+from folkmoot.formats.file_formats.spreadsheets.messages import ERROR_TEXTS
+from folkmoot.support.text_files import LineError
 from tests.support.accounts import desks
 from tests.support.accounts.desks import Desk, new_desk, places
 

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.actions.signing import Signer
-from node.engine.home.keystore import Keystore
-from node.views.schemas import CouncilLine, MemberAnswer
+from folkmoot.cli.actions.signing import Signer
+from folkmoot.engine.home.keystore import Keystore
+from folkmoot.views.schemas import CouncilLine, MemberAnswer
 from tests.support.nodes.homes import CHEAP, PASSPHRASE, PATIENCE, Home, two_members
 from tests.support.nodes.shared_computer import found_mill
 

@@ -5,15 +5,15 @@ from pathlib import Path
 
 import pytest
 
-from node.features.accounts.bill_splitting import split_bill
-from node.features.money import messages
-from node.features.money.debts_queries import list_settlement_payments
-from node.features.money.queries import build_money
-from node.features.money.schemas import MoneyAnswer
-from node.views.messages.people import PeopleNames
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_inbox_items
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.features.accounts.bill_splitting import split_bill
+from folkmoot.features.money import messages
+from folkmoot.features.money.debts_queries import list_settlement_payments
+from folkmoot.features.money.queries import build_money
+from folkmoot.features.money.schemas import MoneyAnswer
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import membership, remove
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World

@@ -4,8 +4,8 @@ from cProfile import Profile
 
 import pytest
 
-from node.features.accounts.settlement import sum_balances
-from node.features.money.debts_queries import group_debts_by_currency, list_debts
+from folkmoot.features.accounts.settlement import sum_balances
+from folkmoot.features.money.debts_queries import group_debts_by_currency, list_debts
 from tests.support.councils.account_entries import record_settlement, write_entry
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.councils.small_councils import Person

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.formats.parsing.dates import day_start
+from folkmoot.formats.parsing.dates import day_start
 from tests.support.nodes.shared_computer import SECONDS, WAIT, found_mill
 
 

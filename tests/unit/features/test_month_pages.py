@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 from msgspec import to_builtins
 
-from node.formats.parsing.pledges import build_pledge_question
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.formats.parsing.pledges import build_pledge_question
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import leave, membership
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.pages.page_client import open_pages, plain_page_text

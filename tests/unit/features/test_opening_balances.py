@@ -5,11 +5,11 @@ from pathlib import Path
 
 import pytest
 
-from node.features.accounts.schemas import YearAnswer
-from node.features.year.queries import get_period_sums
-from node.views.messages.people import PeopleNames
-from protocol.council.accounting.closed_periods import compute_balances_digest
-from protocol.ids import format_operation_id
+from folkmoot.features.accounts.schemas import YearAnswer
+from folkmoot.features.year.queries import get_period_sums
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.accounts.desks import ADA, bring, new_desk, places
 from tests.support.accounts.treasury import Treasury
@@ -103,7 +103,7 @@ def test_older_lines_wait_for_the_balance_before_them(ana: Treasury) -> None:
 @pytest.mark.parametrize(("kind", "place"), [("csv-plain", "bnak"), ("camt", "bnak"), ("camt", "current")])
 def test_a_wrong_name_starts_no_further_account(kind: str, place: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """Without a balance, the name is the only evidence. That stops a person at a terminal, but not a script."""
-    monkeypatch.setattr("node.features.year.bank_command.is_at_terminal", lambda *_, **__: kind == "csv-plain")
+    monkeypatch.setattr("folkmoot.features.year.bank_command.is_at_terminal", lambda *_, **__: kind == "csv-plain")
     desk = new_desk()
     bring(desk, "camt", JANUARY, 100000)
     bring(desk, kind, FEBRUARY, 136900, place=place)

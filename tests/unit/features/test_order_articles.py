@@ -4,9 +4,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.features.accounts.amounts import format_amount
-from node.features.order.articles import MAX_ARTICLES, ArticleInput, ArticleProblem, format_article, parse_articles
-from node.features.order.delivery import OrderedArticle, compute_cost, list_delivery_differences
+from folkmoot.features.accounts.amounts import format_amount
+from folkmoot.features.order.articles import MAX_ARTICLES, ArticleInput, ArticleProblem, format_article, parse_articles
+from folkmoot.features.order.delivery import OrderedArticle, compute_cost, list_delivery_differences
 
 
 @pytest.mark.parametrize(

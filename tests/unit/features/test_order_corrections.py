@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from node.views.messages.people import PeopleNames
-from protocol.council.rules import NEWEST_RULES
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership
 from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council

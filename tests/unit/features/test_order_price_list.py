@@ -4,16 +4,16 @@ from random import Random
 
 import pytest
 
-from node.features.order.articles import ArticleInput, parse_articles
-from node.features.order.messages import LIST_ERRORS
-from node.features.order.price_list import parse_price_list
-from node.features.order.purchase_messages import build_purchase_file
-from node.features.order.schemas import ArticleAnswer, OrderAnswer
-from node.formats.file_formats.spreadsheets.messages import describe_file_error
-from node.formats.file_formats.spreadsheets.writing import write_xlsx
-from node.formats.i18n.languages import list_languages, load_language
-from node.views.schemas import PersonAnswer
-from protocol.errors import Malformed
+from folkmoot.features.order.articles import ArticleInput, parse_articles
+from folkmoot.features.order.messages import LIST_ERRORS
+from folkmoot.features.order.price_list import parse_price_list
+from folkmoot.features.order.purchase_messages import build_purchase_file
+from folkmoot.features.order.schemas import ArticleAnswer, OrderAnswer
+from folkmoot.formats.file_formats.spreadsheets.messages import describe_file_error
+from folkmoot.formats.file_formats.spreadsheets.writing import write_xlsx
+from folkmoot.formats.i18n.languages import list_languages, load_language
+from folkmoot.views.schemas import PersonAnswer
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.features.order.price_parsing import PackSize, interpret_price_list, parse_pack_size
-from node.formats.file_formats.spreadsheets.text_tables import parse_rows
+from folkmoot.features.order.price_parsing import PackSize, interpret_price_list, parse_pack_size
+from folkmoot.formats.file_formats.spreadsheets.text_tables import parse_rows
 
 
 def interpret_text(text: str) -> tuple[bool, list[list[tuple[str, int, str, float]]]]:

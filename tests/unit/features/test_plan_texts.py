@@ -2,11 +2,11 @@
 
 import pytest
 
-from node.features.plan.messages import write_plan_text
-from node.features.plan.postings_queries import PlanWords
-from node.features.plan.proposals_queries import has_totals
-from node.formats.i18n.languages import list_languages, load_language
-from protocol.ids import format_operation_id
+from folkmoot.features.plan.messages import write_plan_text
+from folkmoot.features.plan.postings_queries import PlanWords
+from folkmoot.features.plan.proposals_queries import has_totals
+from folkmoot.formats.i18n.languages import list_languages, load_language
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.pages.tier_pages import open_hall
 from tests.unit.features.test_plans import Planners
 from tests.vectors.council_histories import open_ballot

@@ -6,18 +6,18 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.errors import Refused
-from node.features.plan.amounts import parse_amount, read_written_amounts
-from node.features.plan.messages import describe_figures, export_plan
-from node.features.plan.postings_queries import PlanWords
-from node.features.plan.queries import build_plan_answer, get_plan, list_plans
-from node.features.plan.schemas import PlanStepAsked
-from node.features.plan.steps_queries import draft_step
-from node.formats.i18n.languages import list_languages, load_language
-from node.testing import people
-from node.views.pending.inbox import list_inbox_items
-from protocol.council.operations.plans import MAX_TOTAL
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.errors import Refused
+from folkmoot.features.plan.amounts import parse_amount, read_written_amounts
+from folkmoot.features.plan.messages import describe_figures, export_plan
+from folkmoot.features.plan.postings_queries import PlanWords
+from folkmoot.features.plan.queries import build_plan_answer, get_plan, list_plans
+from folkmoot.features.plan.schemas import PlanStepAsked
+from folkmoot.features.plan.steps_queries import draft_step
+from folkmoot.formats.i18n.languages import list_languages, load_language
+from folkmoot.testing import people
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot_protocol.council.operations.plans import MAX_TOTAL
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import leave, membership
 from tests.life.commune import MemoryService
 from tests.life.leaving_notice import find_omitted_requests

@@ -9,16 +9,21 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
-from node.formats.documents.certificate_file import to_json
-from node.formats.parsing.pledges import build_pledge_question
-from node.web.static_files import load_static_text
-from protocol.codec import decode, encode
-from protocol.council.assembly.assembly_file import AssemblyFile, build_assembly_file, verify_assembly
-from protocol.council.charter import KNOWN_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.certificate import Certificate, build_certificate, read_certificate, verify_certificate
-from protocol.council.voting.certificate_voters import RecountDoubts
-from protocol.counting.rules import COUNTING_RULES
+from folkmoot.formats.documents.certificate_file import to_json
+from folkmoot.formats.parsing.pledges import build_pledge_question
+from folkmoot.web.static_files import load_static_text
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.assembly.assembly_file import AssemblyFile, build_assembly_file, verify_assembly
+from folkmoot_protocol.council.charter import KNOWN_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.certificate import (
+    Certificate,
+    build_certificate,
+    read_certificate,
+    verify_certificate,
+)
+from folkmoot_protocol.council.voting.certificate_voters import RecountDoubts
+from folkmoot_protocol.counting.rules import COUNTING_RULES
 from tests.attacks.councils import found_with_members
 from tests.support.assemblies.assembly_certificates import forge_certificate, make_lookup
 from tests.support.assemblies.assembly_evenings import DAY, MINUTE, AssemblyEvening

@@ -6,9 +6,9 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from node.views.queries.tellers.seals import compute_council_seal
-from protocol.council.assembly.assembly_file import AssemblyFile, build_assembly_file
-from protocol.ids import format_did_key, format_operation_id
+from folkmoot.views.queries.tellers.seals import compute_council_seal
+from folkmoot_protocol.council.assembly.assembly_file import AssemblyFile, build_assembly_file
+from folkmoot_protocol.ids import format_did_key, format_operation_id
 from tests.support.assemblies.assembly_certificates import certify, make_lookup
 from tests.support.assemblies.assembly_evenings import AssemblyEvening
 from tests.support.councils.small_councils import Person

@@ -7,10 +7,10 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from node.formats.i18n.languages import list_languages, load_language
-from protocol.ids import format_operation_id
-from protocol.keys import derive_public_key
-from protocol.log.operation import Draft
+from folkmoot.formats.i18n.languages import list_languages, load_language
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Draft
 from tests.support.councils.small_councils import Person, World, attachment
 from tests.support.pages.page_client import open_pages, plain_page_text
 

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from node.features.quick.pages import list_end_times
-from protocol.ids import format_operation_id
+from folkmoot.features.quick.pages import list_end_times
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.councils.small_councils import World
 from tests.support.pages.page_client import open_pages, plain_page_text

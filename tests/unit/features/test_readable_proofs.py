@@ -8,18 +8,18 @@ from random import Random
 
 import pytest
 
-from node.formats.documents.certificate_file import describe_certificate, read_certificate_file, to_json
-from node.formats.documents.result_explanation import describe_outcome, describe_ties, explain_rounds, format_result
-from node.formats.parsing.ballot_question import describe_terms
-from node.formats.parsing.choice import format_choice
-from node.formats.parsing.elections import TickedElection
-from node.formats.parsing.pledges import PledgeRound, build_pledge_question
-from protocol.council.voting.certificate import build_certificate, read_certificate
-from protocol.counting.rules import COUNTING_RULES
-from protocol.errors import Malformed
-from protocol.secret_ballots.elliptic_curve_group import MESSAGE_SIZE
-from protocol.tellers.ballot_question import BallotQuestion, tally_votes
-from protocol.tellers.secret_votes import decode_secret_choice
+from folkmoot.formats.documents.certificate_file import describe_certificate, read_certificate_file, to_json
+from folkmoot.formats.documents.result_explanation import describe_outcome, describe_ties, explain_rounds, format_result
+from folkmoot.formats.parsing.ballot_question import describe_terms
+from folkmoot.formats.parsing.choice import format_choice
+from folkmoot.formats.parsing.elections import TickedElection
+from folkmoot.formats.parsing.pledges import PledgeRound, build_pledge_question
+from folkmoot_protocol.council.voting.certificate import build_certificate, read_certificate
+from folkmoot_protocol.counting.rules import COUNTING_RULES
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import MESSAGE_SIZE
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion, tally_votes
+from folkmoot_protocol.tellers.secret_votes import decode_secret_choice
 from tests.support.federations.traced_tallies import ROOFERS, hold_tallied_vote
 from tests.support.pages.proof_checker import check_files, run_with_scripts
 from tests.unit.features.test_proof_check import VECTORS, build_vote, certify_votes

@@ -6,10 +6,10 @@ from unittest.mock import patch
 
 import pytest
 
-from node.features.accounts.repeats_queries import has_equal_entry, list_repeats
-from node.views.messages.people import PeopleNames
-from protocol.council.accounting.repeated_entries import RepeatedEntries
-from protocol.ids import parse_operation_id
+from folkmoot.features.accounts.repeats_queries import has_equal_entry, list_repeats
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.accounting.repeated_entries import RepeatedEntries
+from folkmoot_protocol.ids import parse_operation_id
 from tests.support.accounts.bank_files import Line
 from tests.support.accounts.desks import Desk, new_desk, type_cash
 from tests.support.accounts.treasury import Treasury
@@ -114,7 +114,7 @@ def test_an_invoice_that_is_typed_after_its_import_can_be_undone(mill: Treasury)
 
 @pytest.mark.long
 def test_a_terminal_says_which_entries_are_cash(mill: Treasury, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("node.features.till.command.is_read_at_terminal", lambda: True)
+    monkeypatch.setattr("folkmoot.features.till.command.is_read_at_terminal", lambda: True)
     assert "recorded as cash" in run(mill, "ana till bought 2EUR tape --from-till").out
     assert "cash" not in run(mill, "ben till bought 2EUR glue").out
 

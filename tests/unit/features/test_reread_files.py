@@ -4,11 +4,11 @@ from collections.abc import Iterable
 
 import pytest
 
-from node.features.accounts.opening_debts import list_opening_debts
-from node.formats.file_formats.accounts.bank_file import mark_payments, read_bank_file
-from node.formats.file_formats.accounts.bank_statement import Payment
-from node.formats.file_formats.accounts.expense_app_file import ImportedBalances, read_expense_file
-from protocol.errors import Malformed
+from folkmoot.features.accounts.opening_debts import list_opening_debts
+from folkmoot.formats.file_formats.accounts.bank_file import mark_payments, read_bank_file
+from folkmoot.formats.file_formats.accounts.bank_statement import Payment
+from folkmoot.formats.file_formats.accounts.expense_app_file import ImportedBalances, read_expense_file
+from folkmoot_protocol.errors import Malformed
 from tests.support.accounts.bank_files import Line, write_statement
 from tests.support.accounts.desks import Desk, new_desk, places
 

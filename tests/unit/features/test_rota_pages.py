@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from node.formats.i18n.languages import Language
-from node.web.notifications.calendar_dates import list_calendar_events
-from protocol.council.household.rota_draft import draft_rota
-from protocol.council.household.rota_lists import list_shifts
-from protocol.ids import format_operation_id
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.web.notifications.calendar_dates import list_calendar_events
+from folkmoot_protocol.council.household.rota_draft import draft_rota
+from folkmoot_protocol.council.household.rota_lists import list_shifts
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.account_entries import lines_of
 from tests.support.councils.small_councils import Person, World

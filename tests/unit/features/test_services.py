@@ -7,20 +7,20 @@ from datetime import date, timedelta
 
 import pytest
 
-from node.cli.actions.federation.question_progress import format_stages
-from node.errors import Refused
-from node.features.accounts.amounts import Money
-from node.features.services.draft_queries import draft_vote
-from node.features.services.queries import find_allocation
-from node.features.services.renewal_queries import History, add_period, infer_period
-from node.features.services.schemas import ServiceAsked
-from node.features.services.terms import LABELS, Terms, format_terms, parse_terms
-from node.features.till.decision_queries import list_decision_choices
-from node.formats.texts.changes import compare_texts
-from node.testing import people
-from node.views.messages.people import PeopleNames
-from node.views.queries.federation.federation_state import find_progress
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.cli.actions.federation.question_progress import format_stages
+from folkmoot.errors import Refused
+from folkmoot.features.accounts.amounts import Money
+from folkmoot.features.services.draft_queries import draft_vote
+from folkmoot.features.services.queries import find_allocation
+from folkmoot.features.services.renewal_queries import History, add_period, infer_period
+from folkmoot.features.services.schemas import ServiceAsked
+from folkmoot.features.services.terms import LABELS, Terms, format_terms, parse_terms
+from folkmoot.features.till.decision_queries import list_decision_choices
+from folkmoot.formats.texts.changes import compare_texts
+from folkmoot.testing import people
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.federation.federation_state import find_progress
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.life.account_entries import _entry
 from tests.life.ballots import open_vote
 from tests.life.commune import Commune, ImpossibleAction

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from node.features.signup.calendar import list_events
-from node.formats.i18n.languages import load_language
-from protocol.ids import format_operation_id
+from folkmoot.features.signup.calendar import list_events
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.commune import DAY, Commune
 from tests.life.life_events import leave
 from tests.life.signup import cancel_places, change_places, close_signups, give_up_place, offer_places, sign_up

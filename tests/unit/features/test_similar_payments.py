@@ -4,12 +4,12 @@ from pathlib import Path
 
 import pytest
 
-from node.features.accounts.schemas import BankAnswer
-from node.features.year.bank_queries import compare_statement
-from node.features.year.duplicates_queries import list_duplicates
-from node.formats.file_formats.accounts.bank_statement import Balance, Payment, Statement
-from node.views.messages.people import PeopleNames
-from protocol.ids import format_operation_id
+from folkmoot.features.accounts.schemas import BankAnswer
+from folkmoot.features.year.bank_queries import compare_statement
+from folkmoot.features.year.duplicates_queries import list_duplicates
+from folkmoot.formats.file_formats.accounts.bank_statement import Balance, Payment, Statement
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.account_entries import lines_of, write_entry
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import PageClient, open_pages

@@ -5,7 +5,7 @@ from html import unescape
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.account_entries import yes
 from tests.life.decision_money import contribute
 from tests.life.stories import commune_after

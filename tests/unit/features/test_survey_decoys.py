@@ -3,13 +3,13 @@
 import pytest
 import trio
 
-from node.features.survey.queries import find_local_vote, list_surveys
-from protocol.codec import decode, encode
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
-from protocol.light_client.survey_sums import SumProof, SurveyStatements, build_survey_question
-from protocol.log.operation import MAX_PARTS, Content
-from protocol.time_units import DAY_MS
+from folkmoot.features.survey.queries import find_local_vote, list_surveys
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.light_client.survey_sums import SumProof, SurveyStatements, build_survey_question
+from folkmoot_protocol.log.operation import MAX_PARTS, Content
+from folkmoot_protocol.time_units import DAY_MS
 from tests.support.councils.small_councils import Teller
 from tests.support.federations.certified_surveys import prove
 from tests.support.federations.false_reports import FOUR, hand_over, on_a_node, sign_result

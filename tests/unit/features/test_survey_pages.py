@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.light_client.survey_sums import SumProof, SurveyStatements, build_survey_question
-from protocol.log.operation import Content
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.light_client.survey_sums import SumProof, SurveyStatements, build_survey_question
+from folkmoot_protocol.log.operation import Content
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import wire
 from tests.support.federations.certified_surveys import CHOICES, prove

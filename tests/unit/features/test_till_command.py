@@ -69,7 +69,7 @@ def test_a_purchase_is_repaid_and_its_receipt_kept(tmp_path: Path) -> None:
             assert "your contribution is still due" in ana.sign("till", "put", *other_income).err
         assert "contribution" not in ana.sign("till", "put", "30", "--gift").err
         with pytest.MonkeyPatch.context() as patch:
-            patch.setattr("node.features.till.command.is_at_terminal", lambda *_, **__: True)
+            patch.setattr("folkmoot.features.till.command.is_at_terminal", lambda *_, **__: True)
             declined = ana.sign("till", "put", "30", "cake stall", stdin="n\n").err
         assert declined.index("Is this your contribution?") < declined.index("your contribution is still due")
         for payment in (["10"], ["20", "the rest"]):

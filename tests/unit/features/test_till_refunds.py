@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from node.features.till.queries import match_refunds
-from node.views.messages.people import PeopleNames
+from folkmoot.features.till.queries import match_refunds
+from folkmoot.views.messages.people import PeopleNames
 from tests.life.account_entries import _entry, buy, yes
 from tests.life.money_laws import find_wrong_claims, find_wrong_money
 from tests.life.stories import commune_after

@@ -9,14 +9,14 @@ from urllib.parse import urlencode
 
 import pytest
 
-from node.cli.terminal.reader_language import terminal_reader
-from node.errors import Refused
-from node.features.till.surplus_queries import build_effort, draft_share, find_first_day
-from node.formats.parsing.dates import today
-from node.views.messages.people import PeopleNames
-from protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot.cli.terminal.reader_language import terminal_reader
+from folkmoot.errors import Refused
+from folkmoot.features.till.surplus_queries import build_effort, draft_share, find_first_day
+from folkmoot.formats.parsing.dates import today
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.life.money_laws import find_wrong_claims
 from tests.pages.halls import ADA, BEN, CLEO, admit_member

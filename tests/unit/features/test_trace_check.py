@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 import tests.vectors
-from protocol.errors import Malformed, Refusal
-from protocol.light_client.trace import read_trace, verify_trace
+from folkmoot_protocol.errors import Malformed, Refusal
+from folkmoot_protocol.light_client.trace import read_trace, verify_trace
 from tests.support.federations.home_made_traces import build_home_made_trace, build_tallied_trace
 from tests.support.federations.traced_tallies import MOVER, NONSENSE, TWIN, get_tallied_vote
 from tests.support.pages.proof_checker import check_files

@@ -5,8 +5,8 @@ from random import Random
 
 import pytest
 
-from node.features.year.queries import build_closing
-from protocol.ids import format_operation_id
+from folkmoot.features.year.queries import build_closing
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.pages.halls import admit_member
 from tests.support.accounts.bank_files import Line, write_statement

@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from node.features.accounts.currency_queries import find_usual_currency
-from node.features.money.debts_queries import list_settlement_payments
-from protocol.ids import format_operation_id
+from folkmoot.features.accounts.currency_queries import find_usual_currency
+from folkmoot.features.money.debts_queries import list_settlement_payments
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership, remove
 from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.pages.page_client import PageClient, plain_page_text

@@ -8,17 +8,17 @@ from pathlib import Path
 
 import pytest
 
-from node.features.hours.queries import build_hours
-from node.features.money.queries import build_money
-from node.features.money.schemas import MoneyAnswer, PartAnswer
-from node.features.till.queries import build_common_fund
-from node.features.year.messages import format_report
-from node.features.year.queries import get_period_sums
-from node.formats.i18n.languages import Language
-from node.views.messages.people import PeopleNames
-from node.views.pending.inbox import list_inbox_items
-from node.views.pending.registry import get_member_actions
-from protocol.ids import format_operation_id
+from folkmoot.features.hours.queries import build_hours
+from folkmoot.features.money.queries import build_money
+from folkmoot.features.money.schemas import MoneyAnswer, PartAnswer
+from folkmoot.features.till.queries import build_common_fund
+from folkmoot.features.year.messages import format_report
+from folkmoot.features.year.queries import get_period_sums
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.pending.registry import get_member_actions
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.pages.halls import admit_member
 from tests.support.councils.account_entries import confirm_entries, record_bill, write_entry

@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.account_entries import write_entry
 from tests.support.pages.page_client import PageClient, plain_page_text
 from tests.unit.features.test_money_pages import ADA, BEN, CYD, house

@@ -9,15 +9,15 @@ import pytest
 import trio
 import trio.testing
 
-from node.features.order.price_list import parse_price_list
-from node.formats.file_formats.archives import entry
-from node.formats.file_formats.archives.reader import read_source
-from node.runtime.maintenance.systemd import Unit
-from node.support import upload_reading
-from node.support.text_files import LineError, raise_file_error
-from node.support.upload_reading import read_upload
-from protocol.codec import encode
-from protocol.errors import Malformed
+from folkmoot.features.order.price_list import parse_price_list
+from folkmoot.formats.file_formats.archives import entry
+from folkmoot.formats.file_formats.archives.reader import read_source
+from folkmoot.runtime.maintenance.systemd import Unit
+from folkmoot.support import upload_reading
+from folkmoot.support.text_files import LineError, raise_file_error
+from folkmoot.support.upload_reading import read_upload
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed
 from tests.attacks.councils import found_with_members
 from tests.support.files.workbooks import build_zip
 from tests.support.pages.page_client import open_pages

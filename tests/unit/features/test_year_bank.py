@@ -5,17 +5,17 @@ from pathlib import Path
 
 import pytest
 
-from node.features.accounts.currency_queries import find_usual_currency
-from node.features.accounts.schemas import BankAnswer
-from node.features.year.bank_messages import describe_statement
-from node.features.year.bank_queries import compare_statement, list_account_names
-from node.features.year.routes import compare_bank_file
-from node.formats.file_formats.accounts.bank_file import mark_payments, read_bank_file
-from node.formats.file_formats.spreadsheets.messages import ERROR_TEXTS, describe_file_error
-from node.formats.i18n.languages import load_language
-from node.views.messages.people import PeopleNames
-from protocol.codec import encode
-from protocol.errors import Malformed
+from folkmoot.features.accounts.currency_queries import find_usual_currency
+from folkmoot.features.accounts.schemas import BankAnswer
+from folkmoot.features.year.bank_messages import describe_statement
+from folkmoot.features.year.bank_queries import compare_statement, list_account_names
+from folkmoot.features.year.routes import compare_bank_file
+from folkmoot.formats.file_formats.accounts.bank_file import mark_payments, read_bank_file
+from folkmoot.formats.file_formats.spreadsheets.messages import ERROR_TEXTS, describe_file_error
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed
 from tests.pages.halls import admit_member
 from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.councils.small_councils import Person, World
@@ -122,7 +122,7 @@ def test_every_file_error_has_a_message_for_the_pages() -> None:
     sources = [
         path.read_text()
         for folder in ("features/accounts", "formats/file_formats/accounts", "formats/file_formats/spreadsheets")
-        for path in (ROOT / "node" / folder).rglob("*.py")
+        for path in (ROOT / "node" / "folkmoot" / folder).rglob("*.py")
     ]
     rules = {rule for text in sources for rule in re.findall(r'"((?:bank|brought|file|table|workbook)\.\w+)"', text)}
     assert rules

@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.terminal.formatting import now_ms
-from node.formats.parsing.dates import today
-from node.views.schemas import CouncilLine
+from folkmoot.cli.terminal.formatting import now_ms
+from folkmoot.formats.parsing.dates import today
+from folkmoot.views.schemas import CouncilLine
 from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 
 HEAD = "Buchungstag;Name Zahlungsbeteiligter;Verwendungszweck;Betrag;Waehrung;Saldo nach Buchung\n"

@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from node.features.year.messages import format_report
-from node.features.year.queries import get_period_sums
-from node.formats.i18n.languages import load_language
-from node.views.messages.people import PeopleNames
+from folkmoot.features.year.messages import format_report
+from folkmoot.features.year.queries import get_period_sums
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.views.messages.people import PeopleNames
 from tests.support.councils.account_entries import write_entry
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import open_pages

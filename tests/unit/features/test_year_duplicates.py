@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from node.features.accounts.schemas import YearAnswer
-from node.features.year.duplicates_queries import list_duplicates
-from node.features.year.queries import build_reversal, get_period_sums
-from node.views.messages.people import PeopleNames
+from folkmoot.features.accounts.schemas import YearAnswer
+from folkmoot.features.year.duplicates_queries import list_duplicates
+from folkmoot.features.year.queries import build_reversal, get_period_sums
+from folkmoot.views.messages.people import PeopleNames
 from tests.attacks.councils import membership
 from tests.life.commune import MemoryService
 from tests.pages.halls import admit_member

@@ -8,12 +8,12 @@ from random import Random
 
 import pytest
 
-from node.cli.terminal.formatting import now_ms
-from node.cli.terminal.selection import pick_council, pick_member
-from node.client.signer import MemberSigner
-from node.engine.home.keystore import Keystore
-from node.features.year.queries import find_request_to_repeat, get_last_contributions
-from node.formats.parsing.dates import today
+from folkmoot.cli.terminal.formatting import now_ms
+from folkmoot.cli.terminal.selection import pick_council, pick_member
+from folkmoot.client.signer import MemberSigner
+from folkmoot.engine.home.keystore import Keystore
+from folkmoot.features.year.queries import find_request_to_repeat, get_last_contributions
+from folkmoot.formats.parsing.dates import today
 from tests.support.accounts.bank_files import Line
 from tests.support.accounts.desks import list_open, new_desk
 from tests.support.accounts.treasury import Treasury

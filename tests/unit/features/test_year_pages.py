@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from node.features.year.queries import get_last_contributions
-from node.formats.parsing.dates import today
-from protocol.ids import format_operation_id
+from folkmoot.features.year.queries import get_last_contributions
+from folkmoot.formats.parsing.dates import today
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import admit_member
 from tests.support.councils.account_entries import confirm_entries, lines_of, write_entry
 from tests.support.councils.small_councils import Person, World

@@ -9,16 +9,16 @@ from pathlib import Path
 import pytest
 from msgspec import to_builtins
 
-from node.features.accounts.schemas import BankAnswer
-from node.features.year.pledges_queries import list_pledges
-from node.features.year.queries import get_last_contributions
-from node.features.year.routes import compare_bank_file
-from node.formats.parsing.pledges import build_pledge_question
-from node.views.messages.people import PeopleNames
-from node.views.pending.inbox import list_inbox_items
-from protocol.codec import encode
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.features.accounts.schemas import BankAnswer
+from folkmoot.features.year.pledges_queries import list_pledges
+from folkmoot.features.year.queries import get_last_contributions
+from folkmoot.features.year.routes import compare_bank_file
+from folkmoot.formats.parsing.pledges import build_pledge_question
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import leave, membership
 from tests.life import life_events
 from tests.life.stories import commune_after

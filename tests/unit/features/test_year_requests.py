@@ -1,6 +1,6 @@
 """Tests: only a treasurer decides which contributions are repeated."""
 
-from node.features.year.queries import get_last_contributions
+from folkmoot.features.year.queries import get_last_contributions
 from tests.support.councils.account_entries import write_entry
 from tests.support.councils.farm_councils import ADA, CYD, make_council
 

@@ -14,9 +14,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 from PIL import Image
 
-from node.errors import Refused
-from node.formats.locations.cleaning import strip_location
-from node.formats.locations.unpacking import MAX_BYTES, MAX_DEPTH, MAX_PARTS
+from folkmoot.errors import Refused
+from folkmoot.formats.locations.cleaning import strip_location
+from folkmoot.formats.locations.unpacking import MAX_BYTES, MAX_DEPTH, MAX_PARTS
 from tests.support.files.located_files import LATITUDE, build_photo, embed_in_pdf, pack, unpack
 from tests.support.files.office_documents import build_docx, build_pdf
 from tests.support.pages.proof_checker import run_with_scripts

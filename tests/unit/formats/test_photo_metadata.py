@@ -8,8 +8,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 from PIL import Image
 
-from node.errors import Refused
-from node.formats.locations.cleaning import strip_location
+from folkmoot.errors import Refused
+from folkmoot.formats.locations.cleaning import strip_location
 
 PLACE = "Lindenweg 7"
 

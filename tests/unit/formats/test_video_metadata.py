@@ -6,8 +6,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.errors import Refused
-from node.formats.locations.cleaning import strip_location
+from folkmoot.errors import Refused
+from folkmoot.formats.locations.cleaning import strip_location
 
 PLACE = b"+52.5200+013.4050/"
 

@@ -7,17 +7,17 @@ from typing import Any
 import msgspec
 import pytest
 
-from protocol.codec import decode, encode
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch, sign_replacement
-from protocol.council.membership.roll import build_tellers
-from protocol.errors import Malformed
-from protocol.ids import digest
-from protocol.light_client.epoch_chain import EpochChain
-from protocol.light_client.epoch_link import EpochLink, follow_epoch
-from protocol.light_client.founding import read_founding_link
-from protocol.light_client.roll import read_roll
-from protocol.log.operation import Draft, Envelope
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch, sign_replacement
+from folkmoot_protocol.council.membership.roll import build_tellers
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.light_client.epoch_chain import EpochChain
+from folkmoot_protocol.light_client.epoch_link import EpochLink, follow_epoch
+from folkmoot_protocol.light_client.founding import read_founding_link
+from folkmoot_protocol.light_client.roll import read_roll
+from folkmoot_protocol.log.operation import Draft, Envelope
 from tests.attacks.councils import forge_epoch, found_with_members, new_tellers
 from tests.support.councils.small_councils import Person, Teller, World, broken_rule, seed
 from tests.support.federations.federations import (

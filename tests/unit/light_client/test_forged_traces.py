@@ -7,17 +7,17 @@ import pytest
 from msgspec.structs import replace
 
 import tests.vectors
-from node.cli.actions.proofs.traces import check_trace, report_trace
-from node.errors import Refused
-from node.formats.documents.trace_text import list_trace_limits
-from protocol.codec import encode
-from protocol.council.federation import trace_seats
-from protocol.council.federation.trace_seats import add_seat_epoch
-from protocol.council.voting.decision_record import decision_message, read_decision
-from protocol.errors import Refusal
-from protocol.ids import digest
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.light_client.trace import read_trace, verify_leg, verify_trace
+from folkmoot.cli.actions.proofs.traces import check_trace, report_trace
+from folkmoot.errors import Refused
+from folkmoot.formats.documents.trace_text import list_trace_limits
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.federation import trace_seats
+from folkmoot_protocol.council.federation.trace_seats import add_seat_epoch
+from folkmoot_protocol.council.voting.decision_record import decision_message, read_decision
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.light_client.trace import read_trace, verify_leg, verify_trace
 from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import Teller
 from tests.support.federations.federations import decide

@@ -3,9 +3,9 @@
 import pytest
 from msgspec.structs import replace
 
-from protocol.ids import digest
-from protocol.light_client.trace import read_trace, verify_trace
-from protocol.light_client.trace_leg import read_traced_council
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.light_client.trace import read_trace, verify_trace
+from folkmoot_protocol.light_client.trace_leg import read_traced_council
 from tests.support.councils.small_councils import broken_rule
 from tests.support.federations.federations import pack_seals
 from tests.support.federations.home_made_traces import build_home_made_trace

@@ -6,15 +6,15 @@ from pathlib import Path
 import msgspec
 import pytest
 
-import protocol
-from node.engine.serialization.log_export import LogHead, pack_content
-from protocol.codec import encode
-from protocol.council.epoch.signatures import sign_epoch
-from protocol.errors import Malformed
-from protocol.ids import digest
-from protocol.light_client.log_audit import LogAudit
-from protocol.log.operation import Content, Draft, Envelope, decode_envelope
-from protocol.tellers.signatures import pack_signatures
+import folkmoot_protocol
+from folkmoot.engine.serialization.log_export import LogHead, pack_content
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.signatures import sign_epoch
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.light_client.log_audit import LogAudit
+from folkmoot_protocol.log.operation import Content, Draft, Envelope, decode_envelope
+from folkmoot_protocol.tellers.signatures import pack_signatures
 from tests.support.councils.small_councils import Person, World, attachment, seed
 from tests.support.replication.log_files import pack_log
 from tests.vectors.make import FOLDER
@@ -113,7 +113,7 @@ def test_examples_in_the_library_readme_work(
     Path("mill.log").write_bytes(b"".join(pack_log(head, ((envelope, [large]) for envelope in world.said))))
     certificate = json.loads((FOLDER / "certificates.json").read_text())["certificates"][0]
     Path("vote.cbor").write_bytes(bytes.fromhex(certificate["file"]))
-    for example in (Path(protocol.__file__).parent / "README.md").read_text().split("```python\n")[2:]:
+    for example in (Path(folkmoot_protocol.__file__).parent / "README.md").read_text().split("```python\n")[2:]:
         exec(example.split("```")[0].replace("folkmoot_protocol", "protocol"), {})
     log, findings = capsys.readouterr().out.splitlines()
     assert log.startswith("1 2 [] ('Which operations have an effect")

@@ -6,21 +6,26 @@ from dataclasses import replace
 import msgspec
 import pytest
 
-from protocol.codec import decode, encode
-from protocol.council.epoch.signatures import pack_signatures, sign_replacement
-from protocol.council.operations.base import LATEST
-from protocol.council.operations.seats import Delegate, Mandated
-from protocol.errors import Malformed, Refusal
-from protocol.ids import digest
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
-from protocol.light_client.epoch_link import EpochLink, follow_epoch, read_resumed_epochs
-from protocol.light_client.founding import read_founding_link
-from protocol.light_client.instruction import MAX_CHOICES, MAX_INSTRUCTIONS, apply_instruction, check_instruction
-from protocol.light_client.mandate import delegate_message
-from protocol.light_client.trace import TRACE_FORMAT, Trace, TraceStep, verify_leg, verify_trace
-from protocol.light_client.trace_leg import TracedCouncil, TraceLeg, read_traced_council
-from protocol.log.operation import MAX_PARTS
-from protocol.tellers.signatures import unpack_signatures
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_replacement
+from folkmoot_protocol.council.operations.base import LATEST
+from folkmoot_protocol.council.operations.seats import Delegate, Mandated
+from folkmoot_protocol.errors import Malformed, Refusal
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
+from folkmoot_protocol.light_client.epoch_link import EpochLink, follow_epoch, read_resumed_epochs
+from folkmoot_protocol.light_client.founding import read_founding_link
+from folkmoot_protocol.light_client.instruction import (
+    MAX_CHOICES,
+    MAX_INSTRUCTIONS,
+    apply_instruction,
+    check_instruction,
+)
+from folkmoot_protocol.light_client.mandate import delegate_message
+from folkmoot_protocol.light_client.trace import TRACE_FORMAT, Trace, TraceStep, verify_leg, verify_trace
+from folkmoot_protocol.light_client.trace_leg import TracedCouncil, TraceLeg, read_traced_council
+from folkmoot_protocol.log.operation import MAX_PARTS
+from folkmoot_protocol.tellers.signatures import unpack_signatures
 from tests.attacks.councils import forge_epoch, new_tellers
 from tests.support.councils.small_councils import Person, Teller, World, broken_rule, seed
 from tests.support.federations.federation_ballots import SIMPLE, FederationBallot
@@ -251,7 +256,7 @@ def test_the_choices_of_an_instruction_can_fill_their_limit() -> None:
 
 
 def test_a_mandate_is_renewed_although_there_is_no_room_for_another(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("protocol.light_client.epoch_link.MAX_PARENTS", 1)
+    monkeypatch.setattr("folkmoot_protocol.light_client.epoch_link.MAX_PARENTS", 1)
     vote = FederationBallot()
     decide(vote.child, vote.people, build_mandate(vote.child, vote.parent, vote.cyd))
     mandate = synced_light_client(vote.child.council, vote.child.said).tip.mandates[vote.parent.council.id]

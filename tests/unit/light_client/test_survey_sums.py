@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from protocol.codec import decode, encode
-from protocol.council.voting.decision_record import decision_message
-from protocol.errors import Refusal
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.light_client.survey_sums import CertifiedSums, SumProof, SurveyStatements, read_certified_sums
-from protocol.log.operation import MAX_PARTS, Content
-from protocol.tellers.signatures import pack_signatures
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.light_client.survey_sums import CertifiedSums, SumProof, SurveyStatements, read_certified_sums
+from folkmoot_protocol.log.operation import MAX_PARTS, Content
+from folkmoot_protocol.tellers.signatures import pack_signatures
 from tests.support.councils.small_councils import World, seed
 from tests.support.federations.certified_surveys import CHOICES, SURVEY, prove, run_survey
 from tests.support.federations.federations import found_test_commune, pack_seals

@@ -10,14 +10,14 @@ from typing import Any
 import msgspec
 import pytest
 
-from node.formats.documents.trace_text import describe_trace, summarize_trace
-from protocol.codec import decode, encode
-from protocol.council.epoch.signatures import pack_signatures, sign_replacement
-from protocol.council.federation.trace_legs import build_first_leg, build_next_leg
-from protocol.errors import Malformed, Refusal
-from protocol.ids import digest, format_did_key
-from protocol.light_client.trace import TRACE_FORMAT, Trace, TraceStep, read_trace, verify_leg, verify_trace
-from protocol.light_client.trace_leg import TraceLeg
+from folkmoot.formats.documents.trace_text import describe_trace, summarize_trace
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_replacement
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg, build_next_leg
+from folkmoot_protocol.errors import Malformed, Refusal
+from folkmoot_protocol.ids import digest, format_did_key
+from folkmoot_protocol.light_client.trace import TRACE_FORMAT, Trace, TraceStep, read_trace, verify_leg, verify_trace
+from folkmoot_protocol.light_client.trace_leg import TraceLeg
 from tests.attacks.councils import forge_epoch, new_tellers
 from tests.support.councils.small_councils import Teller, broken_rule, build_epoch_operation, seed
 from tests.support.federations.federation_ballots import SIMPLE

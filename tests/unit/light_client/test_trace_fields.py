@@ -4,9 +4,9 @@ import re
 from pathlib import Path
 from typing import get_args, get_type_hints
 
-from protocol.council.operations.surveys import SurveySum
-from protocol.light_client.trace import Trace
-from protocol.light_client.trace_leg import TracedBallot, TraceLeg
+from folkmoot_protocol.council.operations.surveys import SurveySum
+from folkmoot_protocol.light_client.trace import Trace
+from folkmoot_protocol.light_client.trace_leg import TracedBallot, TraceLeg
 
 SPECIFICATION = Path(__file__).parents[3] / "docs" / "spec" / "federation.md"
 EPOCH_FIELDS = ("record", "signatures", "roll")

@@ -6,11 +6,11 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
-from protocol.codec import decode, encode
-from protocol.errors import Malformed
-from protocol.keys import derive_public_key
-from protocol.log.batch_decoding import decode_envelopes, restore_operations
-from protocol.log.operation import MAX_HEADER, MAX_INLINE, MAX_PARTS, Content, Draft, Envelope, decode_envelope
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.batch_decoding import decode_envelopes, restore_operations
+from folkmoot_protocol.log.operation import MAX_HEADER, MAX_INLINE, MAX_PARTS, Content, Draft, Envelope, decode_envelope
 from tests.support.harness.table_tests import for_each_row
 
 SEED = bytes(range(32))
@@ -72,7 +72,7 @@ def test_an_empty_batch_gives_empty_lists() -> None:
 
 def test_common_envelopes_are_decoded_in_one_batch(monkeypatch: pytest.MonkeyPatch) -> None:
     expected = list(map(decode_envelope, USUAL))
-    monkeypatch.setattr("protocol.log.batch_decoding.decode_envelope", None)
+    monkeypatch.setattr("folkmoot_protocol.log.batch_decoding.decode_envelope", None)
     assert decode_envelopes(USUAL) == expected
 
 

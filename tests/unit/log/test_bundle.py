@@ -7,9 +7,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.codec import encode
-from protocol.errors import Malformed
-from protocol.log.bundle import (
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.bundle import (
     MAX_HEADS,
     Bundle,
     BundleHeader,
@@ -18,7 +18,7 @@ from protocol.log.bundle import (
     pack_envelope,
     pack_header,
 )
-from protocol.log.operation import Content, Envelope, select_inline_contents
+from folkmoot_protocol.log.operation import Content, Envelope, select_inline_contents
 from tests.support.councils.small_councils import Person, World
 from tests.support.harness.table_tests import for_each_row
 

@@ -2,10 +2,10 @@ from hashlib import sha256
 
 import pytest
 
-from protocol.errors import Misuse, Refusal
-from protocol.log import dag as dag_module
-from protocol.log.dag import NOT_ABSORBED, Dag
-from protocol.log.operation import MAX_DEPS, Draft, Operation, decode_header
+from folkmoot_protocol.errors import Misuse, Refusal
+from folkmoot_protocol.log import dag as dag_module
+from folkmoot_protocol.log.dag import NOT_ABSORBED, Dag
+from folkmoot_protocol.log.operation import MAX_DEPS, Draft, Operation, decode_header
 
 COUNCIL = sha256(b"council").digest()
 

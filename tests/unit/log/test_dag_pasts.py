@@ -4,7 +4,7 @@ from random import Random
 
 import pytest
 
-from protocol.log.ancestor_search import AncestorSearch
+from folkmoot_protocol.log.ancestor_search import AncestorSearch
 from tests.support.councils.small_councils import World
 
 

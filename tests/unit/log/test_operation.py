@@ -4,10 +4,10 @@ from typing import Any
 import cbor2
 import pytest
 
-from protocol.codec import encode
-from protocol.errors import Malformed, Misuse
-from protocol.keys import derive_public_key, sign
-from protocol.log.operation import (
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed, Misuse
+from folkmoot_protocol.keys import derive_public_key, sign
+from folkmoot_protocol.log.operation import (
     ATTACHMENT,
     MAX_ATTACHMENT,
     MAX_DEPS,

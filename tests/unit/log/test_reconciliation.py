@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 
-from protocol.errors import Malformed, Misuse
-from protocol.log.reconciliation import MIN_FRAME, Reconciliation, RoundResult
-from protocol.log.sorted_items import SortedItems
+from folkmoot_protocol.errors import Malformed, Misuse
+from folkmoot_protocol.log.reconciliation import MIN_FRAME, Reconciliation, RoundResult
+from folkmoot_protocol.log.sorted_items import SortedItems
 from tests.support.harness.table_tests import for_each_row
 
 VECTORS: dict[str, Any] = json.loads((Path(__file__).parents[2] / "vectors" / "negentropy.json").read_text())

@@ -8,8 +8,8 @@ from random import Random
 
 import pytest
 
-from protocol.errors import Misuse
-from protocol.log.sorted_items import INFINITY, SortedItems, decode_item_key, encode_item_key, encode_varint
+from folkmoot_protocol.errors import Misuse
+from folkmoot_protocol.log.sorted_items import INFINITY, SortedItems, decode_item_key, encode_item_key, encode_varint
 from tests.support.harness.table_tests import for_each_row
 
 

@@ -1,5 +1,5 @@
-from protocol.ids import OperationId
-from protocol.log.waiting_operations import WaitingQueue
+from folkmoot_protocol.ids import OperationId
+from folkmoot_protocol.log.waiting_operations import WaitingQueue
 
 ANN, BEN = b"ann", b"ben"
 

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from node.client.program import Program
-from node.engine.home.config import load_config
-from node.errors import Refused
-from node.runtime.demo.village import DemoNetwork, Home, free_ports
+from folkmoot.client.program import Program
+from folkmoot.engine.home.config import load_config
+from folkmoot.errors import Refused
+from folkmoot.runtime.demo.village import DemoNetwork, Home, free_ports
 from scripts.feature.create import create_plugin
 from tests.support.councils.small_councils import Person, World
 from tests.support.nodes.installed_plugins import (

@@ -7,14 +7,14 @@ from typing import Any, Literal
 
 import pytest
 
-from node.errors import Refused
-from node.plugins.interface import Plugin
-from node.plugins.own_kinds import decode_fields, encode_fields, is_own_kind
-from protocol.council.operations.kinds import OPERATION_KINDS
-from protocol.council.operations.members import are_program_kinds
-from protocol.errors import Malformed
-from protocol.ids import format_operation_id
-from protocol.log.operation import Envelope
+from folkmoot.errors import Refused
+from folkmoot.plugins.interface import Plugin
+from folkmoot.plugins.own_kinds import decode_fields, encode_fields, is_own_kind
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS
+from folkmoot_protocol.council.operations.members import are_program_kinds
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.small_councils import Person, World, attachment
 
 ADA, KIND = Person("Ada"), "org.example.seeds.offer"

@@ -9,13 +9,13 @@ import httpx
 import msgspec
 import pytest
 
-from node.api.app import build_application
-from node.plugins.loading import load_plugins
-from node.plugins.own_kinds import encode_fields
-from node.runtime.maintenance.plugin_doctor import examine_plugins
-from node.views.schemas import NodeAnswer
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.log.operation import Draft, Envelope
+from folkmoot.api.app import build_application
+from folkmoot.plugins.loading import load_plugins
+from folkmoot.plugins.own_kinds import encode_fields
+from folkmoot.runtime.maintenance.plugin_doctor import examine_plugins
+from folkmoot.views.schemas import NodeAnswer
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import Draft, Envelope
 from tests.support.councils.small_councils import Person, World, attachment, wire
 from tests.support.nodes.installed_plugins import SEED_LIBRARY, use_plugins, write_plugin
 from tests.support.pages.page_client import PageClient, open_pages

@@ -12,15 +12,15 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.home.config import STABLE_PORTS, Config, Settings
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.runtime.demo.village import free_ports
-from node.runtime.maintenance.doctor import examine_home
-from node.runtime.run import serve
-from node.runtime.startup.ports import Ports
-from node.testing import node_at
-from node.web import web_server as server
+from folkmoot.engine.home.config import STABLE_PORTS, Config, Settings
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.runtime.maintenance.doctor import examine_home
+from folkmoot.runtime.run import serve
+from folkmoot.runtime.startup.ports import Ports
+from folkmoot.testing import node_at
+from folkmoot.web import web_server as server
 from tests.support.councils.small_councils import World, wire
 
 FAMILIES = {"127.0.0.1": socket.AF_INET, "::1": socket.AF_INET6}
@@ -86,7 +86,7 @@ def test_local_pages_move_when_the_hall_takes_their_port(tmp_path: Path) -> None
 
 def test_a_computer_without_ipv6_has_pages(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     port = assign_port(tmp_path)
-    monkeypatch.setattr("node.api.server._has_address", lambda host: False)
+    monkeypatch.setattr("folkmoot.api.server._has_address", lambda host: False)
     with closing(Store(tmp_path / "folkmoot.db")) as store:
         assert list_local_addresses(Ports(Settings(), store), used=True) == [("127.0.0.1", port)]
 

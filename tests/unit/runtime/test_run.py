@@ -11,17 +11,17 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.cli.actions.proofs.traces import check_trace
-from node.cli.actions.proofs.votes import check_votes
-from node.client import process_of
-from node.engine.home.config import Config, Settings
-from node.engine.serialization.log_export import check_log
-from node.errors import Refused, StoreFailed
-from node.runtime.demo.village import free_ports
-from node.runtime.maintenance.repair import repair_database
-from node.runtime.run import Node, lock_home, open_node, serve
-from node.support.isolated_tasks import flatten_exceptions
-from node.testing import LOOPBACK, node_at
+from folkmoot.cli.actions.proofs.traces import check_trace
+from folkmoot.cli.actions.proofs.votes import check_votes
+from folkmoot.client import process_of
+from folkmoot.engine.home.config import Config, Settings
+from folkmoot.engine.serialization.log_export import check_log
+from folkmoot.errors import Refused, StoreFailed
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.runtime.maintenance.repair import repair_database
+from folkmoot.runtime.run import Node, lock_home, open_node, serve
+from folkmoot.support.isolated_tasks import flatten_exceptions
+from folkmoot.testing import LOOPBACK, node_at
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import World
 
@@ -39,7 +39,7 @@ async def test_second_node_in_one_home_is_refused(tmp_path: Path) -> None:
 
 async def test_no_log_is_judged_with_a_faulty_libsodium(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        "protocol.secret_ballots.elliptic_curve_group.crypto_core_ed25519_is_valid_point", lambda _: True
+        "folkmoot_protocol.secret_ballots.elliptic_curve_group.crypto_core_ed25519_is_valid_point", lambda _: True
     )
     with pytest.raises(Refused, match="Update libsodium"):
         async with node_at(tmp_path):
@@ -73,7 +73,7 @@ async def test_a_node_starts_while_another_process_checks_its_lock(
         checker.close()
         return process_of(config)
 
-    monkeypatch.setattr("node.runtime.startup.home_lock.process_of", finish_check)
+    monkeypatch.setattr("folkmoot.runtime.startup.home_lock.process_of", finish_check)
     with lock_home(config) as killed:
         assert killed == 4747
 
@@ -100,8 +100,8 @@ def get_ports(node: Node) -> set[int]:
 async def test_two_homes_on_one_machine_share_no_port(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     # Another test could release the real default ports between the starts of the two nodes.
     default_port, default_api_port = free_ports(2)
-    monkeypatch.setattr("node.runtime.startup.ports.PORT", default_port)
-    monkeypatch.setattr("node.runtime.startup.ports.API_PORT", default_api_port)
+    monkeypatch.setattr("folkmoot.runtime.startup.ports.PORT", default_port)
+    monkeypatch.setattr("folkmoot.runtime.startup.ports.API_PORT", default_api_port)
     settings = Settings(mdns=False)
     async with trio.open_nursery() as nursery:
         first, _ = await nursery.start(partial(serve, Config(tmp_path / "first", settings)))

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 
-from node.errors import Refused
-from node.support.systemd_notify import HALL_PORT
-from node.web.startup_page import describe_fault
+from folkmoot.errors import Refused
+from folkmoot.support.systemd_notify import HALL_PORT
+from folkmoot.web.startup_page import describe_fault
 from scripts.libraries import PINNED, list_dependencies
 from tests.support.harness.child_processes import run_child
 from tests.support.nodes.homes import run_in_thread
@@ -30,18 +30,18 @@ os.environ |= {"LISTEN_PID": str(os.getpid()), "LISTEN_FDS": str(len(handed))}
 """
 """What systemd does before it starts a program, as Python code."""
 _OPEN_SOCKETS = """
-from node.runtime.startup.ports import _open_on_localhost
+from folkmoot.runtime.startup.ports import _open_on_localhost
 print([one.getsockname()[0] for one in _open_on_localhost(port)], _open_on_localhost(0)[0].getsockname()[1] != port)
 """
 _SERVE_EXPLANATION = """
 os.dup2(1, 2)
-from node.web import startup_page
+from folkmoot.web import startup_page
 startup_page.HALL_PORT = port
 startup_page.serve_explanation(("The disk is full.", "<b>"), "moot: as it says itself", 600)
 """
 
 _SERVE_PROGRESS = """
-from node.web import startup_page
+from folkmoot.web import startup_page
 startup_page.HALL_PORT = port
 startup_page.READ_PROGRESS.percent = 40
 with startup_page.serve_startup_page() as opens:
@@ -135,7 +135,7 @@ def test_default_port_redirects_to_the_pages(
     The pages have another address if `hall_port` is set, or if another program used the usual port at the founding.
     """
     monkeypatch.setattr(
-        "node.web.server.default_port.list_inherited_sockets",
+        "folkmoot.web.server.default_port.list_inherited_sockets",
         lambda port: [listener.dup() for listener in sockets] if port == HALL_PORT else [],
     )
     with run_in_thread(tmp_path / "home") as node:

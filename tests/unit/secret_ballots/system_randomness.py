@@ -3,8 +3,8 @@
 from functools import partial
 from secrets import randbelow
 
-from protocol.secret_ballots import elliptic_curve_group, threshold_encryption
-from protocol.secret_ballots import shuffle as shuffling
+from folkmoot_protocol.secret_ballots import elliptic_curve_group, threshold_encryption
+from folkmoot_protocol.secret_ballots import shuffle as shuffling
 
 secret = partial(elliptic_curve_group.draw_scalar, randbelow)
 new_key = partial(threshold_encryption.create_ballot_key, chance=randbelow)

@@ -4,9 +4,9 @@ from secrets import randbelow
 
 import pytest
 
-from protocol.errors import Malformed
-from protocol.secret_ballots import elliptic_curve_group as group
-from protocol.secret_ballots import threshold_encryption as scheme
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.secret_ballots import elliptic_curve_group as group
+from folkmoot_protocol.secret_ballots import threshold_encryption as scheme
 
 SMALL_POINTS = [  # of order 2, 4 and 8
     (2**255 - 20).to_bytes(32, "little"),

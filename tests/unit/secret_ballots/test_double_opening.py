@@ -9,8 +9,8 @@ from itertools import combinations
 
 import pytest
 
-from protocol.secret_ballots.opening_turns import find_agreed_value
-from protocol.secret_ballots.threshold_encryption import (
+from folkmoot_protocol.secret_ballots.opening_turns import find_agreed_value
+from folkmoot_protocol.secret_ballots.threshold_encryption import (
     compute_quorum_keys,
     decode_votes,
     encode_turn_context,
@@ -19,7 +19,7 @@ from protocol.secret_ballots.threshold_encryption import (
     verify_sealed_vote,
     verify_turn,
 )
-from protocol.tellers.agreement import Agreement, AgreementContext, AgreementMessage
+from folkmoot_protocol.tellers.agreement import Agreement, AgreementContext, AgreementMessage
 from tests.unit.secret_ballots.system_randomness import new_key, seal, take_turn
 
 BALLOT = b"b" * 32

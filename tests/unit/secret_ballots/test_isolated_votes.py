@@ -8,7 +8,7 @@ honest one among them, as long as fewer than q tellers are dishonest.
 
 import pytest
 
-from protocol.tellers.ballot_close import CountedCasts, TellerClose, determine_outcome
+from folkmoot_protocol.tellers.ballot_close import CountedCasts, TellerClose, determine_outcome
 
 VOTERS = frozenset(bytes([voter]) for voter in range(30))
 CHOSEN = frozenset({b"\0", b"\1", b"\2"})

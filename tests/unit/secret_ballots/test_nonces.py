@@ -9,7 +9,7 @@ from random import Random
 
 import pytest
 
-from protocol.secret_ballots.elliptic_curve_group import (
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import (
     GROUP_ORDER,
     add_points,
     derive_generators,
@@ -21,8 +21,8 @@ from protocol.secret_ballots.elliptic_curve_group import (
     subtract_points,
     sum_products,
 )
-from protocol.secret_ballots.shuffle import CiphertextRow, _compute_weights, _draw_order, read_rows
-from protocol.secret_ballots.threshold_encryption import (
+from folkmoot_protocol.secret_ballots.shuffle import CiphertextRow, _compute_weights, _draw_order, read_rows
+from folkmoot_protocol.secret_ballots.threshold_encryption import (
     compute_quorum_keys,
     create_ballot_key,
     decode_votes,

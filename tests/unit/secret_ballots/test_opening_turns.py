@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from protocol.secret_ballots.opening_turns import TurnPosition, find_agreed_value, find_next_turn
+from folkmoot_protocol.secret_ballots.opening_turns import TurnPosition, find_agreed_value, find_next_turn
 
 GRACE = 60
 

@@ -18,8 +18,8 @@ from secrets import randbelow
 
 import pytest
 
-from protocol.secret_ballots import shuffle
-from protocol.secret_ballots.elliptic_curve_group import (
+from folkmoot_protocol.secret_ballots import shuffle
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import (
     add_points,
     derive_generators,
     multiply_base,
@@ -27,7 +27,7 @@ from protocol.secret_ballots.elliptic_curve_group import (
     subtract_points,
     sum_products,
 )
-from protocol.secret_ballots.shuffle import CiphertextRow, encode_rows, read_rows
+from folkmoot_protocol.secret_ballots.shuffle import CiphertextRow, encode_rows, read_rows
 from tests.unit.secret_ballots.system_randomness import secret
 
 

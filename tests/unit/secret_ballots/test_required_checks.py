@@ -9,9 +9,9 @@ from random import Random
 
 import pytest
 
-from protocol.errors import Malformed
-from protocol.secret_ballots import elliptic_curve_group, shuffle, threshold_encryption
-from protocol.secret_ballots.elliptic_curve_group import (
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.secret_ballots import elliptic_curve_group, shuffle, threshold_encryption
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import (
     GROUP_ORDER,
     NEUTRAL_POINT,
     add_points,
@@ -21,8 +21,8 @@ from protocol.secret_ballots.elliptic_curve_group import (
     subtract_points,
     write_scalars,
 )
-from protocol.secret_ballots.shuffle import CiphertextRow, check_shuffle
-from protocol.secret_ballots.threshold_encryption import (
+from folkmoot_protocol.secret_ballots.shuffle import CiphertextRow, check_shuffle
+from folkmoot_protocol.secret_ballots.threshold_encryption import (
     compute_quorum_keys,
     decode_votes,
     read_turn,

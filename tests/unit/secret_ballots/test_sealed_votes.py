@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
-from protocol.errors import Malformed, Misuse
-from protocol.secret_ballots import shuffle
-from protocol.secret_ballots.elliptic_curve_group import (
+from folkmoot_protocol.errors import Malformed, Misuse
+from folkmoot_protocol.secret_ballots import shuffle
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import (
     GROUP_ORDER,
     MESSAGE_SIZE,
     add_points,
@@ -20,8 +20,8 @@ from protocol.secret_ballots.elliptic_curve_group import (
     subtract_points,
     write_scalars,
 )
-from protocol.secret_ballots.shuffle import CiphertextRow, encode_rows, read_rows
-from protocol.secret_ballots.threshold_encryption import (
+from folkmoot_protocol.secret_ballots.shuffle import CiphertextRow, encode_rows, read_rows
+from folkmoot_protocol.secret_ballots.threshold_encryption import (
     Turn,
     compute_quorum_keys,
     decode_votes,
@@ -32,8 +32,8 @@ from protocol.secret_ballots.threshold_encryption import (
     verify_sealed_vote,
     verify_turn,
 )
-from protocol.secret_ballots.vote_encoding import ChoiceType, count_points, decode_choice, encode_choice
-from protocol.tellers.ballot_question import BallotQuestion, tally_votes
+from folkmoot_protocol.secret_ballots.vote_encoding import ChoiceType, count_points, decode_choice, encode_choice
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion, tally_votes
 from tests.unit.secret_ballots.system_randomness import new_key, seal, seal_points, secret, take_turn
 
 COUNCIL, BALLOT, OTHER, VALUE = b"c" * 32, b"b" * 32, b"o" * 32, b"v" * 32

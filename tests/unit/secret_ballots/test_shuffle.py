@@ -11,9 +11,9 @@ from dataclasses import replace
 
 import pytest
 
-from protocol.errors import Malformed
-from protocol.secret_ballots import shuffle
-from protocol.secret_ballots.elliptic_curve_group import (
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.secret_ballots import shuffle
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import (
     GROUP_ORDER,
     NEUTRAL_POINT,
     add_points,
@@ -26,7 +26,13 @@ from protocol.secret_ballots.elliptic_curve_group import (
     sum_products,
     write_scalars,
 )
-from protocol.secret_ballots.shuffle import Ciphertext, CiphertextRow, ShuffleProof, _compute_weights, check_shuffle
+from folkmoot_protocol.secret_ballots.shuffle import (
+    Ciphertext,
+    CiphertextRow,
+    ShuffleProof,
+    _compute_weights,
+    check_shuffle,
+)
 from tests.unit.secret_ballots.system_randomness import secret
 
 HALF = pow(2, -1, GROUP_ORDER)

@@ -4,9 +4,9 @@ from json import loads
 
 import pytest
 
-from protocol.errors import Malformed
-from protocol.secret_ballots.shuffle import CiphertextRow
-from protocol.secret_ballots.threshold_encryption import (
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.secret_ballots.shuffle import CiphertextRow
+from folkmoot_protocol.secret_ballots.threshold_encryption import (
     compute_quorum_keys,
     decode_votes,
     list_quorums,

@@ -1,6 +1,6 @@
 """Tests of decrypted votes at the edge of what a question allows."""
 
-from protocol.secret_ballots.vote_encoding import decode_choice, encode_choice
+from folkmoot_protocol.secret_ballots.vote_encoding import decode_choice, encode_choice
 
 
 def test_the_first_number_beyond_the_answers_abstains() -> None:

@@ -4,7 +4,7 @@ import gc
 
 import pytest
 
-from node.support.gc_pause import paused_gc
+from folkmoot.support.gc_pause import paused_gc
 
 
 def test_gc_is_disabled_until_the_outermost_pause_ends() -> None:

@@ -7,10 +7,10 @@ from uuid import uuid4
 
 import pytest
 
-from node.support import hook_registry
-from node.support.hook_registry import HookError, ValueHook
-from node.support.isolated_tasks import FaultCounter
-from node.web import hooks
+from folkmoot.support import hook_registry
+from folkmoot.support.hook_registry import HookError, ValueHook
+from folkmoot.support.isolated_tasks import FaultCounter
+from folkmoot.web import hooks
 
 Load = Callable[[str, str], object]
 ROW = "def list_shared_items(visit):\n    return [visit, 'second']\n"
@@ -26,7 +26,7 @@ def load(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Load]:
     monkeypatch.setattr(hook_registry, "feature_modules", cache(hook_registry.feature_modules.__wrapped__))
 
     def load_module(name: str, code: str) -> object:
-        (tmp_path / package / f"{name}.py").write_text(f"from node.web import hooks\n{code}")
+        (tmp_path / package / f"{name}.py").write_text(f"from folkmoot.web import hooks\n{code}")
         return hook_registry.feature_modules(name.rpartition("_")[2])
 
     vars(hooks.list_shared_items).pop("by_module", None)

@@ -10,8 +10,8 @@ import pytest
 import trio
 from trio.testing import MockClock, wait_all_tasks_blocked
 
-from node.errors import StoreFailed
-from node.support.isolated_tasks import FaultCounter, IsolatedNursery, flatten_exceptions
+from folkmoot.errors import StoreFailed
+from folkmoot.support.isolated_tasks import FaultCounter, IsolatedNursery, flatten_exceptions
 
 pytestmark = pytest.mark.trio
 

@@ -1,7 +1,7 @@
 import unicodedata
 from typing import NamedTuple
 
-from node.support.name_matching import find_by_name, match_whole_names, normalized_name
+from folkmoot.support.name_matching import find_by_name, match_whole_names, normalized_name
 from tests.support.harness.table_tests import for_each_row
 
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.support.peer_addresses import Address, parse_address, peer_id_text
-from protocol.errors import Malformed
-from protocol.ids import parse_node_key
+from folkmoot.support.peer_addresses import Address, parse_address, peer_id_text
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import parse_node_key
 from tests.support.harness.table_tests import for_each_row
 
 # The Ed25519 key of libp2p's specification of peer ids, and its text by another implementation.

@@ -8,8 +8,8 @@ from types import ModuleType
 
 import pytest
 
-from node.errors import Refused
-from node.support import private_files
+from folkmoot.errors import Refused
+from folkmoot.support import private_files
 
 
 @pytest.fixture

@@ -12,38 +12,38 @@ from urllib.request import ProxyHandler, Request, build_opener
 
 import pytest
 
-from node.engine.home.config import load_config
-from node.runtime.demo import village
-from node.testing import hall_at
-from node.views.schemas import NodeAnswer
-from node.web.static_files import get_static_path
+from folkmoot.engine.home.config import load_config
+from folkmoot.runtime.demo import village
+from folkmoot.testing import hall_at
+from folkmoot.views.schemas import NodeAnswer
+from folkmoot.web.static_files import get_static_path
 from tests.support.files.source_files import ROOT, find_files, relative_path
 from tests.support.pages.local_browser import Browser
 
 REPLACED = """
 import compileall, os, pkgutil, shutil, trio
 from pathlib import Path
-from node.engine.councils.signature_pool import SignaturePool
-from node.support.program_copy import copy_program
+from folkmoot.engine.councils.signature_pool import SignaturePool
+from folkmoot.support.program_copy import copy_program
 
-specification = Path("docs/protocol.md").read_text("utf-8")
+specification = Path("folkmoot/manual/docs/protocol.md").read_text("utf-8")
 copy_program()
-shutil.rmtree("docs")
-Path("node/formats/added.py").touch()
-Path("node/formats/documents/minutes.html").write_text("{% newer %}")
-for name in ("node/formats/file_formats/accounts/ofx.py", "protocol/ed25519.py"):
+shutil.rmtree("folkmoot/manual/docs")
+Path("folkmoot/formats/added.py").touch()
+Path("folkmoot/formats/documents/minutes.html").write_text("{% newer %}")
+for name in ("folkmoot/formats/file_formats/accounts/ofx.py", "folkmoot_protocol/ed25519.py"):
     # With the same size and date, Python would take the newer compiled module for that of the older text.
     before = os.stat(name)
     Path(name).write_text("raise SystemExit('newer')".ljust(before.st_size))
     os.utime(name, ns=(before.st_atime_ns, before.st_mtime_ns))
     compileall.compile_file(name, force=True, quiet=1)
 
-import node.formats
-from node.formats.documents import minutes
-from node.formats.documents.specification import read_specification
-from node.formats.file_formats.accounts.ofx import read_ofx
+import folkmoot.formats
+from folkmoot.formats.documents import minutes
+from folkmoot.formats.documents.specification import read_specification
+from folkmoot.formats.file_formats.accounts.ofx import read_ofx
 
-names = {module.name for module in pkgutil.iter_modules(node.formats.__path__)}
+names = {module.name for module in pkgutil.iter_modules(folkmoot.formats.__path__)}
 assert names & {"added", "i18n"} == {"i18n"}
 assert read_specification().startswith(specification.splitlines()[0])
 minutes._get_environment().get_template("minutes.html")
@@ -60,23 +60,24 @@ trio.run(expect_backlog)
 """
 WITHOUT_SPACE = """
 import resource
-from node.support.program_copy import copy_program
+from folkmoot.support.program_copy import copy_program
 
 resource.setrlimit(resource.RLIMIT_FSIZE, (1_000_000, 1_000_000))
 copy_program()
-from node.formats.i18n.languages import list_languages
+from folkmoot.formats.i18n.languages import list_languages
 assert "de" in list_languages()
 """
 READ_THE_DISK = {
-    "node/features/app/pages.py",  # a developer's app
-    "node/features/app/starter_command.py",  # a command
-    "node/plugins/loading.py",  # at the start
-    "node/runtime/demo/street_topics.py",  # a command
-    "node/runtime/demo/village.py",  # a command
-    "node/runtime/hosting/privileges.py",  # /proc
-    "node/runtime/maintenance/doctor.py",  # a command
-    "node/support/build.py",  # at the start
-    "node/web/static_files.py",  # a library's word lists
+    "node/folkmoot/command_line.py",  # a command
+    "node/folkmoot/features/app/pages.py",  # a developer's app
+    "node/folkmoot/features/app/starter_command.py",  # a command
+    "node/folkmoot/plugins/loading.py",  # at the start
+    "node/folkmoot/runtime/demo/street_topics.py",  # a command
+    "node/folkmoot/runtime/demo/village.py",  # a command
+    "node/folkmoot/runtime/hosting/privileges.py",  # /proc
+    "node/folkmoot/runtime/maintenance/doctor.py",  # a command
+    "node/folkmoot/support/build.py",  # at the start
+    "node/folkmoot/web/static_files.py",  # a library's word lists
 }
 """Modules that know where the program is, but read it only at the start or in a command, or read other files."""
 
@@ -85,11 +86,15 @@ READ_THE_DISK = {
 def program(tmp_path: Path) -> Path:
     """A second installation of the program."""
     folder = tmp_path / "program"
-    for name in ("node", "protocol", "docs/spec"):
+    manual = folder / "folkmoot" / "manual"
+    for name in ("node/folkmoot", "protocol/folkmoot_protocol", "docs/spec"):
         # Other tests write compiled files meanwhile, under temporary names that end in a number.
-        shutil.copytree(ROOT / name, folder / name, ignore=shutil.ignore_patterns("*[0-9]"))
-    for name in ("cli.py", "docs/protocol.md"):
-        shutil.copy(ROOT / name, folder / name)
+        shutil.copytree(
+            ROOT / name,
+            manual / name if name == "docs/spec" else folder / Path(name).name,
+            ignore=shutil.ignore_patterns("*[0-9]"),
+        )
+    shutil.copy(ROOT / "docs/protocol.md", manual / "docs")
     return folder
 
 
@@ -126,7 +131,7 @@ def test_a_node_serves_its_first_pages_after_its_program_has_moved(
         assert fetch_in_german(f"{hall.pages}{get_static_path()}/page.de.js")
 
         program.mkdir()
-        (program / "cli.py").write_text("raise ImportError('half installed')")
+        (program / "folkmoot.py").write_text("raise ImportError('half installed')")
         cookie = Browser(urlsplit(hall.pages).port).fetch_pass()
         headers = {"origin": hall.pages, "content-type": "application/json", "cookie": cookie}
         for action in ("look", "backup"):
@@ -152,4 +157,4 @@ def test_the_programs_files_are_read_through_its_copy() -> None:
     places = ("__file__", "__path__", "__package__", "CATALOGUES", "MANUAL", "feature_files")
     reads = re.compile(r"\.(read_text|read_bytes|r?glob|iterdir)\b|FileSystemLoader")
     found = {name for name, text in sources.items() if any(place in text for place in places) and reads.search(text)}
-    assert found == READ_THE_DISK, "Use node/support/own_files.py."
+    assert found == READ_THE_DISK, "Use node/folkmoot/support/own_files.py."

@@ -2,10 +2,10 @@
 
 import pytest
 
-from node.formats.file_formats.spreadsheets.word_matching import normalize_words
-from node.support.name_matching import find_by_name
-from node.views.messages.discussion.mentions import MentionFinder
-from node.web.search_text import normalize_for_search
+from folkmoot.formats.file_formats.spreadsheets.word_matching import normalize_words
+from folkmoot.support.name_matching import find_by_name
+from folkmoot.views.messages.discussion.mentions import MentionFinder
+from folkmoot.web.search_text import normalize_for_search
 
 ALIKE = [
     ("موقد\u064bا", "موقدا"),

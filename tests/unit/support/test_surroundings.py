@@ -13,19 +13,19 @@ from types import SimpleNamespace
 import psutil
 import pytest
 
-from node.cli.terminal.passphrase import ask_passphrase, choose_passphrase
-from node.client import process_of, start, stop
-from node.engine.home.config import Config, load_config
-from node.engine.home.keystore import HashingCost, Keystore
-from node.engine.home.program_keys import read_key_file
-from node.errors import Refused
-from node.formats.i18n import languages
-from node.runtime.maintenance import backup_encryption
-from node.runtime.maintenance.gate_setup import parse_gate_domain
-from node.support import system
-from node.support.hall_requests import parse_hall_origin, post_to_hall
-from node.support.tls import create_verifying_context
-from node.web.notifications.chat_connection import parse_origin
+from folkmoot.cli.terminal.passphrase import ask_passphrase, choose_passphrase
+from folkmoot.client import process_of, start, stop
+from folkmoot.engine.home.config import Config, load_config
+from folkmoot.engine.home.keystore import HashingCost, Keystore
+from folkmoot.engine.home.program_keys import read_key_file
+from folkmoot.errors import Refused
+from folkmoot.formats.i18n import languages
+from folkmoot.runtime.maintenance import backup_encryption
+from folkmoot.runtime.maintenance.gate_setup import parse_gate_domain
+from folkmoot.support import system
+from folkmoot.support.hall_requests import parse_hall_origin, post_to_hall
+from folkmoot.support.tls import create_verifying_context
+from folkmoot.web.notifications.chat_connection import parse_origin
 
 
 @pytest.mark.parametrize(

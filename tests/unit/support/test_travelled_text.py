@@ -4,15 +4,15 @@ from random import Random
 
 import pytest
 
-from node.cli.actions.bundle_files import open_bundle
-from node.cli.commands.join import _parse_invitation
-from node.cli.terminal.text_options import read_message
-from node.engine.serialization.bundles import NodeLogHeads, format_slip, parse_slip
-from node.engine.serialization.key_offers import CouncilAddress, DevicePass, parse_seat_invitation
-from node.engine.serialization.seat_application import format_application, pack_application, read_application
-from node.runtime.gateway.invitation import GatewayInvitation, format_invitation, parse_invitation
-from protocol.council.operations.seats import ApplicationParts
-from protocol.errors import Malformed
+from folkmoot.cli.actions.bundle_files import open_bundle
+from folkmoot.cli.commands.join import _parse_invitation
+from folkmoot.cli.terminal.text_options import read_message
+from folkmoot.engine.serialization.bundles import NodeLogHeads, format_slip, parse_slip
+from folkmoot.engine.serialization.key_offers import CouncilAddress, DevicePass, parse_seat_invitation
+from folkmoot.engine.serialization.seat_application import format_application, pack_application, read_application
+from folkmoot.runtime.gateway.invitation import GatewayInvitation, format_invitation, parse_invitation
+from folkmoot_protocol.council.operations.seats import ApplicationParts
+from folkmoot_protocol.errors import Malformed
 
 KEY = bytes(range(32))
 NODES = ((KEY, ("/ip4/127.0.0.1/tcp/1",)),)

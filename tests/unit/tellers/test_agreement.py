@@ -7,7 +7,7 @@ The order in which the messages arrive does not matter.
 from itertools import permutations
 from typing import Any
 
-from protocol.tellers.agreement import (
+from folkmoot_protocol.tellers.agreement import (
     NIL_VALUE,
     Agreement,
     AgreementContext,

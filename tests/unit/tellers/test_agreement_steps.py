@@ -1,7 +1,14 @@
 """Tests of what one teller does to agree with the others: what it signs, when, and what it remembers."""
 
-from protocol.tellers.agreement import NIL_VALUE, Agreement, AgreementMessage
-from protocol.tellers.agreement_steps import PRECOMMIT, PREVOTE, PROPOSE, AgreementProgress, IntendedMessage, Timeouts
+from folkmoot_protocol.tellers.agreement import NIL_VALUE, Agreement, AgreementMessage
+from folkmoot_protocol.tellers.agreement_steps import (
+    PRECOMMIT,
+    PREVOTE,
+    PROPOSE,
+    AgreementProgress,
+    IntendedMessage,
+    Timeouts,
+)
 
 from .test_agreement import (
     END,

@@ -4,7 +4,7 @@ votes counts.
 
 import pytest
 
-from protocol.tellers.ballot_close import (
+from folkmoot_protocol.tellers.ballot_close import (
     CastVote,
     CountedCasts,
     ExtendedBallot,

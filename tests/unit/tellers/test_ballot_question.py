@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
-from protocol.codec import encode
-from protocol.errors import Refusal
-from protocol.tellers import ballot_question as question_module
-from protocol.tellers.ballot_question import (
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.tellers import ballot_question as question_module
+from folkmoot_protocol.tellers.ballot_question import (
     MAX_RESULT,
     BallotQuestion,
     check_choice,

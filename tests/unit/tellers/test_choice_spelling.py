@@ -4,9 +4,9 @@ from random import Random
 
 import pytest
 
-from protocol.tellers.ballot_question import tally_votes
-from protocol.tellers.choice_spelling import is_same_choice, normalize_choice
-from protocol.tellers.question_fields import BallotQuestion
+from folkmoot_protocol.tellers.ballot_question import tally_votes
+from folkmoot_protocol.tellers.choice_spelling import is_same_choice, normalize_choice
+from folkmoot_protocol.tellers.question_fields import BallotQuestion
 
 BUDGET = {"budget": 9, "costs": [3, 4, 5]}
 

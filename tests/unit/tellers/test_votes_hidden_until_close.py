@@ -5,10 +5,10 @@ the choice.
 import pytest
 from nacl.bindings import crypto_box_seal, crypto_sign_ed25519_pk_to_curve25519
 
-from protocol.codec import encode
-from protocol.errors import Malformed, Misuse
-from protocol.keys import derive_public_key
-from protocol.tellers.votes_hidden_until_close import (
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed, Misuse
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.tellers.votes_hidden_until_close import (
     BOX_SIZE,
     MAX_CHOICE,
     SALT_SIZE,

@@ -2,10 +2,10 @@
 
 import pytest
 
-from node.views.messages.people import PeopleNames
-from node.views.queries.federation.endorsements import get_endorsement
-from node.views.queries.federation.seat_votes import SeatVotes
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.federation.endorsements import get_endorsement
+from folkmoot.views.queries.federation.seat_votes import SeatVotes
+from folkmoot_protocol.ids import format_operation_id
 from tests.network.councils import all_envelopes, submit
 from tests.support.councils.small_councils import default_rules
 from tests.support.federations.leads import LEAD_RULES, answer, build_answer

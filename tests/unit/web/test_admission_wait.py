@@ -11,7 +11,7 @@ import pytest
 
 pytestmark = pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; it runs the script")
 
-SCRIPT = Path(__file__).parents[3] / "node/web/static/joining/admission_pending.js"
+SCRIPT = Path(__file__).parents[3] / "node/folkmoot/web/static/joining/admission_pending.js"
 BROWSER = """
 let now = 0;
 const attempts = [];

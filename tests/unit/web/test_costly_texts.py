@@ -5,11 +5,11 @@ from random import Random
 
 import pytest
 
-from node.formats.texts.paragraphs import MAX_PARAGRAPHS
-from node.support.unicode_forms import normalize
-from node.web.formatted_text import render_member_text, render_paragraphs
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot.formats.texts.paragraphs import MAX_PARAGRAPHS
+from folkmoot.support.unicode_forms import normalize
+from folkmoot.web.formatted_text import render_member_text, render_paragraphs
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.phone_requests import ADA, BEN, found_council
 from tests.vectors.council_histories import PunctualWitness, open_ballot, run_tellers

@@ -7,13 +7,13 @@ from random import Random
 
 import pytest
 
-from node.formats.i18n.languages import CATALOGUES, load_language
-from node.formats.texts.direction_marks import reveal_marks
-from node.web.formatted_text import render_member_text
-from node.web.notifications.feeds import plain_line
-from node.web.page_marks import reveal_page_marks
-from node.web.static_files import load_static_text
-from protocol.ids import format_operation_id
+from folkmoot.formats.i18n.languages import CATALOGUES, load_language
+from folkmoot.formats.texts.direction_marks import reveal_marks
+from folkmoot.web.formatted_text import render_member_text
+from folkmoot.web.notifications.feeds import plain_line
+from folkmoot.web.page_marks import reveal_page_marks
+from folkmoot.web.static_files import load_static_text
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.federations.delegate_federations import DelegateFederation, open_ballot
 from tests.support.pages.page_client import open_pages
 

@@ -13,25 +13,25 @@ from itertools import chain, cycle
 import pytest
 from msgspec import inspect
 
-from node.cli.terminal.effect_rows import print_rows
-from node.formats.documents.report_sheet import (
+from folkmoot.cli.terminal.effect_rows import print_rows
+from folkmoot.formats.documents.report_sheet import (
     ReportLine,
     ReportSheet,
     SheetEntry,
     format_report_html,
     format_report_text,
 )
-from node.formats.i18n.english import TERMINAL_LANGUAGE
-from node.formats.i18n.languages import list_languages
-from node.views.messages.motions.charter_sentences import find_changed_rules
-from node.views.messages.motions.effect_lines import list_row_lines
-from node.views.messages.people import PeopleNames
-from node.views.queries.ballots.ballots import build_ballot_answer
-from node.views.queries.motions.motions import build_motion_answer
-from protocol.codec import encode
-from protocol.council.operations.kinds import Effect, Elect
-from protocol.council.operations.seats import ElectDelegates
-from protocol.ids import digest, format_operation_id
+from folkmoot.formats.i18n.english import TERMINAL_LANGUAGE
+from folkmoot.formats.i18n.languages import list_languages
+from folkmoot.views.messages.motions.charter_sentences import find_changed_rules
+from folkmoot.views.messages.motions.effect_lines import list_row_lines
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer
+from folkmoot.views.queries.motions.motions import build_motion_answer
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operations.kinds import Effect, Elect
+from folkmoot_protocol.council.operations.seats import ElectDelegates
+from folkmoot_protocol.ids import digest, format_operation_id
 from tests.attacks.councils import new_tellers
 from tests.pages.halls import request_to_join
 from tests.support.councils.small_councils import Person, Teller, World, wire

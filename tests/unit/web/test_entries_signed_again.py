@@ -4,10 +4,10 @@ from contextlib import asynccontextmanager
 
 import pytest
 
-from node.engine.councils.signed_again import SIGNED_AGAIN_FACT
-from node.engine.home.start_record import RESTORE_FACT
-from protocol.ids import format_operation_id
-from protocol.time_units import DAY_MS
+from folkmoot.engine.councils.signed_again import SIGNED_AGAIN_FACT
+from folkmoot.engine.home.start_record import RESTORE_FACT
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.time_units import DAY_MS
 from tests.support.councils.account_entries import account, lines_of
 from tests.support.councils.restored_accounts import (
     ADA,

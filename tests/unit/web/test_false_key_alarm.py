@@ -2,10 +2,10 @@
 
 import pytest
 
-from node.engine.home.keystore import NodeKeys
-from node.runtime.maintenance.doctor import examine_home
-from node.testing import give_keys
-from node.views.schemas import Outcome
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.runtime.maintenance.doctor import examine_home
+from folkmoot.testing import give_keys
+from folkmoot.views.schemas import Outcome
 from tests.support.councils.small_councils import Teller, World, seed
 from tests.support.nodes.homes import Home, run_in_thread
 from tests.support.pages.page_client import open_pages

@@ -6,10 +6,10 @@ import re
 import pytest
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.home.keystore import NodeKeys
-from node.engine.storage.store import Store
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.life.predictions.terminal import read_commands
 from tests.support.councils.small_councils import seed
 from tests.support.federations.delegate_federations import read_part

@@ -6,9 +6,9 @@ from html import unescape
 import pytest
 from hypothesis import given
 
-from node.formats.texts.changes import list_changes
-from node.formats.texts.paragraphs import list_paragraphs
-from node.web.formatted_text import render_marked, render_member_text, render_paragraphs
+from folkmoot.formats.texts.changes import list_changes
+from folkmoot.formats.texts.paragraphs import list_paragraphs
+from folkmoot.web.formatted_text import render_marked, render_member_text, render_paragraphs
 from tests.unit.formats.texts.samples import ODD_TEXTS
 
 

@@ -6,14 +6,14 @@ from typing import NamedTuple
 
 import pytest
 
-from node.cli.terminal.consent import is_deciding
-from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
-from node.errors import Refused
-from node.web.hosted_space import HostedSpace
-from protocol.codec import decode, encode
-from protocol.council.operations.kinds import OPERATION_KINDS
-from protocol.council.operations.members import leave_message, revocation_message
-from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
+from folkmoot.cli.terminal.consent import is_deciding
+from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from folkmoot.errors import Refused
+from folkmoot.web.hosted_space import HostedSpace
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS
+from folkmoot_protocol.council.operations.members import leave_message, revocation_message
+from folkmoot_protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
 from tests.support.assemblies.small_assemblies import AssemblyCouncil
 from tests.support.councils.small_councils import Person, World, attachment, wire
 from tests.support.pages.page_client import open_pages
@@ -73,7 +73,7 @@ def test_a_full_host_accepts_every_deciding_kind(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, free: int, megabytes: int
 ) -> None:
     monkeypatch.setattr("shutil.disk_usage", lambda _: DiskUsage(free))
-    script = Path(__file__).parents[3] / "node/web/static/second_opinion/saved_operations.js"
+    script = Path(__file__).parents[3] / "node/folkmoot/web/static/second_opinion/saved_operations.js"
     table = script.read_text(encoding="utf-8").partition("const DECIDING")[2].partition("\n}))")[0]
     on_pages = set(re.findall(r'^  "(\w+\.\w+)":', table, re.MULTILINE))
     assert "seat.apply" in on_pages
@@ -168,7 +168,7 @@ async def test_the_others_can_remove_a_member_whose_computer_has_filled_the_spac
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     save_hosted_room(tmp_path, HostedRoom("https://abcdefghjk.valley.test", HostNotice("Valley")))
-    monkeypatch.setattr("node.web.hosted_space._MAX_COUNCIL_BYTES", 300_000)
+    monkeypatch.setattr("folkmoot.web.hosted_space._MAX_COUNCIL_BYTES", 300_000)
     world = found_council()
     motion = world.move(ADA, {"kind": "remove", "membership": world.council.head.persons()[BEN.key]})
     comment = {"on": world.council.id, "text": 0}
@@ -187,7 +187,7 @@ async def test_the_others_can_remove_a_member_whose_computer_has_filled_the_spac
 @pytest.mark.trio
 async def test_one_member_cannot_use_up_the_space_for_deciding(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     save_hosted_room(tmp_path, HostedRoom("https://abcdefghjk.valley.test", HostNotice("Valley")))
-    monkeypatch.setattr("node.web.hosted_space._MAX_COUNCIL_BYTES", 2_000_000)
+    monkeypatch.setattr("folkmoot.web.hosted_space._MAX_COUNCIL_BYTES", 2_000_000)
     world = found_council()
     motion = world.move(ADA, {"kind": "remove", "membership": world.council.head.persons()[BEN.key]})
 
@@ -209,5 +209,5 @@ async def test_one_member_cannot_use_up_the_space_for_deciding(tmp_path: Path, m
         assert (await pages.press(CYD, "//operations", agree(CYD, "y" * 60_000)))[1].get("state") == "accepted"
 
         erasure = world.draft(BEN.device_seed(), "talk.erase", {"operation": motion, "attachments": [0]}, (motion,))
-        monkeypatch.setattr("node.web.hosted_space._RATION_BYTES", 0)
+        monkeypatch.setattr("folkmoot.web.hosted_space._RATION_BYTES", 0)
         assert await ask_directly(pages, BEN, envelopes=[wire(erasure)]) == {"refused": "host-space"}

@@ -4,15 +4,15 @@ from pathlib import Path
 
 import pytest
 
-from node.api.routes.signed_operations import submit_signed
-from node.engine.councils.submission_result import AlreadyStored, Rejected
-from node.errors import Refused
-from node.formats.parsing.durations import parse_deadline
-from node.support.calendar_time import LAST_CALENDAR_TIME
-from node.web.notifications.feeds import FeedEntry, build_atom_feed, build_calendar
-from node.web.notifications.hooks import CalendarEvent
-from protocol.council.operations.base import LATEST
-from protocol.ids import format_operation_id
+from folkmoot.api.routes.signed_operations import submit_signed
+from folkmoot.engine.councils.submission_result import AlreadyStored, Rejected
+from folkmoot.errors import Refused
+from folkmoot.formats.parsing.durations import parse_deadline
+from folkmoot.support.calendar_time import LAST_CALENDAR_TIME
+from folkmoot.web.notifications.feeds import FeedEntry, build_atom_feed, build_calendar
+from folkmoot.web.notifications.hooks import CalendarEvent
+from folkmoot_protocol.council.operations.base import LATEST
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.stories import commune_after
 from tests.support.councils.small_councils import wire
 from tests.support.pages.page_client import open_pages

@@ -6,11 +6,11 @@ from urllib.parse import quote
 import pytest
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.serialization.key_offers import CouncilAddress
-from node.engine.storage.store import Store
-from node.runtime.run import read_clock
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.run import read_clock
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Teller, seed
 from tests.support.nodes.homes import Home, run_in_thread
 from tests.support.pages.local_browser import Browser

@@ -3,10 +3,10 @@
 import pytest
 import trio
 
-from node.support.long_work import offload, run_steps
-from node.web.formatted_text import render_member_text
-from protocol.codec import encode
-from protocol.ids import format_operation_id
+from folkmoot.support.long_work import offload, run_steps
+from folkmoot.web.formatted_text import render_member_text
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import World
 from tests.support.harness.step_counter import count_instructions, count_longest_turn
 from tests.support.pages.page_client import open_pages

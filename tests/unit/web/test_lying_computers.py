@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.engine.home.keystore import NodeKeys
-from node.views.queries.tellers.teller_exchange import plan_teller_exchange
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.views.queries.tellers.teller_exchange import plan_teller_exchange
 from tests.support.councils.small_councils import Teller, seed
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.signing_scenes import BEN

@@ -5,12 +5,12 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.federation.teller_offers import TellerOfferExchange, list_member_offers, sign_offer
-from node.engine.home.keystore import NodeKeys
-from node.engine.serialization.seat_application import pack_offer
-from protocol.council.operations.kinds import node_message
-from protocol.errors import Refusal
-from protocol.keys import NODE_DOMAIN, sign
+from folkmoot.engine.federation.teller_offers import TellerOfferExchange, list_member_offers, sign_offer
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.serialization.seat_application import pack_offer
+from folkmoot_protocol.council.operations.kinds import node_message
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.keys import NODE_DOMAIN, sign
 from tests.attacks.valleys import DELEGATE, Valley
 from tests.support.councils.small_councils import Person, Teller, World, seed
 from tests.support.federations.federations import found_test_commune

@@ -6,9 +6,9 @@ from functools import partial
 import pytest
 from msgspec.structs import replace
 
-from node.web.notifications.email_delivery import Mailbox
-from node.web.notifications.email_digests import build_digest
-from protocol.time_units import DAY_MS
+from folkmoot.web.notifications.email_delivery import Mailbox
+from folkmoot.web.notifications.email_digests import build_digest
+from folkmoot_protocol.time_units import DAY_MS
 from tests.attacks.councils import found_with_members, membership
 from tests.support.pages.page_client import open_pages
 

@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from node.web.auth.key_renewals import KeyRenewal
-from node.web.auth.new_phones import NewPhone
+from folkmoot.web.auth.key_renewals import KeyRenewal
+from folkmoot.web.auth.new_phones import NewPhone
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.small_councils import Person
 from tests.support.pages.page_client import open_pages

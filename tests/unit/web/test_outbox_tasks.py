@@ -2,7 +2,7 @@
 
 import re
 
-from node.web.static_files import load_scripts
+from folkmoot.web.static_files import load_scripts
 
 TASKS = {
     "publishBallot": "new_ballot_or_proposal",

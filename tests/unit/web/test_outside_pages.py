@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from node.web.app import build_application
-from node.web.server.address import HallAddress
-from node.web.visits import Hall
+from folkmoot.web.app import build_application
+from folkmoot.web.server.address import HallAddress
+from folkmoot.web.visits import Hall
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import open_pages
 

@@ -3,7 +3,7 @@
 import pytest
 import trio.testing
 
-from node.web.server.address import HallAddress
+from folkmoot.web.server.address import HallAddress
 from tests.support.councils.large_votes import LargeVote
 from tests.support.harness.step_counter import count_instructions
 from tests.support.pages.page_client import open_pages

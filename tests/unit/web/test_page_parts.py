@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from node.formats.i18n.languages import list_languages, load_language
-from node.web.server.script_bundle import shrink_script
-from node.web.static_files import add_script_parts, find_static_file, get_script_name, get_static_path, load_scripts
+from folkmoot.formats.i18n.languages import list_languages, load_language
+from folkmoot.web.server.script_bundle import shrink_script
+from folkmoot.web.static_files import add_script_parts, find_static_file, get_script_name, get_static_path, load_scripts
 
 
 @pytest.mark.slow

@@ -10,7 +10,7 @@ import pytest
 
 pytestmark = pytest.mark.skipif(shutil.which("node") is None, reason="`node` is not installed; it runs the script")
 
-STATIC = Path(__file__).parents[3] / "node/web/static"
+STATIC = Path(__file__).parents[3] / "node/folkmoot/web/static"
 BULLETED = {
     "- Oak\n-  Ash\n-": ["Oak", "Ash"],
     "Oak\n• Ash\n•Elm": ["Oak", "Ash", "Elm"],

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.views.messages.people import PeopleNames
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import open_pages

@@ -2,7 +2,7 @@
 
 from random import Random
 
-from node.web.read_marks import ReadMarks, build_position, format_read_marks, get_discussion_key, parse_read_marks
+from folkmoot.web.read_marks import ReadMarks, build_position, format_read_marks, get_discussion_key, parse_read_marks
 
 
 def test_cookie_stays_small_and_never_makes_a_read_comment_new() -> None:

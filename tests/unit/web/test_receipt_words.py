@@ -4,9 +4,9 @@ import shutil
 
 import pytest
 
-from node.engine.serialization.key_offers import CouncilAddress
-from protocol.codec import encode
-from protocol.ids import digest, format_operation_id
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import digest, format_operation_id
 from tests.pages.halls import request_to_join
 from tests.support.councils.small_councils import Person, wire
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune

@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 import trio
 
-from node.engine.councils.signed_again import load_signed_again
-from node.engine.home.start_record import RESTORE_FACT
-from protocol.codec import encode
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.log.operation import Draft, Envelope
+from folkmoot.engine.councils.signed_again import load_signed_again
+from folkmoot.engine.home.start_record import RESTORE_FACT
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.log.operation import Draft, Envelope
 from tests.support.councils.small_councils import Person, World, attachment, wire
 from tests.support.pages.page_client import PageClient, open_pages
 

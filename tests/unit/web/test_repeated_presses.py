@@ -3,8 +3,8 @@
 import json
 import subprocess
 
-from node.web.server.script_bundle import bundle_script
-from node.web.static_files import load_scripts
+from folkmoot.web.server.script_bundle import bundle_script
+from folkmoot.web.static_files import load_scripts
 
 SCRIPT = """import { afresh, sayMany } from "./batch_submit.js";
 import { hex, operationText } from "./ids.js";

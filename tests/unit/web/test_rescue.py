@@ -4,15 +4,15 @@ from random import Random
 
 import pytest
 
-from node.engine.home.start_record import RESTORE_FACT
-from node.web.open_rescue import RESCUE_MS, OpenRescue, RescueLimits
-from node.web.rescue_uploads import find_later_listing, read_upload
-from node.web.staged_log import StagedLog
-from protocol.codec import decode, encode
-from protocol.council.charter import NEWEST_RULES
-from protocol.ids import digest
-from protocol.keys import OPERATION_DOMAIN, sign
-from protocol.log.operation import Draft, Operation
+from folkmoot.engine.home.start_record import RESTORE_FACT
+from folkmoot.web.open_rescue import RESCUE_MS, OpenRescue, RescueLimits
+from folkmoot.web.rescue_uploads import find_later_listing, read_upload
+from folkmoot.web.staged_log import StagedLog
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import OPERATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Draft, Operation
 from tests.attacks.councils import copy_council, found_with_members, remove
 from tests.fuzz.mutation import Mutator
 from tests.network.councils import keys_of
@@ -252,7 +252,7 @@ async def test_unfinished_rescue_survives_a_restart_and_is_deleted_after_a_week(
 
 
 async def test_a_start_under_a_wrong_date_does_not_delete_an_unfinished_rescue(tmp_path, new_member, monkeypatch):
-    monkeypatch.setattr("node.engine.tellers.clock.Clock.is_synchronised", lambda _: False)
+    monkeypatch.setattr("folkmoot.engine.tellers.clock.Clock.is_synchronised", lambda _: False)
     world, members = found(new_member, 4)
     visit(*members)
     async with open_empty(tmp_path, world) as pages:

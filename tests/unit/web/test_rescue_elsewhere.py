@@ -5,14 +5,14 @@ from itertools import count
 
 import pytest
 
-from node.engine.home.hosted_room import hash_council
-from node.engine.storage.store import Store
-from node.runtime.hosting.room_registry import RoomRegistry
-from node.web.open_rescue import RESCUE_MS
-from protocol.codec import decode
-from protocol.council.epoch.signatures import sign_replacement, unpack_signatures
-from protocol.ids import digest
-from protocol.log.operation import decode_envelope
+from folkmoot.engine.home.hosted_room import hash_council
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.hosting.room_registry import RoomRegistry
+from folkmoot.web.open_rescue import RESCUE_MS
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.epoch.signatures import sign_replacement, unpack_signatures
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.attacks.councils import copy_council, found_with_members, remove
 from tests.network.councils import keys_of
 from tests.pages.halls import admit_member

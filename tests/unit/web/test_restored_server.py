@@ -4,15 +4,15 @@ from contextlib import asynccontextmanager
 
 import pytest
 
-from node.api.routes.signed_operations import submit_signed
-from node.engine.councils.lost_removals import LostRemovals
-from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
-from node.errors import Refused
-from node.web.hosted_restore import settle_hosted_restore
-from protocol.codec import encode
-from protocol.council.epoch.signatures import pack_signatures
-from protocol.ids import format_operation_id
-from protocol.log.operation import Content, Draft
+from folkmoot.api.routes.signed_operations import submit_signed
+from folkmoot.engine.councils.lost_removals import LostRemovals
+from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from folkmoot.errors import Refused
+from folkmoot.web.hosted_restore import settle_hosted_restore
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.signatures import pack_signatures
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Content, Draft
 from tests.attacks.councils import found_with_members, leave, membership, remove
 from tests.network.councils import keys_of
 from tests.support.councils.former_tellers import copy_world

@@ -7,13 +7,13 @@ from random import Random
 
 import pytest
 
-from node.views.queries.tellers.seals import compute_council_seal
-from protocol.codec import decode, encode
-from protocol.council.operations.members import revocation_message
-from protocol.council.teller_tasks.votes_in_time import VotesInTime
-from protocol.ids import digest
-from protocol.keys import DECISION_DOMAIN, REVOCATION_DOMAIN, sign
-from protocol.log.operation import Content, decode_envelope
+from folkmoot.views.queries.tellers.seals import compute_council_seal
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.council.teller_tasks.votes_in_time import VotesInTime
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import DECISION_DOMAIN, REVOCATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, decode_envelope
 from tests.support.councils.small_councils import Person, Teller
 from tests.support.federations.leads import found_commune
 from tests.support.pages.phone_copies import PhoneFailure, run_phones

@@ -9,12 +9,12 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.formats.documents.certificate_file import read_certificate_file
-from node.formats.i18n.english import with_full_dates
-from node.formats.i18n.languages import load_language
-from protocol.council.voting.certificate import verify_certificate
-from protocol.ids import format_operation_id
-from protocol.time_units import DAY_MS
+from folkmoot.formats.documents.certificate_file import read_certificate_file
+from folkmoot.formats.i18n.english import with_full_dates
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot_protocol.council.voting.certificate import verify_certificate
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.time_units import DAY_MS
 from tests.pages.counted_ballots import hold_vote
 from tests.support.councils.real_charters import Street, build_setup_charter
 from tests.support.councils.restored_accounts import BANK, FUND, PEOPLE, found_council, lines_of
@@ -63,7 +63,7 @@ async def test_saved_pages_open_without_the_hall_and_have_the_proofs(tmp_path: P
 
 @pytest.mark.slow
 async def test_a_long_discussion_is_saved_once_and_in_full(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("node.web.saved_texts._PAGE_ROWS", 40)
+    monkeypatch.setattr("folkmoot.web.saved_texts._PAGE_ROWS", 40)
     world = World(named=True)
     text = rules = world.proposal(ADA, "Rules", "We meet on Mondays.\n\nWe cook in turns.")
     for number in range(2):
@@ -134,7 +134,7 @@ async def test_full_dates_do_not_depend_on_the_day_of_reading(code: str) -> None
 async def test_every_text_is_saved_even_if_there_are_too_many_pages(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("node.web.saved_pages._MAX_PAGES", 5)
+    monkeypatch.setattr("folkmoot.web.saved_pages._MAX_PAGES", 5)
     world = World(named=True)
     world.proposal(ADA, "A new bench", "Of <b>larch</b>.")
     async with open_pages(tmp_path, world) as hall:

@@ -4,7 +4,7 @@ from unicodedata import normalize
 
 import pytest
 
-from node.web.search_index import MAX_RESULTS, SearchIndex
+from folkmoot.web.search_index import MAX_RESULTS, SearchIndex
 from tests.support.nodes.council_on_node import ADA, BEN, CouncilOnNode
 from tests.support.nodes.proposals_on_node import hall
 
@@ -71,7 +71,7 @@ async def test_the_latest_of_many_results_are_shown(hall: CouncilOnNode) -> None
 async def test_later_operations_are_found_like_earlier_ones(
     hall: CouncilOnNode, monkeypatch: pytest.MonkeyPatch, many: int
 ) -> None:
-    monkeypatch.setattr("node.web.search_index._MIN_BLOCK_TEXTS", many)
+    monkeypatch.setattr("folkmoot.web.search_index._MIN_BLOCK_TEXTS", many)
     bins = hall.world.proposal(ADA, "Bins", "By the door.")
     index, comments = SearchIndex(), list[bytes]()
     for number in range(9):

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.errors import Refused
-from node.web.hosting.start_limit import StartLimit
+from folkmoot.errors import Refused
+from folkmoot.web.hosting.start_limit import StartLimit
 
 
 def test_one_client_can_start_at_most_twenty_councils_an_hour() -> None:

@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.keystore import NodeKeys
-from node.engine.serialization.seat_application import read_offer
-from protocol.council.operations.kinds import node_message
-from protocol.keys import NODE_DOMAIN, sign
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.serialization.seat_application import read_offer
+from folkmoot_protocol.council.operations.kinds import node_message
+from folkmoot_protocol.keys import NODE_DOMAIN, sign
 from tests.support.councils.small_councils import seed
 from tests.support.federations.federations import build_mandate, decide, found_parent, found_test_commune
 from tests.support.pages.page_client import open_pages

@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.former_tellers import BARN, GrownStreet
 from tests.support.councils.real_charters import HOUR
 from tests.support.pages.page_client import open_pages

@@ -7,17 +7,17 @@ from types import SimpleNamespace
 import pytest
 from msgspec import structs
 
-from node.engine.home.keystore import NodeKeys
-from node.views.queries.tellers.teller_replacements import list_replacements
-from protocol.codec import encode
-from protocol.council.charter import NEWEST_RULES, VERSIONS
-from protocol.council.epoch.effects import compose_replacement
-from protocol.council.epoch.record import seal_epoch
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.operations.kinds import TellerKeys, TellersChange
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.keys import TELLER_DOMAIN, sign
-from protocol.log.operation import MAX_DEPS, Content
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.views.queries.tellers.teller_replacements import list_replacements
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.charter import NEWEST_RULES, VERSIONS
+from folkmoot_protocol.council.epoch.effects import compose_replacement
+from folkmoot_protocol.council.epoch.record import seal_epoch
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.operations.kinds import TellerKeys, TellersChange
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.keys import TELLER_DOMAIN, sign
+from folkmoot_protocol.log.operation import MAX_DEPS, Content
 from tests.attacks.councils import new_tellers
 from tests.support.councils.real_charters import (
     DAY,

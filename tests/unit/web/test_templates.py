@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-HALL = Path(__file__).parents[3] / "node/web"
+HALL = Path(__file__).parents[3] / "node/folkmoot/web"
 
 
 @pytest.mark.slow

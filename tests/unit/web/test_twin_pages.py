@@ -2,14 +2,14 @@
 
 import pytest
 
-from node.features.hours.queries import find_hours_entry
-from node.features.till.queries import list_receipts
-from node.features.till.spending_queries import get_spending
-from node.features.year.queries import build_reversal
-from node.views.messages.people import PeopleNames
-from protocol.codec import encode
-from protocol.ids import format_operation_id
-from protocol.log.operation import Draft, Envelope
+from folkmoot.features.hours.queries import find_hours_entry
+from folkmoot.features.till.queries import list_receipts
+from folkmoot.features.till.spending_queries import get_spending
+from folkmoot.features.year.queries import build_reversal
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Draft, Envelope
 from tests.attacks.councils import membership
 from tests.support.councils.account_entries import lines_of
 from tests.support.councils.restored_accounts import (

@@ -4,9 +4,9 @@ import shutil
 
 import pytest
 
-from node.api.routes.signed_operations import check_signed
-from node.views.messages.failure_reasons import ASK_PRESENT_TELLERS
-from protocol.ids import format_operation_id
+from folkmoot.api.routes.signed_operations import check_signed
+from folkmoot.views.messages.failure_reasons import ASK_PRESENT_TELLERS
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.commune import MemoryService
 from tests.support.councils.earlier_tellers import ChangingCouncil
 from tests.support.councils.former_tellers import copy_world

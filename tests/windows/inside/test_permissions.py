@@ -5,11 +5,11 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.config import Config, load_config
-from node.errors import Refused
-from node.support import private_files
-from node.support.system.windows import security
-from node.support.system.windows_permissions import get_own_account, list_other_accounts
+from folkmoot.engine.home.config import Config, load_config
+from folkmoot.errors import Refused
+from folkmoot.support import private_files
+from folkmoot.support.system.windows import security
+from folkmoot.support.system.windows_permissions import get_own_account, list_other_accounts
 
 
 def share_with_everyone(path: Path, rights: str) -> None:

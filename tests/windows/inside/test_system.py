@@ -7,12 +7,12 @@ from pathlib import Path
 
 import pytest
 
-from node.api.server import open_listener
-from node.client import process_of, start
-from node.engine.home.config import Config
-from node.errors import Refused
-from node.support import private_files, system
-from node.support.calendar_time import to_datetime
+from folkmoot.api.server import open_listener
+from folkmoot.client import process_of, start
+from folkmoot.engine.home.config import Config
+from folkmoot.errors import Refused
+from folkmoot.support import private_files, system
+from folkmoot.support.calendar_time import to_datetime
 
 
 def test_a_port_is_not_shared() -> None:

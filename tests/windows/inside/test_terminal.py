@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-import cli
-from node.engine.home import log_file
-from node.engine.home.config import Config
+from folkmoot import command_line as cli
+from folkmoot.engine.home import log_file
+from folkmoot.engine.home.config import Config
 
-PREPARE = "import sys; from node.support.system.windows_streams import prepare_streams; prepare_streams(); "
+PREPARE = "import sys; from folkmoot.support.system.windows_streams import prepare_streams; prepare_streams(); "
 
 
 def test_pipes_get_utf_8_and_the_null_device_is_no_terminal() -> None:

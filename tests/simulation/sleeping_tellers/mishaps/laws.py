@@ -20,7 +20,7 @@ from dataclasses import replace
 from itertools import combinations
 from typing import NamedTuple
 
-from node.support.clock_limits import MAX_OFFSET_MS
+from folkmoot.support.clock_limits import MAX_OFFSET_MS
 
 from .delays import describe_excess_delay
 from .limits import find_limit, list_hidden_revocations

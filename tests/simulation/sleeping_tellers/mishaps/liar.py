@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from protocol.codec import decode, encode
-from protocol.council.teller_tasks.base import TellerAction
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.teller_tasks.base import TellerAction
 from tests.support.councils.council_replicas import Computer
 
 

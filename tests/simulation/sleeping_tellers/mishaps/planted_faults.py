@@ -7,25 +7,25 @@ from dataclasses import replace
 
 import pytest
 
-from node.engine.tellers import closing_rule, last_minute, member_clocks
-from node.engine.tellers.arrival_times import ArrivalTimes
-from node.engine.tellers.clock import Clock
-from node.engine.tellers.closing_rule import Closing
-from node.engine.tellers.last_minute import LastMinute
-from node.engine.tellers.listening_record import RecordStore
-from node.engine.tellers.presence import Presences
-from node.engine.tellers.teller import Teller
-from node.engine.tellers.teller_time import TellerTime
-from node.engine.tellers.unset_clock import UnsetClock
-from node.engine.tellers.ways import Surroundings, Way
-from node.support.clock_limits import MAX_OFFSET_MS
-from node.views.messages.ballots import ballot_status
-from protocol.council.council import Council
-from protocol.council.teller_tasks import ballots
-from protocol.council.teller_tasks.proposed_closes import CloseStatus, can_get_first_extension
-from protocol.council.teller_tasks.votes_in_time import VotesInTime
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.close_attempt import CloseAttempt
+from folkmoot.engine.tellers import closing_rule, last_minute, member_clocks
+from folkmoot.engine.tellers.arrival_times import ArrivalTimes
+from folkmoot.engine.tellers.clock import Clock
+from folkmoot.engine.tellers.closing_rule import Closing
+from folkmoot.engine.tellers.last_minute import LastMinute
+from folkmoot.engine.tellers.listening_record import RecordStore
+from folkmoot.engine.tellers.presence import Presences
+from folkmoot.engine.tellers.teller import Teller
+from folkmoot.engine.tellers.teller_time import TellerTime
+from folkmoot.engine.tellers.unset_clock import UnsetClock
+from folkmoot.engine.tellers.ways import Surroundings, Way
+from folkmoot.support.clock_limits import MAX_OFFSET_MS
+from folkmoot.views.messages.ballots import ballot_status
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.teller_tasks import ballots
+from folkmoot_protocol.council.teller_tasks.proposed_closes import CloseStatus, can_get_first_extension
+from folkmoot_protocol.council.teller_tasks.votes_in_time import VotesInTime
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.close_attempt import CloseAttempt
 
 from .story import DAY, MINUTE
 

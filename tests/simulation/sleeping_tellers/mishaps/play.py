@@ -7,13 +7,13 @@ from functools import partial
 from types import SimpleNamespace
 from typing import NamedTuple
 
-from node.views.messages.ballots import ballot_status
-from node.views.messages.reader_context import Reader
-from node.views.queries.ballots.ballots import build_ballot_answer
-from node.views.queries.ballots.vote_fate import BallotFacts
-from node.views.schemas.ballots import BallotAnswer
-from protocol.council.voting.ballot import Ballot
-from protocol.log.operation import decode_envelope
+from folkmoot.views.messages.ballots import ballot_status
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer
+from folkmoot.views.queries.ballots.vote_fate import BallotFacts
+from folkmoot.views.schemas.ballots import BallotAnswer
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.life.commune import MemoryService
 from tests.support.assemblies.assembly_evenings import describe_result
 

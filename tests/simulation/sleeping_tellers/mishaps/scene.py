@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from functools import partial
 from typing import Any
 
-from protocol.council.council import Council
+from folkmoot_protocol.council.council import Council
 from tests.attacks.councils import new_tellers
 from tests.simulation.sleeping_tellers.nodes.network import NodeNetwork
 from tests.support.councils.small_councils import Teller

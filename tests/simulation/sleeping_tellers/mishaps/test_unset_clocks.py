@@ -2,8 +2,8 @@
 
 import pytest
 
-from protocol.council.operations.members import leave_message
-from protocol.keys import LEAVE_DOMAIN, sign
+from folkmoot_protocol.council.operations.members import leave_message
+from folkmoot_protocol.keys import LEAVE_DOMAIN, sign
 from tests.support.councils.small_councils import Person
 
 from .story import DAY, MINUTE, SECOND

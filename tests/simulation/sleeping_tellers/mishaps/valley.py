@@ -2,11 +2,11 @@
 
 from typing import Any
 
-from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer
-from node.views.schemas.fates import LastAnswer
-from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
-from protocol.council.federation.seat_votes import Standpoint
-from protocol.log.operation import decode_envelope
+from folkmoot.views.queries.ballots.vote_fate import BallotFacts, build_last_answer
+from folkmoot.views.schemas.fates import LastAnswer
+from folkmoot_protocol.council.federation.epochs_to_carry import list_unreported_standpoints
+from folkmoot_protocol.council.federation.seat_votes import Standpoint
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.support.councils.sleeping_councils import ValleyVote
 from tests.support.councils.small_councils import attachment, seed
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE

@@ -4,13 +4,13 @@ from functools import cache, partial
 from random import Random
 from typing import Any
 
-from node.views.queries.ballots.ballot_results import find_counted_votes
-from node.views.queries.ballots.vote_fate import BallotFacts, build_last_answer, build_proxy_answer
-from node.views.schemas.fates import LastAnswer
-from protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES
-from protocol.council.operations.members import revocation_message
-from protocol.keys import REVOCATION_DOMAIN, sign
-from protocol.log.operation import Content, Envelope
+from folkmoot.views.queries.ballots.ballot_results import find_counted_votes
+from folkmoot.views.queries.ballots.vote_fate import BallotFacts, build_last_answer, build_proxy_answer
+from folkmoot.views.schemas.fates import LastAnswer
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, SECRET_RULES
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.keys import REVOCATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, Envelope
 from tests.attacks.councils import found_with_members
 from tests.support.assemblies.assembly_evenings import RULES
 from tests.support.councils.secret_ballots import encrypt_vote

@@ -3,8 +3,8 @@
 from collections.abc import Iterable
 from random import Random
 
-from node.engine.tellers.clock import Clock
-from protocol.log.operation import Envelope
+from folkmoot.engine.tellers.clock import Clock
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.council_replicas import Computer, Computers
 from tests.support.councils.small_councils import Teller
 

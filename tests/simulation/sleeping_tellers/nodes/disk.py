@@ -4,8 +4,8 @@ from functools import cache
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from node.engine.storage.database import copy_database
-from node.engine.storage.store import Store
+from folkmoot.engine.storage.database import copy_database
+from folkmoot.engine.storage.store import Store
 
 _MEMORY = Path("/dev/shm")
 

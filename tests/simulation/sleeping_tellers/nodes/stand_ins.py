@@ -8,11 +8,11 @@ from typing import Any
 import trio
 import trio.testing
 
-from node.engine.councils.submission_result import Accepted
-from node.support.isolated_tasks import FaultCounter
-from protocol.council.council import Council, Heads
-from protocol.log.operation import Envelope, decode_envelope
-from protocol.tellers.deferred_work import DeferredWork
+from folkmoot.engine.councils.submission_result import Accepted
+from folkmoot.support.isolated_tasks import FaultCounter
+from folkmoot_protocol.council.council import Council, Heads
+from folkmoot_protocol.log.operation import Envelope, decode_envelope
+from folkmoot_protocol.tellers.deferred_work import DeferredWork
 from tests.support.councils.secret_ballots import MemoryKeys
 
 

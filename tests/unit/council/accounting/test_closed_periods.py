@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from protocol.council.accounting.accounts import COMMON_ACCOUNT, PLACE_ACCOUNT, Account
-from protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot_protocol.council.accounting.accounts import COMMON_ACCOUNT, PLACE_ACCOUNT, Account
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
 from tests.attacks.councils import copy_council, found_with_members, membership, remove, revoke
 from tests.support.councils.account_entries import account, account_balances, confirm_entries, write_entry
 from tests.support.councils.small_councils import Person, World

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT, Account
+from folkmoot_protocol.council.accounting.accounts import COMMON_ACCOUNT, HOUSEHOLD_ACCOUNT, PLACE_ACCOUNT, Account
 from tests.attacks.councils import found_with_members, leave, membership, revoke
 from tests.support.councils.account_entries import account, account_balances, confirm_entries, lines_of, write_entry
 from tests.support.councils.small_councils import Person, World

@@ -2,12 +2,12 @@
 
 import pytest
 
-from node.client.signer import MemberSigner
-from node.engine.home.signing_key import SeedKey
-from node.features.year.duplicates_queries import list_duplicates
-from protocol.council.operations.accounts import Entry
-from protocol.ids import format_operation_id
-from protocol.log.operation import Draft
+from folkmoot.client.signer import MemberSigner
+from folkmoot.engine.home.signing_key import SeedKey
+from folkmoot.features.year.duplicates_queries import list_duplicates
+from folkmoot_protocol.council.operations.accounts import Entry
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Draft
 from tests.support.councils.account_entries import lines_of
 from tests.support.councils.restored_accounts import (
     ADA,

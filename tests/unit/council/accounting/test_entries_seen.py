@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from protocol.council.accounting import entries_seen
-from protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.accounting import entries_seen
+from folkmoot_protocol.council.rules import NEWEST_RULES
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.council_replicas import Computers
 from tests.support.councils.small_councils import Person, Teller

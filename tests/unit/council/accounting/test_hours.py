@@ -9,10 +9,10 @@ from pathlib import Path
 
 import pytest
 
-from protocol.council.accounting.accounts import COMMON_ACCOUNT, Account
-from protocol.council.council import Council
-from protocol.council.operation_outcomes import WaitingOperation
-from protocol.council.units import get_decimal_places
+from folkmoot_protocol.council.accounting.accounts import COMMON_ACCOUNT, Account
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operation_outcomes import WaitingOperation
+from folkmoot_protocol.council.units import get_decimal_places
 from tests.attacks.councils import found_with_members, leave, membership, remove
 from tests.support.councils.account_entries import (
     account,

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from protocol.council.accounting.accounts import COMMON_ACCOUNT, COUNCIL_ACCOUNT, MEMBER_ACCOUNT, Account
+from folkmoot_protocol.council.accounting.accounts import COMMON_ACCOUNT, COUNCIL_ACCOUNT, MEMBER_ACCOUNT, Account
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.account_entries import confirm_entries
 from tests.support.councils.small_councils import Person, World

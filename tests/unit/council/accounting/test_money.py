@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.council.accounting.accounts import MEMBER_ACCOUNT
+from folkmoot_protocol.council.accounting.accounts import MEMBER_ACCOUNT
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.account_entries import account, account_balances, confirm_entries, record_bill, write_entry
 from tests.support.councils.small_councils import Person, World

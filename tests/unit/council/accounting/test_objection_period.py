@@ -8,10 +8,10 @@ from typing import Any
 
 import pytest
 
-from protocol.council.accounting.closed_periods import compute_balances_digest
-from protocol.council.council import Council
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.rules import NEWEST_RULES
 from tests.attacks.councils import copy_council, found_with_members, leave, membership, revoke
 from tests.support.councils.account_entries import account_balances, confirm_entries, write_entry
 from tests.support.councils.small_councils import Person, Teller, World

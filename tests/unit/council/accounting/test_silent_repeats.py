@@ -4,11 +4,11 @@ from typing import Any
 
 import pytest
 
-from node.engine.councils.state_cache import pack_state, unpack_state
-from protocol.council.accounting.signed_entry import SignedEntry
-from protocol.council.operations.accounts import Entry
-from protocol.council.rules import NEWEST_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot.engine.councils.state_cache import pack_state, unpack_state
+from folkmoot_protocol.council.accounting.signed_entry import SignedEntry
+from folkmoot_protocol.council.operations.accounts import Entry
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import membership
 from tests.support.councils.account_entries import account_balances, confirm_entries, write_entry
 from tests.support.councils.former_tellers import copy_world

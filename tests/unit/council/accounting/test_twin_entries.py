@@ -4,9 +4,9 @@ from random import Random
 
 import pytest
 
-from node.features.accounts.corrected_entries_queries import list_fund_entries
-from node.features.year.duplicates_queries import list_duplicates
-from protocol.council.batch_insert import insert_simple_operations
+from folkmoot.features.accounts.corrected_entries_queries import list_fund_entries
+from folkmoot.features.year.duplicates_queries import list_duplicates
+from folkmoot_protocol.council.batch_insert import insert_simple_operations
 from tests.attacks.councils import membership, remove
 from tests.support.councils.account_entries import account_balances, confirm_entries, record_settlement
 from tests.support.councils.arrival_orders import check_arrival_orders, check_moved_copies

@@ -7,11 +7,11 @@ from random import Random
 
 import pytest
 
-from node.features.accounts.doubled_entries_queries import map_doubled_entries
-from protocol.council.batch_insert import insert_simple_operations
-from protocol.log import past_index
-from protocol.log.operation import Draft
-from protocol.log.past_index import PastIndex, RowSet
+from folkmoot.features.accounts.doubled_entries_queries import map_doubled_entries
+from folkmoot_protocol.council.batch_insert import insert_simple_operations
+from folkmoot_protocol.log import past_index
+from folkmoot_protocol.log.operation import Draft
+from folkmoot_protocol.log.past_index import PastIndex, RowSet
 from tests.support.councils.account_entries import account, lines_of
 from tests.support.councils.restored_accounts import (
     ADA,

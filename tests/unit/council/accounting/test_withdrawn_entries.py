@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from protocol.council.accounting.accounts import Account
+from folkmoot_protocol.council.accounting.accounts import Account
 from tests.attacks.councils import found_with_members, leave, membership
 from tests.support.councils.account_entries import confirm_entries, lines_of, write_entry
 from tests.support.councils.arrival_orders import check_arrival_orders

@@ -5,17 +5,17 @@ from typing import Any
 import msgspec
 import pytest
 
-from protocol.codec import decode, encode
-from protocol.council.assembly.assembly_file import is_assembly_file, read_assembly_file, verify_assembly
-from protocol.council.assembly.evidence import EvidenceFindings
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch
-from protocol.council.voting.certificate import read_certificate, verify_certificate
-from protocol.council.voting.certificate_voters import count_unasked_votes
-from protocol.council.voting.decision_record import decision_message, read_decision
-from protocol.errors import Malformed, Refusal
-from protocol.ids import digest
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.log.operation import Content, Draft, decode_envelope
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.assembly.assembly_file import is_assembly_file, read_assembly_file, verify_assembly
+from folkmoot_protocol.council.assembly.evidence import EvidenceFindings
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch
+from folkmoot_protocol.council.voting.certificate import read_certificate, verify_certificate
+from folkmoot_protocol.council.voting.certificate_voters import count_unasked_votes
+from folkmoot_protocol.council.voting.decision_record import decision_message, read_decision
+from folkmoot_protocol.errors import Malformed, Refusal
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, Draft, decode_envelope
 from tests.support.assemblies.assembly_certificates import certify, forge_certificate, make_lookup, sign_again
 from tests.support.assemblies.assembly_evenings import DAY, AssemblyEvening, describe_result
 from tests.support.assemblies.assembly_evidence import STRANGER, build_file, check_changed_evidence, get_refusal_rule

@@ -6,15 +6,15 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
-from protocol.codec import encode
-from protocol.council.assembly.assembly_file import verify_assembly
-from protocol.council.assembly.elections import is_yes_no_election
-from protocol.council.assembly.item_ballot import ItemBallot
-from protocol.council.voting.ballot_terms import read_effect
-from protocol.council.voting.certificate import Certificate
-from protocol.ids import digest
-from protocol.light_client.log_audit import LogAudit
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.assembly.assembly_file import verify_assembly
+from folkmoot_protocol.council.assembly.elections import is_yes_no_election
+from folkmoot_protocol.council.assembly.item_ballot import ItemBallot
+from folkmoot_protocol.council.voting.ballot_terms import read_effect
+from folkmoot_protocol.council.voting.certificate import Certificate
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.light_client.log_audit import LogAudit
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.support.assemblies.assembly_certificates import certify, forge_certificate, sign_again
 from tests.support.assemblies.assembly_evidence import build_file, get_refusal_rule
 from tests.support.assemblies.convened_evenings import ConvenedEvening

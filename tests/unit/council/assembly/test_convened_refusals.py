@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from protocol.council.assembly.elections import ELECTION_RULE
+from folkmoot_protocol.council.assembly.elections import ELECTION_RULE
 from tests.support.assemblies.assembly_evenings import BEGINS, DAY, AssemblyEvening
 from tests.support.assemblies.convened_evenings import OFFICE, ConvenedEvening
 

@@ -22,8 +22,8 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from protocol.council.assembly.assembly_file import build_assembly_file, read_assembly_file, verify_assembly
-from protocol.council.voting.certificate import read_certificate, verify_certificate
+from folkmoot_protocol.council.assembly.assembly_file import build_assembly_file, read_assembly_file, verify_assembly
+from folkmoot_protocol.council.voting.certificate import read_certificate, verify_certificate
 from tests.support.assemblies.assembly_certificates import certify, make_lookup
 from tests.support.assemblies.assembly_evenings import AssemblyEvening, count_in_another_order
 from tests.support.assemblies.convened_evenings import ConvenedEvening

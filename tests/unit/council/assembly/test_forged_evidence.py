@@ -3,14 +3,14 @@
 import pytest
 from msgspec.structs import replace
 
-from protocol.codec import encode
-from protocol.council.assembly.assembly_file import verify_assembly
-from protocol.council.assembly.evidence import ONLY_VOTE, check_evidence
-from protocol.council.charter import parse_charter
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch
-from protocol.council.operations.kinds import parse_body
-from protocol.ids import digest
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.assembly.assembly_file import verify_assembly
+from folkmoot_protocol.council.assembly.evidence import ONLY_VOTE, check_evidence
+from folkmoot_protocol.council.charter import parse_charter
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch
+from folkmoot_protocol.council.operations.kinds import parse_body
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.support.assemblies.assembly_certificates import certify, sign_again
 from tests.support.assemblies.assembly_evidence import STRANGER, build_file, check_changed_evidence
 from tests.support.assemblies.convened_evenings import ConvenedEvening

@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.log.operation import Draft, decode_envelope
+from folkmoot_protocol.log.operation import Draft, decode_envelope
 from tests.support.assemblies.assembly_evenings import AssemblyEvening
 from tests.support.assemblies.convened_evenings import ConvenedEvening
 from tests.support.councils.operation_delivery import build_replica

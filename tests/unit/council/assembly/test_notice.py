@@ -3,8 +3,8 @@
 from dataclasses import replace
 from typing import Any
 
-from protocol.council.operation_outcomes import AttachmentsErased
-from protocol.log.operation import decode_envelope
+from folkmoot_protocol.council.operation_outcomes import AttachmentsErased
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.support.assemblies.assembly_evenings import BEGINS, DAY, AssemblyEvening
 from tests.support.assemblies.small_assemblies import AssemblyCouncil
 from tests.support.councils.operation_delivery import build_replica

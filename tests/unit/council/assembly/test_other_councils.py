@@ -1,8 +1,8 @@
 """Test of an assembly during which another council gets a seat."""
 
-from protocol.council.charter import ASSEMBLY_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.support.assemblies.assembly_evenings import RULES
 from tests.support.councils.small_councils import World, attachment, seed
 from tests.support.federations.federations import VALLEY, found_parent, found_test_commune, seat_council

@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from protocol.council.assembly.item_ballot import ItemBallot
-from protocol.council.voting.certificate import build_certificate, verify_certificate
-from protocol.council.voting.decision_record import read_decision
-from protocol.tellers.ballot_close import compute_close_value
+from folkmoot_protocol.council.assembly.item_ballot import ItemBallot
+from folkmoot_protocol.council.voting.certificate import build_certificate, verify_certificate
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.tellers.ballot_close import compute_close_value
 from tests.support.assemblies.assembly_certificates import make_lookup
 from tests.support.assemblies.assembly_evenings import AssemblyEvening, count_in_another_order
 from tests.support.councils.operation_delivery import comparable_state

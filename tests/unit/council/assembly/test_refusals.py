@@ -4,9 +4,9 @@ from typing import Any
 
 import pytest
 
-from protocol.codec import encode
-from protocol.council.operations.members import program_message
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operations.members import program_message
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from tests.support.assemblies.assembly_evenings import BEGINS, DAY, MINUTE, AssemblyEvening
 from tests.support.councils.small_councils import Person
 from tests.support.harness.table_tests import for_each_row

@@ -5,9 +5,9 @@ from typing import Any
 import msgspec
 import pytest
 
-from protocol.council.epoch.reserved_subjects import is_text_reserved, list_holding_calls
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.operations.kinds import TellersChange
+from folkmoot_protocol.council.epoch.reserved_subjects import is_text_reserved, list_holding_calls
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.operations.kinds import TellersChange
 from tests.attacks.councils import build_epoch_operation
 from tests.support.assemblies.assembly_evenings import BEGINS, DAY, MINUTE, Event
 from tests.support.assemblies.convened_evenings import ConvenedEvening

@@ -7,14 +7,14 @@ from typing import Any
 
 import pytest
 
-from protocol.council.council import Council
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations import kinds
-from protocol.council.operations.annotations import ANNOTATION_KINDS
-from protocol.council.operations.talks import TALK_KINDS
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import Membership
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations import kinds
+from folkmoot_protocol.council.operations.annotations import ANNOTATION_KINDS
+from folkmoot_protocol.council.operations.talks import TALK_KINDS
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import copy_council, found_with_members, membership, remove
 from tests.support.councils.small_councils import Person, World
 from tests.vectors.annotations import annotations_history

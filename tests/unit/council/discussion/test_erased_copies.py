@@ -2,8 +2,8 @@
 
 import pytest
 
-from protocol.council.batch_insert import insert_simple_operations
-from protocol.council.operation_outcomes import AttachmentsErased
+from folkmoot_protocol.council.batch_insert import insert_simple_operations
+from folkmoot_protocol.council.operation_outcomes import AttachmentsErased
 from tests.attacks.councils import copy_council, leave
 from tests.support.councils.arrival_orders import check_arrival_orders
 from tests.support.councils.restored_accounts import (

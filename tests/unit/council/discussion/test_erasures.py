@@ -1,7 +1,7 @@
 import pytest
 
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.operation_outcomes import AttachmentsErased, InsertedOperation
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.operation_outcomes import AttachmentsErased, InsertedOperation
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person, World, attachment, seed
 

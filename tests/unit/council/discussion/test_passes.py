@@ -2,8 +2,8 @@
 
 import pytest
 
-from protocol.council.discussion.passes import MAX_ARGUMENTS
-from protocol.council.operation_outcomes import AttachmentsErased
+from folkmoot_protocol.council.discussion.passes import MAX_ARGUMENTS
+from folkmoot_protocol.council.operation_outcomes import AttachmentsErased
 from tests.attacks.councils import found_with_members, leave, new_tellers
 from tests.support.councils.restored_councils import back_up, carry_all
 from tests.support.councils.small_councils import Teller, seed

@@ -1,6 +1,6 @@
-from protocol.council.discussion.proposals import CommentRecord, Discussion
-from protocol.council.operations.kinds import Comment, Merge, WithdrawProposal
-from protocol.ids import Membership
+from folkmoot_protocol.council.discussion.proposals import CommentRecord, Discussion
+from folkmoot_protocol.council.operations.kinds import Comment, Merge, WithdrawProposal
+from folkmoot_protocol.ids import Membership
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.small_councils import seed
 

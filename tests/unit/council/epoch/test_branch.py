@@ -3,12 +3,12 @@ from typing import Any
 
 import pytest
 
-from protocol.codec import decode, encode
-from protocol.council.epoch.branch import Branch, read_epoch_claim
-from protocol.council.epoch.record import ComposedEpoch, seal_epoch
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.errors import Malformed, Refusal
-from protocol.ids import digest
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.epoch.branch import Branch, read_epoch_claim
+from folkmoot_protocol.council.epoch.record import ComposedEpoch, seal_epoch
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.errors import Malformed, Refusal
+from folkmoot_protocol.ids import digest
 from tests.attacks.councils import found_with_members, new_tellers
 from tests.support.councils.small_councils import Person, Teller, World, seed
 from tests.support.harness.table_tests import for_each_row

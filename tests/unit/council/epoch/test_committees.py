@@ -8,12 +8,12 @@ from typing import Any
 import msgspec
 import pytest
 
-from protocol.council.membership.roll import compute_roll_digest
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.certificate import build_certificate, verify_certificate
-from protocol.council.voting.decision_record import read_decision
-from protocol.ids import format_operation_id
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.membership.roll import compute_roll_digest
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.certificate import build_certificate, verify_certificate
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members, leave, membership
 from tests.support.councils.roll_changes import sign_due_changes, sign_lapse
 from tests.support.councils.small_councils import Person, World, broken_rule, default_rules

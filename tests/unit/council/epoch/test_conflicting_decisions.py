@@ -4,9 +4,9 @@ from typing import Any
 
 import pytest
 
-from protocol.council.charter import SECRET_RULES
-from protocol.council.operations.base import LATEST
-from protocol.council.operations.seats import ElectDelegates, Mandated
+from folkmoot_protocol.council.charter import SECRET_RULES
+from folkmoot_protocol.council.operations.base import LATEST
+from folkmoot_protocol.council.operations.seats import ElectDelegates, Mandated
 from tests.attacks.councils import leave, membership, remove
 from tests.support.councils.deciding_councils import PLAIN, V3World, cashier_effect
 from tests.support.councils.roll_changes import sign_due_changes

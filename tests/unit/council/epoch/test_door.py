@@ -6,24 +6,24 @@ from fractions import Fraction
 import pytest
 from msgspec import structs
 
-from node.engine.councils.founding_rules import build_usual_charter
-from protocol.council import lapse_reasons
-from protocol.council.charter import parse_charter
-from protocol.council.epoch.consent import Consent
-from protocol.council.epoch.door import (
+from folkmoot.engine.councils.founding_rules import build_usual_charter
+from folkmoot_protocol.council import lapse_reasons
+from folkmoot_protocol.council.charter import parse_charter
+from folkmoot_protocol.council.epoch.consent import Consent
+from folkmoot_protocol.council.epoch.door import (
     drop_unbacked_winners,
     find_fault,
     has_enough_signatures,
     has_share_majority,
     permit_chosen_applicant,
 )
-from protocol.council.epoch.state import Invitation
-from protocol.council.member_classes import Class, Classes
-from protocol.council.membership.roll import Member
-from protocol.council.operations.kinds import Admit, Adopt, CharterChange, Office, Remove
-from protocol.council.operations.seats import Believe, Delegate, Mandated
-from protocol.council.voting.ballot_consent import read_consent
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.epoch.state import Invitation
+from folkmoot_protocol.council.member_classes import Class, Classes
+from folkmoot_protocol.council.membership.roll import Member
+from folkmoot_protocol.council.operations.kinds import Admit, Adopt, CharterChange, Office, Remove
+from folkmoot_protocol.council.operations.seats import Believe, Delegate, Mandated
+from folkmoot_protocol.council.voting.ballot_consent import read_consent
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.support.councils.real_charters import PLAIN, build_hosted_charter, build_setup_charter
 from tests.support.councils.secret_ballots import SecretCouncil

@@ -5,10 +5,10 @@ This holds even if the tellers, which sign the changes, are offline.
 
 import pytest
 
-from protocol.council.accounting.closed_periods import compute_balances_digest
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.kinds import parse_body
-from protocol.log.operation import Content
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.kinds import parse_body
+from folkmoot_protocol.log.operation import Content
 from tests.attacks.councils import found_with_members, leave, membership, remove, revoke
 from tests.support.councils.account_entries import confirm_entries, lines_of, write_entry
 from tests.support.councils.changing_rolls import NIGHTS, RULES, assert_converges

@@ -5,13 +5,13 @@ from functools import partial
 
 import pytest
 
-from protocol.council.charter import UnknownRules
-from protocol.council.epoch.effect_subjects import list_subjects
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.kinds import Remove
-from protocol.council.operations.seats import Believe, Instruct, Mandated, Recall, Suspend
-from protocol.ids import format_operation_id
-from protocol.light_client.mandate import Delegate
+from folkmoot_protocol.council.charter import UnknownRules
+from folkmoot_protocol.council.epoch.effect_subjects import list_subjects
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.kinds import Remove
+from folkmoot_protocol.council.operations.seats import Believe, Instruct, Mandated, Recall, Suspend
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.light_client.mandate import Delegate
 from tests.attacks.councils import copy_council, found_with_members, leave, membership, remove, revoke
 from tests.attacks.test_epochs import add_rules_version
 from tests.support.councils.deciding_councils import CASHIER, PLAIN, V3World, cashier_effect

@@ -2,8 +2,8 @@
 
 import pytest
 
-from protocol.council.charter import UnknownRules
-from protocol.council.epoch.draft import MAX_EPOCH_DECISIONS
+from folkmoot_protocol.council.charter import UnknownRules
+from folkmoot_protocol.council.epoch.draft import MAX_EPOCH_DECISIONS
 from tests.attacks.councils import remove
 from tests.support.councils.deciding_councils import V3World, cashier_effect
 from tests.support.councils.roll_changes import sign_due_changes

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from protocol.council.epoch.draft import MAX_EPOCH_DECISIONS
+from folkmoot_protocol.council.epoch.draft import MAX_EPOCH_DECISIONS
 from tests.attacks.councils import found_with_members, leave, membership, remove
 from tests.support.councils.account_entries import write_entry
 from tests.support.councils.changing_rolls import NIGHTS, RULES, assert_converges, readmit

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave, remove, revoke
 from tests.support.councils.deciding_councils import CASHIER, PLAIN, V3World, cashier_effect
 from tests.support.councils.roll_changes import enrol, rekey, sign_due_changes

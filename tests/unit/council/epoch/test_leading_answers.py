@@ -5,8 +5,8 @@ from random import Random
 
 import pytest
 
-from protocol.codec import encode
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import copy_council
 from tests.support.councils.four_tellers import HALLS, MINUTE, Network
 from tests.support.councils.real_charters import HOUR, PLAIN, EarlyWitness

@@ -2,11 +2,11 @@ from dataclasses import replace
 
 import pytest
 
-from protocol.council.epoch.motions import MAX_ASSENTS, MAX_MOTIONS, MotionCount, is_stale, limit_motions
-from protocol.council.epoch.record import Motion
-from protocol.council.operation_outcomes import RefusedOperation
-from protocol.council.operations.kinds import Remove
-from protocol.ids import Membership
+from folkmoot_protocol.council.epoch.motions import MAX_ASSENTS, MAX_MOTIONS, MotionCount, is_stale, limit_motions
+from folkmoot_protocol.council.epoch.record import Motion
+from folkmoot_protocol.council.operation_outcomes import RefusedOperation
+from folkmoot_protocol.council.operations.kinds import Remove
+from folkmoot_protocol.ids import Membership
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person, World, seed
 

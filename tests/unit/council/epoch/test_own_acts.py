@@ -1,7 +1,7 @@
 """Tests of what an epoch makes of enrolments, absences, erasures, withdrawals and requests to join."""
 
-from protocol.codec import encode
-from protocol.council.epoch import decision_sequence
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch import decision_sequence
 from tests.attacks.councils import revoke
 from tests.support.councils.deciding_councils import V3World
 from tests.support.councils.roll_changes import enrol

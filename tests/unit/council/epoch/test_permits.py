@@ -7,12 +7,12 @@ from pathlib import Path
 
 import pytest
 
-from protocol.council.epoch import door, effects
-from protocol.council.epoch.motions import count_assents
-from protocol.council.epoch.state import Motion
-from protocol.council.epoch.twins import compute_twin_key
-from protocol.council.federation.adopted_texts import PendingEffect
-from protocol.council.operations.kinds import Office, Remove
+from folkmoot_protocol.council.epoch import door, effects
+from folkmoot_protocol.council.epoch.motions import count_assents
+from folkmoot_protocol.council.epoch.state import Motion
+from folkmoot_protocol.council.epoch.twins import compute_twin_key
+from folkmoot_protocol.council.federation.adopted_texts import PendingEffect
+from folkmoot_protocol.council.operations.kinds import Office, Remove
 from tests.support.councils.small_councils import World
 
 ROOT = Path(__file__).parents[4]
@@ -52,7 +52,7 @@ def iter_uses(node, name, function=""):
 
 def find_users(name):
     return {
-        f"{module.removeprefix('protocol/council/epoch/')}.{function}"
+        f"{module.removeprefix('protocol/folkmoot_protocol/council/epoch/')}.{function}"
         for module, source in read_sources().items()
         if name in source
         for function in iter_uses(ast.parse(source), name)
@@ -81,8 +81,8 @@ def test_the_handlers_of_effects_are_reached_only_with_a_permit():
     names = {handler.__name__ for handler in effects._EFFECT_HANDLERS.values()}
     users = {user for name in names if not name.startswith("_") for user in find_users(name)}
     assert users == {
-        "protocol/council/federation/seats.",  # The table.
-        "protocol/council/federation/entry_into_force._apply_endorsement_reply",  # Another handler.
+        "protocol/folkmoot_protocol/council/federation/seats.",  # The table.
+        "protocol/folkmoot_protocol/council/federation/entry_into_force._apply_endorsement_reply",  # Another handler.
     }
 
 

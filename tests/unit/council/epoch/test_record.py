@@ -2,10 +2,10 @@ from dataclasses import replace
 
 import pytest
 
-from protocol.council.epoch.record import BallotAcceptance, Decision, GoverningOperation, absorb_operations
-from protocol.council.operations.kinds import Absent, Assent, Invite, Move, Remove, Request, Uninvite, Withdraw
-from protocol.errors import Misuse
-from protocol.ids import Membership
+from folkmoot_protocol.council.epoch.record import BallotAcceptance, Decision, GoverningOperation, absorb_operations
+from folkmoot_protocol.council.operations.kinds import Absent, Assent, Invite, Move, Remove, Request, Uninvite, Withdraw
+from folkmoot_protocol.errors import Misuse
+from folkmoot_protocol.ids import Membership
 from tests.support.councils.small_councils import World, seed
 
 ANN, BEN = Membership(seed("ann")), Membership(seed("ben"))

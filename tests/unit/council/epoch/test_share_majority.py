@@ -4,9 +4,9 @@ from collections.abc import Callable
 
 import pytest
 
-from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.decision_record import lacks_shares
+from folkmoot_protocol.council.operations.ballot_effects import read_effect
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.decision_record import lacks_shares
 from tests.attacks.councils import copy_council
 from tests.support.councils.small_councils import Person
 from tests.support.harness.repetitions import repetitions

@@ -4,8 +4,8 @@ import random
 
 import pytest
 
-from protocol.council.epoch.open_motions import OpenMotions
-from protocol.council.epoch.signer_tally import SignerTally
+from folkmoot_protocol.council.epoch.open_motions import OpenMotions
+from folkmoot_protocol.council.epoch.signer_tally import SignerTally
 from tests.support.councils.concurrent_logs import simultaneous_assents
 from tests.support.councils.conflicting_decisions import RIVALS
 from tests.support.councils.council_steps import play_steps

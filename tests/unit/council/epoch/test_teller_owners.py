@@ -4,9 +4,9 @@ from typing import Any
 
 import pytest
 
-from protocol.council.epoch.teller_owners import find_former_owner, list_owned_tellers, list_text_readers
-from protocol.council.operations.kinds import node_message
-from protocol.keys import NODE_DOMAIN, sign
+from folkmoot_protocol.council.epoch.teller_owners import find_former_owner, list_owned_tellers, list_text_readers
+from folkmoot_protocol.council.operations.kinds import node_message
+from folkmoot_protocol.keys import NODE_DOMAIN, sign
 from tests.attacks.councils import leave
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter
 from tests.support.federations.federations import (

@@ -1,15 +1,22 @@
 from dataclasses import replace
 from typing import Any
 
-from protocol.codec import encode
-from protocol.council.charter import MAX_CHARTER
-from protocol.council.epoch.effects import predict_lapse
-from protocol.council.epoch.motions import MAX_MOTIONS
-from protocol.council.epoch.record import ComposedEpoch, Decision, EpochState
-from protocol.council.epoch.transition import MAX_ACTS, MAX_DECISIONS, compose_epoch
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.kinds import Admit, CharterChange, Effect, Remove, enrolment_message, node_message
-from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.charter import MAX_CHARTER
+from folkmoot_protocol.council.epoch.effects import predict_lapse
+from folkmoot_protocol.council.epoch.motions import MAX_MOTIONS
+from folkmoot_protocol.council.epoch.record import ComposedEpoch, Decision, EpochState
+from folkmoot_protocol.council.epoch.transition import MAX_ACTS, MAX_DECISIONS, compose_epoch
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.kinds import (
+    Admit,
+    CharterChange,
+    Effect,
+    Remove,
+    enrolment_message,
+    node_message,
+)
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, derive_public_key, sign
 from tests.attacks.councils import found_with_members, leave, membership, new_tellers, remove, revoke
 from tests.support.councils.roll_changes import enrol, sign_due_changes, sign_lapse
 from tests.support.councils.small_councils import Person, Teller, World, broken_rule, default_rules, seed, small_charter

@@ -7,11 +7,11 @@ from types import FrameType
 
 import pytest
 
-from node.engine.councils.state_cache import pack_state, unpack_state
-from protocol.council.charter import UnknownRules
-from protocol.council.epoch.twins import compute_twin_key
-from protocol.council.operations.kinds import TellerKeys, TellersChange
-from protocol.log.causal_order import CausalOrder
+from folkmoot.engine.councils.state_cache import pack_state, unpack_state
+from folkmoot_protocol.council.charter import UnknownRules
+from folkmoot_protocol.council.epoch.twins import compute_twin_key
+from folkmoot_protocol.council.operations.kinds import TellerKeys, TellersChange
+from folkmoot_protocol.log.causal_order import CausalOrder
 from tests.attacks.councils import copy_council
 from tests.support.councils.small_councils import seed
 from tests.vectors.rule_cases import ADA, BEN, CYD, DAN, EVA, RuleCases, office_effect

@@ -9,11 +9,11 @@ from typing import Any
 
 import pytest
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.certificate import build_certificate, verify_certificate
-from protocol.council.voting.decision_record import is_decision_adopted, read_decision
-from protocol.ids import Membership, format_operation_id
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.certificate import build_certificate, verify_certificate
+from folkmoot_protocol.council.voting.decision_record import is_decision_adopted, read_decision
+from folkmoot_protocol.ids import Membership, format_operation_id
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import leave
 from tests.support.councils.small_councils import Person, World, seed
 from tests.support.federations.federations import (

@@ -6,10 +6,10 @@ from itertools import permutations, product
 
 import pytest
 
-from protocol.council import lapse_reasons
-from protocol.council.epoch.record import EpochState, LapsedEffect
-from protocol.council.federation import mandates
-from protocol.council.operations.seats import Mandated, Recall
+from folkmoot_protocol.council import lapse_reasons
+from folkmoot_protocol.council.epoch.record import EpochState, LapsedEffect
+from folkmoot_protocol.council.federation import mandates
+from folkmoot_protocol.council.operations.seats import Mandated, Recall
 from tests.support.councils.small_councils import default_rules, seed
 from tests.support.federations.federations import decide, found_test_commune, make_delegate
 

@@ -4,8 +4,8 @@ from typing import Any
 
 import pytest
 
-from protocol.council.charter import parse_charter
-from protocol.council.federation.adopted_texts import AdoptedText
+from folkmoot_protocol.council.charter import parse_charter
+from folkmoot_protocol.council.federation.adopted_texts import AdoptedText
 from tests.attacks.councils import copy_council
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.small_councils import default_rules

@@ -5,21 +5,21 @@ from typing import Any
 
 import pytest
 
-from protocol.codec import decode
-from protocol.council.epoch.signatures import pack_signatures, sign_replacement
-from protocol.council.federation.carried_epochs import MAX_CARRIED
-from protocol.council.federation.epochs_to_carry import (
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_replacement
+from folkmoot_protocol.council.federation.carried_epochs import MAX_CARRIED
+from folkmoot_protocol.council.federation.epochs_to_carry import (
     build_seat_application,
     count_missing_epochs,
     find_next_carriage,
     list_unreported_standpoints,
 )
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.rules import RULES_BY_VERSION
-from protocol.council.voting.decision_record import read_decision
-from protocol.errors import Refusal
-from protocol.ids import Membership
-from protocol.log.operation import MAX_PARTS, Content, Envelope
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.rules import RULES_BY_VERSION
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.log.operation import MAX_PARTS, Content, Envelope
 from tests.attacks.councils import copy_council, forge_epoch, new_tellers
 from tests.support.councils.small_councils import Person, Teller, World, build_epoch_operation, default_rules, seed
 from tests.support.federations.federation_ballots import SIMPLE, YES, FederationBallot

@@ -1,7 +1,7 @@
 """Tests: the founders of a federation leave it to its member councils."""
 
-from protocol.council.operations.members import leave_message
-from protocol.keys import LEAVE_DOMAIN, sign
+from folkmoot_protocol.council.operations.members import leave_message
+from folkmoot_protocol.keys import LEAVE_DOMAIN, sign
 from tests.support.councils.small_councils import Person, World, seed
 from tests.support.federations.federations import (
     VALLEY,

@@ -4,16 +4,16 @@ from typing import Any
 
 import pytest
 
-from protocol.council.rules import Rules
-from protocol.council.teller_tasks.ballots import ATTENDANCE_PERIOD
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.certificate import build_certificate
-from protocol.council.voting.decision_record import read_decision
-from protocol.ids import digest, format_operation_id
-from protocol.light_client.epoch_link import EpochLink
-from protocol.light_client.epoch_record import read_record
-from protocol.light_client.instruction import MAX_INSTRUCTIONS, Instruction, apply_instruction
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.rules import Rules
+from folkmoot_protocol.council.teller_tasks.ballots import ATTENDANCE_PERIOD
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.certificate import build_certificate
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.ids import digest, format_operation_id
+from folkmoot_protocol.light_client.epoch_link import EpochLink
+from folkmoot_protocol.light_client.epoch_record import read_record
+from folkmoot_protocol.light_client.instruction import MAX_INSTRUCTIONS, Instruction, apply_instruction
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.small_councils import default_rules, seed
 from tests.support.federations.federation_ballots import SIMPLE, YES, FederationBallot
 from tests.support.federations.federations import (

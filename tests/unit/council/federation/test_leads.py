@@ -5,8 +5,8 @@ Each test has a half that fails under `folkmoot/7` and `/8`. Its other half chec
 
 import pytest
 
-from protocol.council.federation.trace_legs import build_first_leg, build_next_leg
-from protocol.light_client.trace import verify_leg
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg, build_next_leg
+from folkmoot_protocol.light_client.trace import verify_leg
 from tests.attacks.councils import copy_council, leave
 from tests.support.councils.real_charters import PLAIN
 from tests.support.councils.roll_changes import enrol

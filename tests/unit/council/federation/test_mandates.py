@@ -5,12 +5,12 @@ from typing import Any
 import pytest
 from msgspec import to_builtins
 
-from protocol.council.operations.base import LATEST
-from protocol.council.operations.seats import Mandated
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import Membership
-from protocol.light_client.epoch_link import EpochLink
-from protocol.light_client.mandate import Mandate, read_mandate, remove_delegate
+from folkmoot_protocol.council.operations.base import LATEST
+from folkmoot_protocol.council.operations.seats import Mandated
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.light_client.epoch_link import EpochLink
+from folkmoot_protocol.light_client.mandate import Mandate, read_mandate, remove_delegate
 from tests.attacks.councils import copy_council, forge_epoch, leave
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.small_councils import Person, World, broken_rule, seed

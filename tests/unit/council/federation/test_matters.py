@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from protocol.council.federation.matters import MAX_MATTERS, apply_hand_up, list_bound_seats
-from protocol.council.operations.seats import HandUp
-from protocol.light_client.matters import MAX_REMEMBERED_MATTERS, apply_matter_change
+from folkmoot_protocol.council.federation.matters import MAX_MATTERS, apply_hand_up, list_bound_seats
+from folkmoot_protocol.council.operations.seats import HandUp
+from folkmoot_protocol.light_client.matters import MAX_REMEMBERED_MATTERS, apply_matter_change
 from tests.support.councils.small_councils import seed
 from tests.support.federations.endorsing_federations import TieredWorld, found_commune, found_federation
 from tests.support.federations.federations import epochs_of

@@ -2,9 +2,9 @@
 
 import pytest
 
-from protocol.council.federation.epochs_to_carry import lacks_roll, list_unreported_standpoints
-from protocol.council.federation.trace_legs import build_next_leg
-from protocol.light_client.trace import verify_leg
+from folkmoot_protocol.council.federation.epochs_to_carry import lacks_roll, list_unreported_standpoints
+from folkmoot_protocol.council.federation.trace_legs import build_next_leg
+from folkmoot_protocol.light_client.trace import verify_leg
 from tests.attacks.councils import copy_council, membership
 from tests.support.councils.small_councils import default_rules
 from tests.support.federations.endorsing_federations import found_commune, found_federation
@@ -73,7 +73,7 @@ def test_a_node_that_is_behind_misses_no_roll():
 def test_an_epoch_is_not_repeated_for_a_roll_that_does_not_fit(monkeypatch):
     parent, mill, _, seat = remove_one_of_four()
     carry_without_roll(parent, mill, seat)
-    monkeypatch.setattr("protocol.council.federation.epochs_to_carry._MAX_PART_SIZE", 100)
+    monkeypatch.setattr("folkmoot_protocol.council.federation.epochs_to_carry._MAX_PART_SIZE", 100)
     assert lacks_roll(parent.council, mill.council, seat)
     assert bring(parent, mill, seat) == []
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
 from tests.attacks.councils import new_tellers
 from tests.attacks.valleys import DELEGATE, Valley
 from tests.support.councils.real_charters import DAY, HOUR

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from protocol.council.federation.carried_epochs import MAX_CARRIED, CarriedEpochPool
-from protocol.council.federation.epochs_to_carry import list_unreported_standpoints
-from protocol.council.federation.trace_legs import build_first_leg, build_next_leg
-from protocol.council.operations.ballot_effects import read_effect
-from protocol.light_client.epoch_link import read_resumed_epochs
-from protocol.light_client.trace import verify_leg
+from folkmoot_protocol.council.federation.carried_epochs import MAX_CARRIED, CarriedEpochPool
+from folkmoot_protocol.council.federation.epochs_to_carry import list_unreported_standpoints
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg, build_next_leg
+from folkmoot_protocol.council.operations.ballot_effects import read_effect
+from folkmoot_protocol.light_client.epoch_link import read_resumed_epochs
+from folkmoot_protocol.light_client.trace import verify_leg
 from tests.attacks.councils import new_tellers
 from tests.support.councils.restored_councils import back_up, build_resume, carry_all, sign_effects
 from tests.support.councils.small_councils import Person, Teller

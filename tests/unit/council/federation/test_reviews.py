@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
-from protocol.council.charter import parse_charter
-from protocol.errors import Malformed
-from protocol.ids import Membership, format_operation_id
-from protocol.light_client.reviews import MAX_QUESTIONS, MAX_TEXTS, apply_review
+from folkmoot_protocol.council.charter import parse_charter
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import Membership, format_operation_id
+from folkmoot_protocol.light_client.reviews import MAX_QUESTIONS, MAX_TEXTS, apply_review
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF, found_commune, found_federation
 from tests.support.federations.federations import VALLEY, build_mandate, seat_council
 from tests.support.federations.reviewed_federations import SPAN, ReviewedFederation

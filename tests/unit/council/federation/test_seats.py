@@ -5,13 +5,13 @@ from typing import Any
 
 import pytest
 
-from protocol.codec import encode
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import pack_signatures, sign_replacement
-from protocol.council.membership.roll import SeatStatus
-from protocol.council.operation_outcomes import RefusedOperation
-from protocol.ids import Membership, digest
-from protocol.log.operation import Content
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_replacement
+from folkmoot_protocol.council.membership.roll import SeatStatus
+from folkmoot_protocol.council.operation_outcomes import RefusedOperation
+from folkmoot_protocol.ids import Membership, digest
+from folkmoot_protocol.log.operation import Content
 from tests.attacks.councils import copy_council, forge_epoch, new_tellers
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.small_councils import Person, Teller, World, broken_rule, build_epoch_operation, seed

@@ -6,15 +6,15 @@ from random import Random
 import msgspec
 import pytest
 
-from node.formats.parsing.pledges import build_pledge_question
-from protocol.codec import encode
-from protocol.council.epoch.signatures import sign_epoch
-from protocol.council.epoch.tallies import Part, add_up_parts
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.teller_tasks.recounts import compute_recount_delay, is_tally_due
-from protocol.light_client.tally import MAX_TALLIES, MAX_TALLY_SIZE, apply_tally
-from protocol.light_client.trace import verify_trace
-from protocol.tellers.signatures import pack_signatures
+from folkmoot.formats.parsing.pledges import build_pledge_question
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.signatures import sign_epoch
+from folkmoot_protocol.council.epoch.tallies import Part, add_up_parts
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.recounts import compute_recount_delay, is_tally_due
+from folkmoot_protocol.light_client.tally import MAX_TALLIES, MAX_TALLY_SIZE, apply_tally
+from folkmoot_protocol.light_client.trace import verify_trace
+from folkmoot_protocol.tellers.signatures import pack_signatures
 from tests.attacks.councils import forge_epoch, insert_signed_epoch, leave, membership, new_tellers
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness
 from tests.support.councils.restored_councils import carry_all

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from protocol.council.federation.term_limits import TermHistory
+from folkmoot_protocol.council.federation.term_limits import TermHistory
 from tests.attacks.councils import copy_council, leave
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.small_councils import Person, World, seed

@@ -2,16 +2,16 @@
 
 import pytest
 
-from node.engine.councils.state_cache import pack_state, unpack_state
-from node.engine.tellers.ways import is_due_above
-from protocol.council import lapse_reasons
-from protocol.council.accounting.closed_periods import compute_balances_digest
-from protocol.council.federation import waiting_effects
-from protocol.council.federation.epochs_to_carry import find_next_carriage
-from protocol.council.federation.trace_legs import build_first_leg, build_next_leg
-from protocol.council.operations.seats import Join, Suspend
-from protocol.light_client.trace import verify_leg
-from protocol.log.operation import Content
+from folkmoot.engine.councils.state_cache import pack_state, unpack_state
+from folkmoot.engine.tellers.ways import is_due_above
+from folkmoot_protocol.council import lapse_reasons
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot_protocol.council.federation import waiting_effects
+from folkmoot_protocol.council.federation.epochs_to_carry import find_next_carriage
+from folkmoot_protocol.council.federation.trace_legs import build_first_leg, build_next_leg
+from folkmoot_protocol.council.operations.seats import Join, Suspend
+from folkmoot_protocol.light_client.trace import verify_leg
+from folkmoot_protocol.log.operation import Content
 from tests.attacks.councils import copy_council, leave, sign_new_teller
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.small_councils import Person

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 
 import pytest
 
-from protocol.council.operations import kinds
-from protocol.council.operations.archives import ARCHIVE_KINDS
+from folkmoot_protocol.council.operations import kinds
+from folkmoot_protocol.council.operations.archives import ARCHIVE_KINDS
 from tests.attacks.councils import copy_council, found_with_members, membership
 from tests.support.councils.small_councils import Person, World
 

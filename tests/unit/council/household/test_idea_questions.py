@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 
-from protocol.council.household.idea_questions import IdeaQuestion
-from protocol.council.operations import kinds
-from protocol.council.operations.idea_questions import TOPIC_KINDS
+from folkmoot_protocol.council.household.idea_questions import IdeaQuestion
+from folkmoot_protocol.council.operations import kinds
+from folkmoot_protocol.council.operations.idea_questions import TOPIC_KINDS
 from tests.attacks.councils import copy_council, found_with_members, leave, membership
 from tests.support.councils.small_councils import Person, World
 from tests.support.harness.table_tests import for_each_row

@@ -5,9 +5,9 @@ They also check what programs without lists do.
 
 import pytest
 
-from protocol.council.household.lists import ListItem
-from protocol.council.operations import kinds
-from protocol.council.operations.lists import LIST_KINDS
+from folkmoot_protocol.council.household.lists import ListItem
+from folkmoot_protocol.council.operations import kinds
+from folkmoot_protocol.council.operations.lists import LIST_KINDS
 from tests.attacks.councils import copy_council, found_with_members, membership
 from tests.support.councils.small_councils import Person, World
 

@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
-from protocol.council.council import Council
-from protocol.council.household.meetings import Meeting, compute_minutes_digest
-from protocol.council.operations import kinds
-from protocol.council.operations.meetings import MEETING_KINDS
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.household.meetings import Meeting, compute_minutes_digest
+from folkmoot_protocol.council.operations import kinds
+from folkmoot_protocol.council.operations.meetings import MEETING_KINDS
 from tests.attacks.councils import copy_council, found_with_members, leave, membership
 from tests.support.councils.small_councils import Person, World, attachment
 

@@ -4,7 +4,7 @@ from cProfile import Profile
 
 import pytest
 
-from protocol.council.household.order_shares import compute_order_shares
+from folkmoot_protocol.council.household.order_shares import compute_order_shares
 
 
 @pytest.mark.parametrize(("price", "pieces"), [(700, [5, 5]), (0, [9, 1])])

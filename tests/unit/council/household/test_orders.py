@@ -8,10 +8,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from protocol.council.household.order_shares import compute_order_shares, split_amount
-from protocol.council.household.orders import Order
-from protocol.council.operations import kinds
-from protocol.council.operations.orders import ORDER_KINDS, Article
+from folkmoot_protocol.council.household.order_shares import compute_order_shares, split_amount
+from folkmoot_protocol.council.household.orders import Order
+from folkmoot_protocol.council.operations import kinds
+from folkmoot_protocol.council.operations.orders import ORDER_KINDS, Article
 from tests.attacks.councils import copy_council, found_with_members, leave, membership
 from tests.support.councils.operation_delivery import build_replica, deliver
 from tests.support.councils.small_councils import Person, World
@@ -76,7 +76,7 @@ def test_changes_after_an_order_was_placed_have_no_effect(world: World) -> None:
 
 
 def test_a_request_that_does_not_count_is_listed_as_late(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("protocol.council.household.orders.MAX_ORDER_PEOPLE", 1)
+    monkeypatch.setattr("folkmoot_protocol.council.household.orders.MAX_ORDER_PEOPLE", 1)
     order = open_order(world)
     first = write_order_op(world, ADA, "say", order, wants=[[0, 25, 25]])
     late = write_order_op(world, BEN, "say", order, wants=[[0, 5, 8]])

@@ -5,9 +5,9 @@ They must build on the operations that they name, and are listed in the order of
 
 import msgspec
 
-from protocol.council.household.postings import Posting, Postings
-from protocol.council.operations.base import Bytes32, Index, PostingBody
-from protocol.ids import Membership
+from folkmoot_protocol.council.household.postings import Posting, Postings
+from folkmoot_protocol.council.operations.base import Bytes32, Index, PostingBody
+from folkmoot_protocol.ids import Membership
 from tests.support.councils.small_councils import World, seed
 
 ADA = Membership(seed("Ada"))

@@ -8,9 +8,9 @@ from typing import Any
 
 import pytest
 
-from protocol.council.household.quick_questions import QuickQuestion
-from protocol.council.operations import kinds
-from protocol.council.operations.quick_questions import QUICK_KINDS
+from folkmoot_protocol.council.household.quick_questions import QuickQuestion
+from folkmoot_protocol.council.operations import kinds
+from folkmoot_protocol.council.operations.quick_questions import QUICK_KINDS
 from tests.attacks.councils import copy_council, found_with_members, leave, membership
 from tests.support.councils.small_councils import Person, World, attachment
 

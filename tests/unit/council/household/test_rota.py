@@ -5,10 +5,10 @@ from typing import Any
 
 import pytest
 
-from protocol.council.household.rota_lists import list_active_shift_lists, list_shifts
-from protocol.council.operations import kinds
-from protocol.council.operations.rota import ROTA_KINDS
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.household.rota_lists import list_active_shift_lists, list_shifts
+from folkmoot_protocol.council.operations import kinds
+from folkmoot_protocol.council.operations.rota import ROTA_KINDS
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import copy_council, found_with_members, leave, membership
 from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, open_ballot, run_tellers

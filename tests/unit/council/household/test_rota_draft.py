@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from protocol.council.household.rota_draft import (
+from folkmoot_protocol.council.household.rota_draft import (
     PromisedWork,
     RotaDraft,
     ShiftListIssues,
@@ -15,10 +15,10 @@ from protocol.council.household.rota_draft import (
     find_shift_list_issues,
     list_task_days,
 )
-from protocol.council.household.rota_fairness import RotaWorker, ShiftDivision, ShiftGroup, divide_shifts
-from protocol.council.household.rota_lists import list_shifts
-from protocol.council.household.rota_schedule import OpenShift, assign_shifts
-from protocol.council.operations.rota import ShiftList, Task
+from folkmoot_protocol.council.household.rota_fairness import RotaWorker, ShiftDivision, ShiftGroup, divide_shifts
+from folkmoot_protocol.council.household.rota_lists import list_shifts
+from folkmoot_protocol.council.household.rota_schedule import OpenShift, assign_shifts
+from folkmoot_protocol.council.operations.rota import ShiftList, Task
 from tests.attacks.councils import found_with_members, leave, membership
 from tests.support.councils.small_councils import Person, World
 

@@ -5,9 +5,9 @@ from typing import Any
 
 import pytest
 
-from protocol.council.council import Council
-from protocol.council.household.signups_seen import find_signup_confirmation
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.household.signups_seen import find_signup_confirmation
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import found_with_members, leave, membership, new_tellers
 from tests.support.councils.council_replicas import Computers
 from tests.support.councils.operation_delivery import build_replica

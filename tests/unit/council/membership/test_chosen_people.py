@@ -2,10 +2,10 @@
 
 import pytest
 
-from protocol.council.charter import SECRET_RULES
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.kinds import enrolment_message
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
+from folkmoot_protocol.council.charter import SECRET_RULES
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from tests.attacks.councils import copy_council, leave
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.small_councils import Person, World, broken_rule, small_charter

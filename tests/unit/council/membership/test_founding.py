@@ -2,10 +2,10 @@ from typing import Any
 
 import pytest
 
-from protocol.council.council import Council
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.errors import Malformed
-from protocol.log.operation import Draft, Envelope
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.operation import Draft, Envelope
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.small_councils import Person, Teller, World, broken_rule, seed, small_charter
 from tests.support.harness.table_tests import for_each_row

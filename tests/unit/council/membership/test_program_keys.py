@@ -4,9 +4,9 @@ of the rules).
 
 import pytest
 
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.members import are_program_kinds, program_message
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.members import are_program_kinds, program_message
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from tests.attacks.councils import copy_council, found_with_members, leave, membership, revoke
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.program_keys import BOT, COMMENTS, Bot, draft_comment, enrol

@@ -1,7 +1,13 @@
 from dataclasses import replace
 
-from protocol.council.membership.roll import Member, NodeListing, Teller, compute_roll_digest, compute_tellers_digest
-from protocol.ids import Membership
+from folkmoot_protocol.council.membership.roll import (
+    Member,
+    NodeListing,
+    Teller,
+    compute_roll_digest,
+    compute_tellers_digest,
+)
+from folkmoot_protocol.ids import Membership
 
 ONE, TWO = Membership(b"1" * 32), Membership(b"2" * 32)
 ANN = Member(ONE, b"a" * 32, 0, frozenset({b"d" * 32, b"c" * 32}))

@@ -1,5 +1,5 @@
-from protocol.council.membership.write_access import Standings
-from protocol.ids import Membership
+from folkmoot_protocol.council.membership.write_access import Standings
+from folkmoot_protocol.ids import Membership
 
 ANN, BEN = b"ann's device", b"ben's device"
 MEMBER = Membership(bytes(32))

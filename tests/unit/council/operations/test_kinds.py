@@ -2,10 +2,10 @@ from typing import Any
 
 import pytest
 
-from protocol.council.operations.assemblies import ASSEMBLY_KINDS
-from protocol.council.operations.ballots import BALLOT_KINDS
-from protocol.council.operations.base import Body
-from protocol.council.operations.kinds import (
+from folkmoot_protocol.council.operations.assemblies import ASSEMBLY_KINDS
+from folkmoot_protocol.council.operations.ballots import BALLOT_KINDS
+from folkmoot_protocol.council.operations.base import Body
+from folkmoot_protocol.council.operations.kinds import (
     OPERATION_KINDS,
     Erasure,
     Move,
@@ -15,8 +15,8 @@ from protocol.council.operations.kinds import (
     is_node_proven,
     parse_body,
 )
-from protocol.errors import Malformed
-from protocol.log.operation import Content, Draft
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.operation import Content, Draft
 from tests.support.councils.small_councils import Person, Teller, World, attachment, seed, small_charter
 from tests.support.harness.table_tests import for_each_row
 from tests.vectors.operation_bodies import build_smallest_body

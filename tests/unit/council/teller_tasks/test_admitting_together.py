@@ -2,8 +2,8 @@
 
 import pytest
 
-from protocol.council.teller_tasks.epochs import ADMISSION_PAUSE
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.epochs import ADMISSION_PAUSE
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.support.councils.ballot_councils import ADA, BEN, CYD, BallotCouncil
 from tests.support.councils.small_councils import Person
 

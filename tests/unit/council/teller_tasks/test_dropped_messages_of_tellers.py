@@ -1,8 +1,8 @@
 """A teller that stays in office keeps working after the members have replaced the others by signatures."""
 
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.log.operation import Content
-from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import found_with_members, new_tellers
 from tests.support.councils.separate_tellers import SeparateTellers
 from tests.support.councils.small_councils import Teller, build_epoch_operation

@@ -2,16 +2,16 @@
 
 import pytest
 
-from node.errors import Refused
-from node.views.messages.failure_reasons import BALLOT_OUT_OF_TERM
-from node.views.queries.ballots.ballot_states import find_standing
-from node.views.queries.ballots.ballots import build_ballot_answer, build_vote_draft
-from protocol.council import lapse_reasons
-from protocol.council.teller_tasks.earlier_tellers import is_out_of_term
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.decision_record import read_decision
-from protocol.secret_ballots.elliptic_curve_group import decode_point, multiply_point, subtract_points
-from protocol.tellers.secret_votes import decode_secret_choice
+from folkmoot.errors import Refused
+from folkmoot.views.messages.failure_reasons import BALLOT_OUT_OF_TERM
+from folkmoot.views.queries.ballots.ballot_states import find_standing
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer, build_vote_draft
+from folkmoot_protocol.council import lapse_reasons
+from folkmoot_protocol.council.teller_tasks.earlier_tellers import is_out_of_term
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import decode_point, multiply_point, subtract_points
+from folkmoot_protocol.tellers.secret_votes import decode_secret_choice
 from tests.attacks.councils import found_with_members, membership
 from tests.life.commune import MemoryService
 from tests.support.councils.earlier_tellers import ChangingCouncil

@@ -4,10 +4,10 @@ from typing import Any
 
 import pytest
 
-from protocol.council.operations import kinds
-from protocol.council.operations.members import revocation_message
-from protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD, EarlyCloseTasks, has_every_answer
-from protocol.keys import REVOCATION_DOMAIN, sign
+from folkmoot_protocol.council.operations import kinds
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.council.teller_tasks.early_close import VOTE_CHANGE_PERIOD, EarlyCloseTasks, has_every_answer
+from folkmoot_protocol.keys import REVOCATION_DOMAIN, sign
 from tests.attacks.councils import copy_council
 from tests.support.councils.ballot_councils import (
     ADA,

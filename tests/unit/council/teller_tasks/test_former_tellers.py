@@ -4,9 +4,9 @@ from typing import Any
 
 import pytest
 
-from protocol.council.epoch.state import MAX_BALLOT_EPOCHS
-from protocol.council.operation_outcomes import RefusedOperation
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.epoch.state import MAX_BALLOT_EPOCHS
+from folkmoot_protocol.council.operation_outcomes import RefusedOperation
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Teller, World
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, decide, open_ballot, run_tellers

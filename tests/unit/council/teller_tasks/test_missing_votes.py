@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from protocol.council.teller_tasks.missing_votes import can_missing_votes_decide
+from folkmoot_protocol.council.teller_tasks.missing_votes import can_missing_votes_decide
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.federations.lead_questions import Commune, Question

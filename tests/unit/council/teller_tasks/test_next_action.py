@@ -7,14 +7,14 @@ from typing import Any
 
 import pytest
 
-from protocol.codec import decode, encode
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.members import revocation_message
-from protocol.council.teller_tasks.ballots import ATTENDANCE_PERIOD
-from protocol.council.teller_tasks.next_action import MAX_LOOSE_HEADS, TellerAction, TellerTasks
-from protocol.keys import REVOCATION_DOMAIN, sign
-from protocol.log.operation import MAX_PARTS
-from protocol.tellers.agreement import NIL_VALUE
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.council.teller_tasks.ballots import ATTENDANCE_PERIOD
+from folkmoot_protocol.council.teller_tasks.next_action import MAX_LOOSE_HEADS, TellerAction, TellerTasks
+from folkmoot_protocol.keys import REVOCATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import MAX_PARTS
+from folkmoot_protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import copy_council
 from tests.support.councils.ballot_councils import ADA, BEN, CYD, HOUR, BallotCouncil
 from tests.support.councils.small_councils import Person, default_rules

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from protocol.codec import decode, encode
-from protocol.council.charter import ASSEMBLY_RULES
-from protocol.council.rules import NEWEST_RULES
-from protocol.council.teller_tasks.base import TellerAction
-from protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.teller_tasks.base import TellerAction
+from folkmoot_protocol.council.voting.ballot import Ballot
 from tests.attacks.councils import found_with_members, membership, revoke
 from tests.support.assemblies.assembly_evenings import RULES, describe_result
 from tests.support.councils.separate_tellers import SeparateTellers, TellerNode

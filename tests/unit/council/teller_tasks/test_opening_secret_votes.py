@@ -6,19 +6,19 @@ from typing import Any
 
 import pytest
 
-from node.views.queries.ballots.ballot_states import find_void_reason
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.teller_tasks.opening_secret_votes import (
+from folkmoot.views.queries.ballots.ballot_states import find_void_reason
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.opening_secret_votes import (
     MAX_ISOLATED_WAIT,
     SPARE_KEYS,
     has_conflicting_values,
     is_unopenable,
 )
-from protocol.council.voting.ballot import Ballot
-from protocol.log.operation import Content
-from protocol.secret_ballots.elliptic_curve_group import NEUTRAL_POINT, add_points, multiply_base
-from protocol.tellers.agreement import NIL_VALUE
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import NEUTRAL_POINT, add_points, multiply_base
+from folkmoot_protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import revoke
 from tests.life.commune import MemoryService
 from tests.support.councils.secret_ballots import SecretCouncil

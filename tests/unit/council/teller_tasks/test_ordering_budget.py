@@ -2,8 +2,8 @@
 
 import pytest
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.teller_tasks.ordering_budget import MAX_REST, OrderingBudget
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.ordering_budget import MAX_REST, OrderingBudget
 from tests.support.councils import concurrent_logs as logs
 from tests.support.councils.ballot_councils import ADA, BEN, BallotCouncil
 

@@ -4,8 +4,8 @@ from itertools import combinations
 
 import pytest
 
-from protocol.council.charter import TELLER_PROFILES
-from protocol.council.teller_tasks.publishing_after_restore import is_recovered
+from folkmoot_protocol.council.charter import TELLER_PROFILES
+from folkmoot_protocol.council.teller_tasks.publishing_after_restore import is_recovered
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person, Teller, World, small_charter
 

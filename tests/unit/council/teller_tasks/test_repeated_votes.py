@@ -2,8 +2,8 @@
 
 import pytest
 
-from protocol.council.assembly.assembly_file import verify_assembly
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.assembly.assembly_file import verify_assembly
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import found_with_members, membership
 from tests.support.assemblies.assembly_evenings import count_in_another_order, describe_result
 from tests.support.assemblies.assembly_evidence import build_file

@@ -5,15 +5,15 @@ from types import SimpleNamespace
 import pytest
 import trio.testing
 
-from node.client.ballots import read_draft
-from node.engine.federation.endorsement_ballots import list_running_endorsements
-from node.views.queries.ballots.ballot_states import find_standing
-from node.views.queries.federation.endorsement_drafts import build_endorsement_draft
-from node.views.schemas.ballot_drafts import BallotAsked
-from protocol.council.teller_tasks.accepting_endorsements import compute_duplicate_wait
-from protocol.council.teller_tasks.early_close import EarlyCloseTasks, has_every_answer
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.teller_tasks.settled_endorsements import find_usual_end, list_settling_reports
+from folkmoot.client.ballots import read_draft
+from folkmoot.engine.federation.endorsement_ballots import list_running_endorsements
+from folkmoot.views.queries.ballots.ballot_states import find_standing
+from folkmoot.views.queries.federation.endorsement_drafts import build_endorsement_draft
+from folkmoot.views.schemas.ballot_drafts import BallotAsked
+from folkmoot_protocol.council.teller_tasks.accepting_endorsements import compute_duplicate_wait
+from folkmoot_protocol.council.teller_tasks.early_close import EarlyCloseTasks, has_every_answer
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.settled_endorsements import find_usual_end, list_settling_reports
 from tests.support.councils.real_charters import DAY, HOUR, TimedWitness
 from tests.support.federations.answering_tiers import Tier, build_instruction, found_tiers, run_tower, seat_tiers
 from tests.support.federations.delegate_federations import DelegateFederation

@@ -1,19 +1,19 @@
 """Tests of single conditions under which a teller accepts a ballot, keeps a key or lists a vote."""
 
-from protocol.council.operations.seats import Suspend
-from protocol.council.teller_tasks import accepting_ballots
-from protocol.council.teller_tasks.accepting_ballots import is_roll_settled, is_text_erased
-from protocol.council.teller_tasks.accepting_keys import KEY_SHARING_PERIOD
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.teller_tasks.opening_secret_votes import (
+from folkmoot_protocol.council.operations.seats import Suspend
+from folkmoot_protocol.council.teller_tasks import accepting_ballots
+from folkmoot_protocol.council.teller_tasks.accepting_ballots import is_roll_settled, is_text_erased
+from folkmoot_protocol.council.teller_tasks.accepting_keys import KEY_SHARING_PERIOD
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.opening_secret_votes import (
     KEY_RETENTION,
     compute_latest_end,
     has_conflicting_values,
     is_unopenable,
 )
-from protocol.council.voting.lost_keys import LOST_KEY_RULE
-from protocol.log.operation import Content
-from protocol.tellers.agreement import NIL_VALUE
+from folkmoot_protocol.council.voting.lost_keys import LOST_KEY_RULE
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.tellers.agreement import NIL_VALUE
 from tests.attacks.councils import found_with_members, new_tellers, revoke
 from tests.support.assemblies.assembly_evenings import AssemblyEvening
 from tests.support.councils.deciding_councils import PLAIN, V3World, cashier_effect

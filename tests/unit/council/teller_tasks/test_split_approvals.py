@@ -2,9 +2,9 @@
 
 import pytest
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.teller_tasks.split_approvals import was_approval_split
-from protocol.council.voting.decision_record import is_decision_adopted, read_decision
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.split_approvals import was_approval_split
+from folkmoot_protocol.council.voting.decision_record import is_decision_adopted, read_decision
 from tests.support.councils.real_charters import DAY, HOUR, TimedWitness
 from tests.support.federations import leads
 from tests.support.federations.endorsing_federations import found_commune, found_federation

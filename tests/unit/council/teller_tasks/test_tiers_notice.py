@@ -2,9 +2,9 @@
 
 import pytest
 
-from protocol.council.charter import FEDERATION_NOTICE, TIERS_NOTICE
-from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.teller_tasks.tiers_notice import compute_shortest_vote
+from folkmoot_protocol.council.charter import FEDERATION_NOTICE, TIERS_NOTICE
+from folkmoot_protocol.council.operations.ballot_effects import read_effect
+from folkmoot_protocol.council.teller_tasks.tiers_notice import compute_shortest_vote
 from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.federations.answering_tiers import build_instruction, found_tiers, run_tower, seat_tiers
 from tests.support.federations.federations import (

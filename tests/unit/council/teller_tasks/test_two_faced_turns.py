@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from protocol.council.voting.decision_record import read_decision
-from protocol.tellers import secret_votes
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.tellers import secret_votes
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.separate_tellers import SeparateTellers
 

@@ -4,8 +4,8 @@ from typing import Any
 
 import pytest
 
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.decision_record import read_decision
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.council_replicas import Computers
 from tests.support.councils.secret_ballots import SecretCouncil

@@ -2,9 +2,9 @@
 
 import pytest
 
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.voting.certificate import read_certificate, verify_certificate
-from protocol.errors import Malformed
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.voting.certificate import read_certificate, verify_certificate
+from folkmoot_protocol.errors import Malformed
 from tests.attacks.councils import compare_orders, sign_new_teller
 from tests.support.councils.ballot_councils import (
     ADA,

@@ -5,18 +5,18 @@ from typing import Any
 import msgspec
 import pytest
 
-from protocol.codec import encode
-from protocol.council.epoch.signatures import pack_signatures
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.ballots import OpenBallot
-from protocol.council.voting.ballot import hash_repeatedly
-from protocol.council.voting.ballot_terms import check_opening
-from protocol.council.voting.decision_record import encode_decision_record, read_decision
-from protocol.ids import Membership
-from protocol.log.operation import Content
-from protocol.tellers.agreement import NIL_VALUE
-from protocol.tellers.ballot_close import CastVote, CountedCasts
-from protocol.tellers.votes_hidden_until_close import BOX_SIZE, compute_commitment, seal_boxes
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.signatures import pack_signatures
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.ballots import OpenBallot
+from folkmoot_protocol.council.voting.ballot import hash_repeatedly
+from folkmoot_protocol.council.voting.ballot_terms import check_opening
+from folkmoot_protocol.council.voting.decision_record import encode_decision_record, read_decision
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.tellers.agreement import NIL_VALUE
+from folkmoot_protocol.tellers.ballot_close import CastVote, CountedCasts
+from folkmoot_protocol.tellers.votes_hidden_until_close import BOX_SIZE, compute_commitment, seal_boxes
 from tests.support.councils.ballot_councils import ADA, BEN, CYD, HOUR, BallotCouncil, open_adoption_ballot
 from tests.support.councils.small_councils import Person, attachment
 from tests.vectors.council_histories import accept_anyway

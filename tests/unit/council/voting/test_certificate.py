@@ -5,24 +5,24 @@ from typing import Any
 import msgspec
 import pytest
 
-from protocol.codec import decode, encode
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.operations.kinds import enrolment_message
-from protocol.council.voting.ballot import VerifiedDecision
-from protocol.council.voting.ballot_terms import compute_keys_digest
-from protocol.council.voting.certificate import (
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.council.voting.ballot import VerifiedDecision
+from folkmoot_protocol.council.voting.ballot_terms import compute_keys_digest
+from folkmoot_protocol.council.voting.certificate import (
     WHOSE_TELLERS,
     Certificate,
     build_certificate,
     read_certificate,
     verify_certificate,
 )
-from protocol.council.voting.decision_record import decision_message, read_decision
-from protocol.errors import Malformed
-from protocol.ids import digest
-from protocol.keys import DECISION_DOMAIN, ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
-from protocol.log.operation import MAX_PARTS, Content, Envelope, decode_envelope
-from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
+from folkmoot_protocol.council.voting.decision_record import decision_message, read_decision
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import digest
+from folkmoot_protocol.keys import DECISION_DOMAIN, ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
+from folkmoot_protocol.log.operation import MAX_PARTS, Content, Envelope, decode_envelope
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import copy_council
 from tests.support.councils.ballot_councils import ADA, BEN, CYD, HOUR, BallotCouncil
 from tests.support.councils.small_councils import Person, Teller

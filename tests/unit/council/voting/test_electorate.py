@@ -4,9 +4,9 @@ from typing import Any
 
 import pytest
 
-from protocol.council.operations.members import revocation_message
-from protocol.ids import format_operation_id
-from protocol.keys import REVOCATION_DOMAIN, sign
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import REVOCATION_DOMAIN, sign
 from tests.attacks.councils import leave, membership, remove, revoke
 from tests.support.councils.changing_rolls import NIGHTS, RULES, assert_converges, assert_verifiable, readmit
 from tests.support.councils.deciding_councils import PLAIN, V3World

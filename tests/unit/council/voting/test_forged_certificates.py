@@ -8,19 +8,19 @@ from functools import cache
 import pytest
 from msgspec.structs import replace
 
-from node.cli.actions.own_copy import list_claims
-from node.cli.actions.proofs.files import check_file
-from node.cli.actions.proofs.votes import check_votes
-from node.formats.documents.certificate_file import to_json
-from protocol.codec import decode, encode
-from protocol.council.assembly.assembly_file import build_assembly_file
-from protocol.council.charter import parse_charter
-from protocol.council.operations.kinds import parse_body
-from protocol.council.voting.certificate import read_certificate, verify_certificate
-from protocol.council.voting.certificate_recount import recount_votes
-from protocol.council.voting.seal import compute_seal
-from protocol.errors import Refusal
-from protocol.log.operation import MAX_PARTS, decode_envelope
+from folkmoot.cli.actions.own_copy import list_claims
+from folkmoot.cli.actions.proofs.files import check_file
+from folkmoot.cli.actions.proofs.votes import check_votes
+from folkmoot.formats.documents.certificate_file import to_json
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.assembly.assembly_file import build_assembly_file
+from folkmoot_protocol.council.charter import parse_charter
+from folkmoot_protocol.council.operations.kinds import parse_body
+from folkmoot_protocol.council.voting.certificate import read_certificate, verify_certificate
+from folkmoot_protocol.council.voting.certificate_recount import recount_votes
+from folkmoot_protocol.council.voting.seal import compute_seal
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.log.operation import MAX_PARTS, decode_envelope
 from tests.support.assemblies.checked_files import MINUTE, SavingCouncil
 from tests.support.councils.small_councils import seed
 from tests.unit.test_vectors import load_vectors

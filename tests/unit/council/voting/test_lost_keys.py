@@ -2,7 +2,12 @@
 
 import pytest
 
-from protocol.council.voting.lost_keys import LOST_KEY_RULE, lacks_keys, list_awaited_key_holders, list_keyless_tellers
+from folkmoot_protocol.council.voting.lost_keys import (
+    LOST_KEY_RULE,
+    lacks_keys,
+    list_awaited_key_holders,
+    list_keyless_tellers,
+)
 from tests.support.councils.real_charters import EarlyWitness
 from tests.support.councils.secret_ballots import DAY, SecretCouncil
 

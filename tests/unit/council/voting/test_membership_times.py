@@ -5,13 +5,13 @@ from typing import Any
 
 import pytest
 
-from protocol.codec import encode
-from protocol.council.operations.members import leave_message
-from protocol.council.voting.ballot import hash_repeatedly
-from protocol.council.voting.decision_record import read_decision
-from protocol.keys import LEAVE_DOMAIN, sign
-from protocol.log.operation import Content
-from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operations.members import leave_message
+from folkmoot_protocol.council.voting.ballot import hash_repeatedly
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.keys import LEAVE_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.changing_rolls import RULES, assert_verifiable, readmit
 from tests.support.councils.council_replicas import Computers

@@ -4,12 +4,12 @@ from typing import Any
 
 import pytest
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.certificate import build_certificate, read_certificate, verify_certificate
-from protocol.council.voting.decision_record import is_decision_adopted, read_decision
-from protocol.errors import Refusal
-from protocol.ids import Membership, format_operation_id
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.certificate import build_certificate, read_certificate, verify_certificate
+from folkmoot_protocol.council.voting.decision_record import is_decision_adopted, read_decision
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.ids import Membership, format_operation_id
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members, leave, membership
 from tests.support.councils.small_councils import Person, World
 from tests.vectors.council_histories import (

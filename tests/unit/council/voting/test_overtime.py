@@ -1,6 +1,6 @@
 """How long overtime lasts, and what a close shows of it."""
 
-from protocol.council.voting.overtime import compute_late_end, compute_overtime
+from folkmoot_protocol.council.voting.overtime import compute_late_end, compute_overtime
 from tests.support.councils.small_councils import small_charter
 
 

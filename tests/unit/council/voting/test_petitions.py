@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import copy_council, membership
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.small_councils import Person

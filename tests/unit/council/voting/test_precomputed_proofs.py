@@ -5,14 +5,14 @@ from unittest import mock
 
 import pytest
 
-from protocol.codec import encode
-from protocol.council.council import Council
-from protocol.council.epoch.signatures import pack_signatures
-from protocol.council.teller_tasks.base import TellerAction
-from protocol.council.voting.precomputed_proofs import find_needed_proof, find_unproven_votes
-from protocol.log.operation import Content, Envelope
-from protocol.tellers import secret_votes
-from protocol.tellers.deferred_work import DeferredWork
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.epoch.signatures import pack_signatures
+from folkmoot_protocol.council.teller_tasks.base import TellerAction
+from folkmoot_protocol.council.voting.precomputed_proofs import find_needed_proof, find_unproven_votes
+from folkmoot_protocol.log.operation import Content, Envelope
+from folkmoot_protocol.tellers import secret_votes
+from folkmoot_protocol.tellers.deferred_work import DeferredWork
 from tests.support.councils.secret_ballots import SecretCouncil
 
 pytestmark = pytest.mark.slow

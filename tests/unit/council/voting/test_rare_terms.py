@@ -1,12 +1,12 @@
 """Tests of rules for ballots that only rare questions, rolls or orders of events reach."""
 
-from protocol.council import lapse_reasons
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SHARES_RULES
-from protocol.council.epoch.consent import Consent
-from protocol.council.federation.adopted_texts import EndorsementReply
-from protocol.council.federation.endorsement_consent import find_endorsement_fault
-from protocol.council.operations.base import LATEST
-from protocol.council.operations.seats import ElectDelegates
+from folkmoot_protocol.council import lapse_reasons
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SHARES_RULES
+from folkmoot_protocol.council.epoch.consent import Consent
+from folkmoot_protocol.council.federation.adopted_texts import EndorsementReply
+from folkmoot_protocol.council.federation.endorsement_consent import find_endorsement_fault
+from folkmoot_protocol.council.operations.base import LATEST
+from folkmoot_protocol.council.operations.seats import ElectDelegates
 from tests.attacks.councils import leave
 from tests.support.assemblies.assembly_evenings import SHARED_RULES
 from tests.support.councils.deciding_councils import PLAIN, V3World

@@ -3,7 +3,7 @@
 import base64
 from hashlib import sha256
 
-from protocol.council.voting.seal import compute_seal
+from folkmoot_protocol.council.voting.seal import compute_seal
 
 
 def test_seal_is_the_first_hundred_bits_in_four_groups() -> None:

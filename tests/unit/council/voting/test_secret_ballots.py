@@ -5,20 +5,20 @@ from typing import Any
 import msgspec
 import pytest
 
-from protocol.codec import decode, encode
-from protocol.council.charter import FIRST_RULES, SECRET_RULES, parse_charter
-from protocol.council.epoch.signatures import pack_signatures
-from protocol.council.membership.roll import Member, SeatStatus
-from protocol.council.operations.ballots import OpenBallot
-from protocol.council.voting.ballot_terms import check_opening
-from protocol.council.voting.decision_record import decision_message
-from protocol.errors import Malformed
-from protocol.ids import Membership
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.log.operation import Content
-from protocol.secret_ballots.elliptic_curve_group import GROUP_ORDER, NEUTRAL_POINT
-from protocol.secret_ballots.threshold_encryption import create_ballot_key, seal_points
-from protocol.tellers.ballot_question import BallotQuestion, tally_votes
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.charter import FIRST_RULES, SECRET_RULES, parse_charter
+from folkmoot_protocol.council.epoch.signatures import pack_signatures
+from folkmoot_protocol.council.membership.roll import Member, SeatStatus
+from folkmoot_protocol.council.operations.ballots import OpenBallot
+from folkmoot_protocol.council.voting.ballot_terms import check_opening
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.secret_ballots.elliptic_curve_group import GROUP_ORDER, NEUTRAL_POINT
+from folkmoot_protocol.secret_ballots.threshold_encryption import create_ballot_key, seal_points
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion, tally_votes
 from tests.attacks.councils import compare_orders, copy_council, membership, sign_new_teller
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.secret_ballots import CHANCE, SecretCouncil, encrypt_vote

@@ -5,11 +5,16 @@ from typing import Any
 import msgspec
 import pytest
 
-from protocol.council.voting.certificate import Certificate, build_certificate, read_certificate, verify_certificate
-from protocol.council.voting.certificate_recount import list_supported_casts
-from protocol.council.voting.opening_secret_votes import read_ballot_keys
-from protocol.errors import Malformed
-from protocol.log.operation import Content, Envelope, decode_envelope
+from folkmoot_protocol.council.voting.certificate import (
+    Certificate,
+    build_certificate,
+    read_certificate,
+    verify_certificate,
+)
+from folkmoot_protocol.council.voting.certificate_recount import list_supported_casts
+from folkmoot_protocol.council.voting.opening_secret_votes import read_ballot_keys
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.operation import Content, Envelope, decode_envelope
 from tests.support.councils.secret_ballots import SecretCouncil
 
 

@@ -5,18 +5,23 @@ The tellers must also delete its keys.
 
 import pytest
 
-from protocol.codec import encode
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.teller_tasks.opening_secret_votes import (
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.teller_tasks.opening_secret_votes import (
     KEY_RETENTION,
     SPARE_KEYS,
     compute_latest_end,
     is_unopenable,
 )
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.withdrawal import Withdrawal, is_left_sealed, is_withdrawn_in_time, list_early_closers
-from protocol.ids import Membership
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.withdrawal import (
+    Withdrawal,
+    is_left_sealed,
+    is_withdrawn_in_time,
+    list_early_closers,
+)
+from folkmoot_protocol.ids import Membership
 from tests.attacks.test_rival_epochs import make_replacement
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import seed

@@ -5,14 +5,19 @@ from typing import Any
 import msgspec
 import pytest
 
-from protocol.council.charter import parse_charter
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.ballot_terms import check_opening
-from protocol.council.voting.certificate import Certificate, build_certificate, read_certificate, verify_certificate
-from protocol.council.voting.decision_record import compute_voters_digest, read_decision
-from protocol.ids import Membership, format_operation_id
-from protocol.log.operation import Envelope
+from folkmoot_protocol.council.charter import parse_charter
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.ballot_terms import check_opening
+from folkmoot_protocol.council.voting.certificate import (
+    Certificate,
+    build_certificate,
+    read_certificate,
+    verify_certificate,
+)
+from folkmoot_protocol.council.voting.decision_record import compute_voters_digest, read_decision
+from folkmoot_protocol.ids import Membership, format_operation_id
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members, membership
 from tests.support.councils.small_councils import Person, default_rules
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, run_tellers

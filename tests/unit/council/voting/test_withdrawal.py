@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 
-from protocol.council.operations import kinds
-from protocol.council.voting.withdrawal import Withdrawal, find_withdrawal_time
-from protocol.ids import Membership
+from folkmoot_protocol.council.operations import kinds
+from folkmoot_protocol.council.voting.withdrawal import Withdrawal, find_withdrawal_time
+from folkmoot_protocol.ids import Membership
 from tests.attacks.councils import copy_council
 from tests.support.councils.ballot_councils import (
     ADA,

@@ -10,18 +10,18 @@ from unittest import mock
 import pytest
 import trio
 
-from node.engine.councils import council_service as module
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted, WaitingForDependencies
-from node.engine.storage.store import Store
-from node.engine.tellers.ballot_key_file import BallotKeyFile
-from node.engine.tellers.teller import Teller
-from protocol.council.epoch.signatures import pack_signatures
-from protocol.council.voting.ballot import Ballot
-from protocol.council.voting.decision_record import decision_message
-from protocol.keys import DECISION_DOMAIN, sign
-from protocol.log.operation import Content, Envelope
-from protocol.tellers import secret_votes
+from folkmoot.engine.councils import council_service as module
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Accepted, WaitingForDependencies
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.ballot_key_file import BallotKeyFile
+from folkmoot.engine.tellers.teller import Teller
+from folkmoot_protocol.council.epoch.signatures import pack_signatures
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.council.voting.decision_record import decision_message
+from folkmoot_protocol.keys import DECISION_DOMAIN, sign
+from folkmoot_protocol.log.operation import Content, Envelope
+from folkmoot_protocol.tellers import secret_votes
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import wire
 

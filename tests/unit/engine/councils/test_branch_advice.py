@@ -1,9 +1,9 @@
 """Tests of the advice on which branch of a split council a node should follow."""
 
 from bench._village import BenchCouncil, seed
-from node.engine.councils.branch_choice import PeerBranch, find_branch_to_follow, has_heard_enough
-from protocol.council.operations.kinds import node_message
-from protocol.keys import NODE_DOMAIN, derive_public_key, sign
+from folkmoot.engine.councils.branch_choice import PeerBranch, find_branch_to_follow, has_heard_enough
+from folkmoot_protocol.council.operations.kinds import node_message
+from folkmoot_protocol.keys import NODE_DOMAIN, derive_public_key, sign
 from tests.support.councils.small_councils import Person, World
 
 OTHER = PeerBranch(1, seed("other"), 1)

@@ -8,15 +8,15 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import OnOtherBranch, WaitingForDependencies
-from node.engine.home.config import Config
-from node.engine.p2p.gossip import Gossip
-from node.engine.storage.store import Store, StoreBatch
-from node.errors import Refused
-from node.runtime.maintenance.repair import repair_database
-from protocol.keys import derive_public_key
-from protocol.log.operation import decode_envelope
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import OnOtherBranch, WaitingForDependencies
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.p2p.gossip import Gossip
+from folkmoot.engine.storage.store import Store, StoreBatch
+from folkmoot.errors import Refused
+from folkmoot.runtime.maintenance.repair import repair_database
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.support.councils.small_councils import Person, World, seed, wire
 
 ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")

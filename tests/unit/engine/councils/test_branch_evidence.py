@@ -5,15 +5,15 @@ from typing import Any
 
 import pytest
 
-from node.engine.councils.branch_evidence import MAX_PER_EPOCH, MAX_RIVALS, BranchEvidence
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import OnOtherBranch
-from node.engine.storage.store import Store
-from protocol.codec import encode
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import pack_signatures, sign_epoch
-from protocol.keys import derive_public_key
-from protocol.log.operation import Content, Draft, Envelope
+from folkmoot.engine.councils.branch_evidence import MAX_PER_EPOCH, MAX_RIVALS, BranchEvidence
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import OnOtherBranch
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_epoch
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Content, Draft, Envelope
 from tests.support.councils.small_councils import Person, World, seed
 
 ADA = Person("Ada")

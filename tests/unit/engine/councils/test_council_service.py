@@ -5,25 +5,25 @@ from typing import Any
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.event_feed import MissedEvents
-from node.engine.councils.operation_observers import StoredOperation
-from node.engine.councils.stored_council import StoredCouncil
-from node.engine.councils.submission_result import (
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.event_feed import MissedEvents
+from folkmoot.engine.councils.operation_observers import StoredOperation
+from folkmoot.engine.councils.stored_council import StoredCouncil
+from folkmoot.engine.councils.submission_result import (
     Accepted,
     AlreadyStored,
     OnOtherBranch,
     Rejected,
     WaitingForDependencies,
 )
-from node.engine.storage.metadata import PendingJoin
-from node.engine.storage.store import Store
-from node.errors import Refused, StoreFailed
-from node.support.isolated_tasks import FaultCounter
-from protocol.council.operation_outcomes import AttachmentsErased, EpochEntered, OperationAdded
-from protocol.errors import Refusal
-from protocol.keys import derive_public_key
-from protocol.log.operation import Content, Draft, Envelope, decode_envelope, decode_header
+from folkmoot.engine.storage.metadata import PendingJoin
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused, StoreFailed
+from folkmoot.support.isolated_tasks import FaultCounter
+from folkmoot_protocol.council.operation_outcomes import AttachmentsErased, EpochEntered, OperationAdded
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Content, Draft, Envelope, decode_envelope, decode_header
 from tests.support.councils.small_councils import Person, Teller, World, seed, wire
 
 NODE = derive_public_key(seed("node", "here"))

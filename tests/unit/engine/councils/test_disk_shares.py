@@ -4,9 +4,9 @@ import shutil
 
 import pytest
 
-from node.engine.councils.submission_result import Accepted, Rejected
-from node.engine.councils.validation import BUNDLE_SOURCE
-from protocol.time_units import DAY_MS
+from folkmoot.engine.councils.submission_result import Accepted, Rejected
+from folkmoot.engine.councils.validation import BUNDLE_SOURCE
+from folkmoot_protocol.time_units import DAY_MS
 from tests.support.councils.small_councils import attachment, wire
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.phone_requests import ADA, BEN, CYD, found_council

@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.validation import Accepted
-from node.engine.storage.store import Store
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.log.operation import Envelope
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.validation import Accepted
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person, World, wire
 from tests.vectors.council_histories import PunctualWitness, cast_in_ballot, charter_change, run_tellers

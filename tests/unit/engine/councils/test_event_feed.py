@@ -2,9 +2,9 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.councils.event_feed import CouncilEvent, EventFeed, MissedEvents
-from protocol.council.operation_outcomes import EpochEntered, OperationAdded
-from protocol.ids import Digest, OperationId
+from folkmoot.engine.councils.event_feed import CouncilEvent, EventFeed, MissedEvents
+from folkmoot_protocol.council.operation_outcomes import EpochEntered, OperationAdded
+from folkmoot_protocol.ids import Digest, OperationId
 
 pytestmark = pytest.mark.trio
 

@@ -1,13 +1,13 @@
 """Tests of the founding rules of a hosted council, and of the usual rules that later replace them by a vote."""
 
-from node.engine.councils.founding_rules import (
+from folkmoot.engine.councils.founding_rules import (
     FOUNDING_PEOPLE,
     VOTE_HOURS,
     build_usual_charter,
     create_founding_charter,
     is_founding_charter,
 )
-from protocol.council.charter import NEWEST_RULES, parse_charter
+from folkmoot_protocol.council.charter import NEWEST_RULES, parse_charter
 
 
 def test_one_member_admits_newcomers_until_the_usual_rules_apply() -> None:

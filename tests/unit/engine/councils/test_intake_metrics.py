@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.intake_metrics import ArrivalCounts
-from node.engine.councils.submission_result import Accepted, WaitingForDependencies
-from node.engine.storage.store import Store
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.intake_metrics import ArrivalCounts
+from folkmoot.engine.councils.submission_result import Accepted, WaitingForDependencies
+from folkmoot.engine.storage.store import Store
 from tests.support.councils.small_councils import World, seed, wire
 
 pytestmark = pytest.mark.trio

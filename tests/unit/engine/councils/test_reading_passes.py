@@ -5,14 +5,14 @@ from itertools import permutations
 import pytest
 from msgspec.structs import replace
 
-from node.engine.councils.pass_witness import PassWitness
-from node.engine.councils.reading_passes import CONFIRMATION_MS, MAX_AHEAD_MS, ReadingPasses
-from node.errors import Refused
-from node.runtime.run import read_clock
-from node.support.reading_pass import create_pass
-from node.views.queries.federation.reading_passes import list_readings
-from protocol.errors import Malformed
-from protocol.keys import OPERATION_DOMAIN, sign
+from folkmoot.engine.councils.pass_witness import PassWitness
+from folkmoot.engine.councils.reading_passes import CONFIRMATION_MS, MAX_AHEAD_MS, ReadingPasses
+from folkmoot.errors import Refused
+from folkmoot.runtime.run import read_clock
+from folkmoot.support.reading_pass import create_pass
+from folkmoot.views.queries.federation.reading_passes import list_readings
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.keys import OPERATION_DOMAIN, sign
 from tests.network.councils import all_envelopes, keys_of, run_node_of, submit
 from tests.support.federations.reading_passes import sign_pass, sign_with
 from tests.support.federations.towers import DAY, build_tower

@@ -6,14 +6,14 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.councils import replay, replay_cache
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.errors import Refused
-from protocol.council.core_fold import CoreFold
-from protocol.council.council import Council
-from protocol.council.operations.kinds import OPERATION_KINDS
-from protocol.log.operation import Operation
+from folkmoot.engine.councils import replay, replay_cache
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot_protocol.council.core_fold import CoreFold
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.operations.kinds import OPERATION_KINDS
+from folkmoot_protocol.log.operation import Operation
 from tests.support.councils.account_entries import write_entry
 from tests.support.councils.small_councils import Person, World, wire
 

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.scheduled_returns import ReturnScheduler, list_scheduled_returns, schedule_return
-from protocol.codec import encode
-from protocol.errors import Malformed
-from protocol.log.operation import Content, Envelope
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.scheduled_returns import ReturnScheduler, list_scheduled_returns, schedule_return
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.operation import Content, Envelope
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.nodes.homes import open_service
 

@@ -14,12 +14,12 @@ import pytest
 import trio
 from trio.testing import MockClock
 
-from node.engine.councils import signature_pool as module
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.signature_pool import SignaturePool, get_default_pool_size
-from node.engine.councils.submission_result import Accepted, AlreadyStored, Rejected
-from node.engine.storage.store import Store
-from protocol.log.operation import Envelope, Operation, decode_envelope, decode_header, verify_signatures
+from folkmoot.engine.councils import signature_pool as module
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.signature_pool import SignaturePool, get_default_pool_size
+from folkmoot.engine.councils.submission_result import Accepted, AlreadyStored, Rejected
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.log.operation import Envelope, Operation, decode_envelope, decode_header, verify_signatures
 from tests.support.councils.small_councils import Person, World
 
 # These tests share a thousand signed operations, so they run on one xdist worker.
@@ -97,7 +97,7 @@ async def test_worker_does_not_import_slow_modules() -> None:
     # Without `-S`, installed packages could import anything at the start.
     worker = await trio.run_process([python, "-S", "-X", "importtime", *arguments], capture_stderr=True)
     imported = set(worker.stderr.decode().split())
-    assert "protocol.ed25519" in imported
+    assert "folkmoot_protocol.ed25519" in imported
     assert imported.isdisjoint({"importlib.abc", "pathlib", "msgspec", "trio"})
 
 
@@ -226,7 +226,7 @@ async def test_workers_exit_when_the_pool_stops() -> None:
 
 
 async def test_service_inserts_a_large_batch_in_order(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("node.engine.councils.batch_intake._MAX_JOB_BYTES", 1 << 15)  # many jobs of few operations
+    monkeypatch.setattr("folkmoot.engine.councils.batch_intake._MAX_JOB_BYTES", 1 << 15)  # many jobs of few operations
     batch = build_log(1000)
     async with run_pool(2) as pool:
         store = Store(tmp_path / "hall.db")

@@ -10,16 +10,16 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.councils import state_cache
-from node.engine.councils.council_reader import CouncilReader
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.state_cache import pack_state, unpack_state
-from node.engine.storage.snapshot_store import SnapshotStore
-from node.engine.storage.store import Store, StoreBatch
-from node.errors import Refused, StoreFailed
-from node.testing import node_at
-from protocol.council.core_fold import CoreFold
-from protocol.council.council import Council
+from folkmoot.engine.councils import state_cache
+from folkmoot.engine.councils.council_reader import CouncilReader
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.state_cache import pack_state, unpack_state
+from folkmoot.engine.storage.snapshot_store import SnapshotStore
+from folkmoot.engine.storage.store import Store, StoreBatch
+from folkmoot.errors import Refused, StoreFailed
+from folkmoot.testing import node_at
+from folkmoot_protocol.council.core_fold import CoreFold
+from folkmoot_protocol.council.council import Council
 from tests.support.councils.operation_delivery import comparable_state
 from tests.support.councils.small_councils import World, wire
 from tests.support.federations.leads import Cedar

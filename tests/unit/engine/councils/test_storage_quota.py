@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted, Rejected
-from node.engine.storage.store import Store
-from protocol.errors import Refusal
-from protocol.log.operation import Content, Envelope
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Accepted, Rejected
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.log.operation import Content, Envelope
 from tests.attacks.councils import revoke
 from tests.support.councils.program_keys import Bot, enrol
 from tests.support.councils.small_councils import Person, Teller, World, small_charter, wire

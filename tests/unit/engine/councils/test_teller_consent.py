@@ -5,15 +5,15 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted
-from node.engine.councils.teller_consent import create_local_nonce
-from node.engine.storage.store import Store
-from node.engine.tellers.teller import Teller as NodeTeller
-from node.web.admin.founding_draft import build_founding_draft
-from protocol.codec import decode
-from protocol.log.operation import Draft
-from protocol.time_units import DAY_MS
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Accepted
+from folkmoot.engine.councils.teller_consent import create_local_nonce
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.teller import Teller as NodeTeller
+from folkmoot.web.admin.founding_draft import build_founding_draft
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.log.operation import Draft
+from folkmoot_protocol.time_units import DAY_MS
 from tests.attacks.councils import leave
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire
 from tests.support.federations.federations import decide, found_test_commune

@@ -5,12 +5,12 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted, AlreadyStored, Rejected, WaitingForDependencies
-from node.engine.storage.metadata import PendingJoin
-from node.engine.storage.store import Store
-from node.errors import Refused
-from protocol.log.operation import Draft, Envelope, decode_header
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Accepted, AlreadyStored, Rejected, WaitingForDependencies
+from folkmoot.engine.storage.metadata import PendingJoin
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot_protocol.log.operation import Draft, Envelope, decode_header
 from tests.attacks.councils import forge_epoch
 from tests.support.councils.real_charters import PLAIN
 from tests.support.councils.secret_ballots import SecretCouncil

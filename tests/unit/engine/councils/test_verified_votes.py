@@ -5,10 +5,10 @@ from unittest import mock
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted
-from node.engine.storage.store import Store
-from protocol.tellers import secret_votes
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Accepted
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.tellers import secret_votes
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import wire
 

@@ -2,10 +2,10 @@
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.submission_result import Accepted, Rejected
-from node.engine.storage.store import Store
-from protocol.log.operation import Content, decode_envelope
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.submission_result import Accepted, Rejected
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.log.operation import Content, decode_envelope
 from tests.life.two_devices import TwoDevices
 from tests.support.assemblies.assembly_evenings import AssemblyEvening
 from tests.support.councils.small_councils import wire

@@ -5,22 +5,22 @@ from functools import partial
 import pytest
 from msgspec.structs import replace
 
-from node.engine.councils.passed_questions import TIER_TITLE, list_answer_deadlines
-from node.engine.councils.question_words import (
+from folkmoot.engine.councils.passed_questions import TIER_TITLE, list_answer_deadlines
+from folkmoot.engine.councils.question_words import (
     MAX_CARRIED_BYTES,
     OMISSION_MARK,
     QuestionWords,
     format_words,
     read_carried_words,
 )
-from node.engine.tellers.relayed_questions import check_with_parent
-from node.formats.parsing.effect_sheet import format_sheet, parse_sheet
-from node.views.messages.federation.waiting_details import write_ballot_sheet
-from node.views.queries.federation.requested_instructions import describe_instruct_effect
-from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
-from protocol.log.operation import MAX_INLINE
+from folkmoot.engine.tellers.relayed_questions import check_with_parent
+from folkmoot.formats.parsing.effect_sheet import format_sheet, parse_sheet
+from folkmoot.views.messages.federation.waiting_details import write_ballot_sheet
+from folkmoot.views.queries.federation.requested_instructions import describe_instruct_effect
+from folkmoot_protocol.council.operations.ballot_effects import read_effect
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import MAX_INLINE
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN
 from tests.support.councils.small_councils import attachment
 from tests.support.federations.answering_tiers import (

@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from node.views.queries.ballots.ballot_results import find_counted_votes
-from node.views.queries.federation.asked import fetch_asked
-from node.views.queries.federation.seat_votes import build_seat_vote
-from protocol.ids import format_did_key
+from folkmoot.views.queries.ballots.ballot_results import find_counted_votes
+from folkmoot.views.queries.federation.asked import fetch_asked
+from folkmoot.views.queries.federation.seat_votes import build_seat_vote
+from folkmoot_protocol.ids import format_did_key
 from tests.life.busy.phones import sign, sign_motion
 from tests.life.tiers.district_answers import open_vote
 from tests.life.tiers.region import build_instruction, open_region

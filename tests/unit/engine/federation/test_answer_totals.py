@@ -5,23 +5,23 @@ import re
 
 import pytest
 
-from node.engine.councils.passed_questions import TIER_RULE, TIER_TITLE
-from node.errors import Refused
-from node.formats.parsing.choice import format_choice, parse_choice
-from node.formats.parsing.elections import TickedElection
-from node.views.messages.federation.answer_title import compute_answer_deadline
-from node.views.queries.federation.advised_choice import compute_advice, normalize_choice
-from node.views.queries.federation.answer_totals import get_answer_totals
-from node.views.queries.federation.instructions import list_proposed_instructions
-from node.views.queries.federation.member_answers import map_member_answers
-from protocol.council.operations.members import leave_message, revocation_message
-from protocol.council.operations.seats import Instruct
-from protocol.council.rules import NEWEST_RULES
-from protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
-from protocol.counting.rules import COUNTING_RULES
-from protocol.ids import format_operation_id
-from protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
-from protocol.tellers.ballot_question import BallotQuestion, check_choice, tally_votes
+from folkmoot.engine.councils.passed_questions import TIER_RULE, TIER_TITLE
+from folkmoot.errors import Refused
+from folkmoot.formats.parsing.choice import format_choice, parse_choice
+from folkmoot.formats.parsing.elections import TickedElection
+from folkmoot.views.messages.federation.answer_title import compute_answer_deadline
+from folkmoot.views.queries.federation.advised_choice import compute_advice, normalize_choice
+from folkmoot.views.queries.federation.answer_totals import get_answer_totals
+from folkmoot.views.queries.federation.instructions import list_proposed_instructions
+from folkmoot.views.queries.federation.member_answers import map_member_answers
+from folkmoot_protocol.council.operations.members import leave_message, revocation_message
+from folkmoot_protocol.council.operations.seats import Instruct
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.counting.elections import ApprovalElection, BudgetElection, RankedElection, ScoreElection
+from folkmoot_protocol.counting.rules import COUNTING_RULES
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import LEAVE_DOMAIN, REVOCATION_DOMAIN, sign
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion, check_choice, tally_votes
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, AssemblyCouncil
 from tests.support.councils.small_councils import World, default_rules, wire
 from tests.support.federations.federations import decide

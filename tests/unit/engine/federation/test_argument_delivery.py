@@ -7,14 +7,14 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.signed_again import SIGNED_AGAIN_FACT
-from node.engine.councils.storage_quota import StorageQuota
-from node.engine.federation.argument_delivery import ArgumentCarrier
-from node.engine.storage.store import Store
-from node.support.isolated_tasks import FaultCounter
-from node.views.queries.discussion.discussions import find_discussion, list_contributions
-from node.web.log_copies import _list_erasures
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.signed_again import SIGNED_AGAIN_FACT
+from folkmoot.engine.councils.storage_quota import StorageQuota
+from folkmoot.engine.federation.argument_delivery import ArgumentCarrier
+from folkmoot.engine.storage.store import Store
+from folkmoot.support.isolated_tasks import FaultCounter
+from folkmoot.views.queries.discussion.discussions import find_discussion, list_contributions
+from folkmoot.web.log_copies import _list_erasures
 from tests.support.councils.small_councils import seed, wire
 from tests.support.federations.endorsing_federations import found_commune, found_federation
 from tests.support.federations.federations import submit_application

@@ -7,12 +7,12 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from node.engine.federation import tracing
-from node.engine.federation.decision_delivery import DecisionCarrier
-from node.views.queries.federation.traces import get_parent_decision, list_parent_decisions
-from protocol.codec import decode
-from protocol.ids import digest, format_operation_id
-from protocol.log.operation import MAX_PARTS
+from folkmoot.engine.federation import tracing
+from folkmoot.engine.federation.decision_delivery import DecisionCarrier
+from folkmoot.views.queries.federation.traces import get_parent_decision, list_parent_decisions
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.ids import digest, format_operation_id
+from folkmoot_protocol.log.operation import MAX_PARTS
 from tests.support.councils.small_councils import Teller
 from tests.support.federations.false_reports import bring, claim_counted_epoch, hand_over, on_a_node, pack, sign_result
 from tests.support.federations.traced_decisions import ChainLevel, CouncilChain

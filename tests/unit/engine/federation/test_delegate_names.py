@@ -8,26 +8,26 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.visitor_view import VisitorView
-from node.engine.federation.argument_delivery import ArgumentCarrier
-from node.engine.federation.delegate_names import compute_name_subject
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.formats.i18n.english import Language
-from node.formats.parsing.delegate_names import parse_delegate_name
-from node.support.isolated_tasks import FaultCounter
-from node.views.messages.federation.waiting_effects import _list_names
-from node.views.messages.motions.charter_notes import list_warnings
-from node.views.messages.people import PeopleNames
-from node.views.queries.federation.delegate_names import build_name_answer, plan_delegate_name
-from node.views.queries.federation.mandates import get_delegate_name, list_child_delegates
-from protocol.council.charter import parse_charter
-from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.operations.members import leave_message
-from protocol.ids import format_operation_id, parse_operation_id
-from protocol.keys import LEAVE_DOMAIN, sign
-from protocol.time_units import HOUR_MS
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.engine.federation.argument_delivery import ArgumentCarrier
+from folkmoot.engine.federation.delegate_names import compute_name_subject
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.formats.i18n.english import Language
+from folkmoot.formats.parsing.delegate_names import parse_delegate_name
+from folkmoot.support.isolated_tasks import FaultCounter
+from folkmoot.views.messages.federation.waiting_effects import _list_names
+from folkmoot.views.messages.motions.charter_notes import list_warnings
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.federation.delegate_names import build_name_answer, plan_delegate_name
+from folkmoot.views.queries.federation.mandates import get_delegate_name, list_child_delegates
+from folkmoot_protocol.council.charter import parse_charter
+from folkmoot_protocol.council.operations.ballot_effects import read_effect
+from folkmoot_protocol.council.operations.members import leave_message
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
+from folkmoot_protocol.keys import LEAVE_DOMAIN, sign
+from folkmoot_protocol.time_units import HOUR_MS
 from tests.life.commune import MemoryService
 from tests.support.councils.small_councils import Person, seed, wire
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE, DelegateFederation, read_part

@@ -6,17 +6,17 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.federation.seat_applications import SeatApplicationExchange
-from node.engine.federation.teller_offers import get_stays_on, sign_offer
-from node.engine.home.keystore import NodeKeys
-from node.engine.serialization.seat_application import pack_application
-from protocol.codec import decode, encode
-from protocol.council.council import Council
-from protocol.council.epoch.signatures import sign_epoch
-from protocol.council.operations.seats import ApplicationParts
-from protocol.ids import digest, format_operation_id
-from protocol.log.operation import Draft
-from protocol.tellers.signatures import pack_signatures
+from folkmoot.engine.federation.seat_applications import SeatApplicationExchange
+from folkmoot.engine.federation.teller_offers import get_stays_on, sign_offer
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.serialization.seat_application import pack_application
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.council.epoch.signatures import sign_epoch
+from folkmoot_protocol.council.operations.seats import ApplicationParts
+from folkmoot_protocol.ids import digest, format_operation_id
+from folkmoot_protocol.log.operation import Draft
+from folkmoot_protocol.tellers.signatures import pack_signatures
 from tests.attacks.councils import leave, sign_new_teller
 from tests.support.councils.real_charters import DAY, build_adoption
 from tests.support.councils.small_councils import Person, Teller, World, seed, wire

@@ -4,12 +4,12 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.federation.teller_offers import sign_offer
-from node.engine.home.keystore import NodeKeys
-from node.views.messages.people import PeopleNames
-from node.views.queries.federation.federation_warnings import build_federation_margins
-from node.views.queries.tellers.teller_exchange import describe_exchange, plan_teller_exchange
-from protocol.council.operations.kinds import TellersChange
+from folkmoot.engine.federation.teller_offers import sign_offer
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.federation.federation_warnings import build_federation_margins
+from folkmoot.views.queries.tellers.teller_exchange import describe_exchange, plan_teller_exchange
+from folkmoot_protocol.council.operations.kinds import TellersChange
 from tests.attacks.councils import new_tellers
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import World, seed

@@ -5,10 +5,10 @@ from types import SimpleNamespace
 import pytest
 from msgspec import to_builtins
 
-from node.engine.federation.endorsement_ballots import find_endorsement_ballot
-from node.views.pending.inbox import list_inbox_items
-from protocol.ids import parse_operation_id
-from protocol.log.operation import decode_envelope
+from folkmoot.engine.federation.endorsement_ballots import find_endorsement_ballot
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot_protocol.ids import parse_operation_id
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.life.commune import MemoryService
 from tests.support.councils.sleeping_councils import DAY, HOUR, TELLERS, ValleyVote
 from tests.support.councils.small_councils import attachment

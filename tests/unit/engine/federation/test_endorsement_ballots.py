@@ -8,21 +8,21 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.federation.endorsement_ballots import EndorsementBallots, find_endorsement_ballot
-from node.engine.federation.teller_messages import compute_turn
-from node.engine.storage.store import Store
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.federation.endorsements import build_endorsements
-from node.web.notifications.email_digests import format_item_key
-from node.web.notifications.reminders import format_reminder
-from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
-from protocol.council.rules import NEWEST_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.council.voting.ballot import Ballot
-from protocol.ids import format_operation_id
-from protocol.time_units import DAY_MS
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.federation.endorsement_ballots import EndorsementBallots, find_endorsement_ballot
+from folkmoot.engine.federation.teller_messages import compute_turn
+from folkmoot.engine.storage.store import Store
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.federation.endorsements import build_endorsements
+from folkmoot.web.notifications.email_digests import format_item_key
+from folkmoot.web.notifications.reminders import format_reminder
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.council.voting.ballot import Ballot
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.time_units import DAY_MS
 from tests.support.councils.small_councils import Person, Teller, World, wire
 from tests.support.federations import leads
 from tests.support.federations.delegate_federations import DelegateFederation

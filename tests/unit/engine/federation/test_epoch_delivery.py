@@ -6,9 +6,9 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.federation.epoch_delivery import EpochCarrier
-from node.engine.storage.store import Store
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.federation.epoch_delivery import EpochCarrier
+from folkmoot.engine.storage.store import Store
 from tests.support.councils.small_councils import Teller, seed, wire
 from tests.support.federations.federation_ballots import YES, FederationBallot
 from tests.support.federations.federations import decide

@@ -7,29 +7,29 @@ from typing import NamedTuple
 
 import pytest
 
-from node.cli.actions.ballots.ballot_output import BallotHints, show_ballot
-from node.engine.councils.visitor_view import VisitorView
-from node.engine.federation import head_count_delivery
-from node.engine.federation.head_count_delivery import HeadCountCarrier
-from node.engine.federation.head_counts import HeadCount, compute_report_subject, read_head_count
-from node.views.messages.federation.head_counts import HEAD_NOTICE, TOO_FEW_ANSWERS
-from node.views.messages.reader_context import Reader
-from node.views.queries.ballots.ballots import build_ballot_answer
-from node.views.queries.federation import head_counts as head_queries
-from node.views.queries.federation.answer_totals import get_answer_totals
-from node.views.queries.federation.head_counts import build_head_counts, build_tier_counts
-from node.views.queries.federation.report_exchange import write_report
-from node.views.queries.federation.result_reports import decode_report
-from protocol.counting.elections import (
+from folkmoot.cli.actions.ballots.ballot_output import BallotHints, show_ballot
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.engine.federation import head_count_delivery
+from folkmoot.engine.federation.head_count_delivery import HeadCountCarrier
+from folkmoot.engine.federation.head_counts import HeadCount, compute_report_subject, read_head_count
+from folkmoot.views.messages.federation.head_counts import HEAD_NOTICE, TOO_FEW_ANSWERS
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer
+from folkmoot.views.queries.federation import head_counts as head_queries
+from folkmoot.views.queries.federation.answer_totals import get_answer_totals
+from folkmoot.views.queries.federation.head_counts import build_head_counts, build_tier_counts
+from folkmoot.views.queries.federation.report_exchange import write_report
+from folkmoot.views.queries.federation.result_reports import decode_report
+from folkmoot_protocol.counting.elections import (
     ApprovalElection,
     BudgetElection,
     QuestionElection,
     RankedElection,
     ScoreElection,
 )
-from protocol.counting.rules import COUNTING_RULES
-from protocol.counting.sortition import Pool
-from protocol.ids import format_operation_id
+from folkmoot_protocol.counting.rules import COUNTING_RULES
+from folkmoot_protocol.counting.sortition import Pool
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import new_tellers
 from tests.support.councils.real_charters import HOUR, PLAIN
 from tests.support.councils.restored_councils import carry_all

@@ -4,12 +4,12 @@ from contextlib import closing, contextmanager
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.relayed_leads import LEAD_MARK, has_lead_mark
-from node.engine.federation.lead_conditions import does_lead_count, find_lead_ballot
-from node.engine.storage.store import Store
-from node.engine.tellers.relayed_questions import check_relay
-from node.views.queries.federation.answer_ballots import needs_answer_ballot
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.relayed_leads import LEAD_MARK, has_lead_mark
+from folkmoot.engine.federation.lead_conditions import does_lead_count, find_lead_ballot
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.relayed_questions import check_relay
+from folkmoot.views.queries.federation.answer_ballots import needs_answer_ballot
 from tests.support.councils.small_councils import default_rules
 from tests.support.federations.leads import (
     LEAD_RULES,

@@ -4,13 +4,13 @@ their work.
 
 import pytest
 
-from node.engine.councils.passed_questions import TIER_RULE, TIER_TITLE
-from node.engine.federation.epoch_delivery import EpochCarrier
-from node.engine.federation.parent_councils import list_parent_addresses
-from node.engine.p2p.dial_schedule import MOST_ADDRESSES
-from node.engine.serialization.key_offers import CouncilAddress
-from node.views.messages.federation.answer_title import read_tier_instruction
-from protocol.codec import encode
+from folkmoot.engine.councils.passed_questions import TIER_RULE, TIER_TITLE
+from folkmoot.engine.federation.epoch_delivery import EpochCarrier
+from folkmoot.engine.federation.parent_councils import list_parent_addresses
+from folkmoot.engine.p2p.dial_schedule import MOST_ADDRESSES
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot.views.messages.federation.answer_title import read_tier_instruction
+from folkmoot_protocol.codec import encode
 from tests.attacks.councils import membership
 from tests.support.councils.small_councils import seed
 from tests.support.federations.false_reports import on_a_node

@@ -6,11 +6,11 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.federation.parent_councils import ParentFollower
-from node.engine.serialization.key_offers import CouncilAddress
-from node.engine.storage.store import Store
-from node.testing import node_at, settled
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.federation.parent_councils import ParentFollower
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot.engine.storage.store import Store
+from folkmoot.testing import node_at, settled
 from tests.network.councils import GUARD, keys_of
 from tests.support.councils.small_councils import World, attachment, seed, wire
 from tests.support.federations.federations import (

@@ -9,8 +9,8 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.federation.recounts import Recounts
-from protocol.log.operation import MAX_DEPS
+from folkmoot.engine.federation.recounts import Recounts
+from folkmoot_protocol.log.operation import MAX_DEPS
 from tests.attacks.councils import membership
 from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.federations.tallies import Tree, found_commune, found_federation

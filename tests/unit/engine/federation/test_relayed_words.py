@@ -3,10 +3,10 @@
 import pytest
 import trio
 
-from node.engine.councils.relayed_leads import LEAD_MARK
-from node.engine.councils.relayed_words import read_copy, read_relayed_words
-from node.engine.tellers.relayed_questions import check_relay
-from protocol.log.operation import Envelope
+from folkmoot.engine.councils.relayed_leads import LEAD_MARK
+from folkmoot.engine.councils.relayed_words import read_copy, read_relayed_words
+from folkmoot.engine.tellers.relayed_questions import check_relay
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.small_councils import attachment
 from tests.support.federations.relaying_towers import OLD_TITLE, TEXT, TITLE, AskingTower
 from tests.support.federations.towers import DAY

@@ -7,20 +7,20 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.federation.parent_councils import list_parent_addresses
-from node.engine.federation.parent_tellers import ParentTellerRecorder
-from node.engine.federation.seat_applications import SeatApplicationExchange, build_application
-from node.engine.serialization.key_offers import CouncilAddress
-from node.engine.serialization.seat_application import pack_application
-from node.views.messages.federation.rescue_advice import advise_on_belief
-from node.views.messages.phrases import format_epoch_code
-from node.views.queries.federation.seats import build_seats
-from node.views.queries.federation.traces import list_parent_decisions
-from node.views.schemas.seats import SeatsAnswer
-from protocol.council.epoch.effects import compose_replacement
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.ids import format_operation_id
-from protocol.log.operation import Content
+from folkmoot.engine.federation.parent_councils import list_parent_addresses
+from folkmoot.engine.federation.parent_tellers import ParentTellerRecorder
+from folkmoot.engine.federation.seat_applications import SeatApplicationExchange, build_application
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot.engine.serialization.seat_application import pack_application
+from folkmoot.views.messages.federation.rescue_advice import advise_on_belief
+from folkmoot.views.messages.phrases import format_epoch_code
+from folkmoot.views.queries.federation.seats import build_seats
+from folkmoot.views.queries.federation.traces import list_parent_decisions
+from folkmoot.views.schemas.seats import SeatsAnswer
+from folkmoot_protocol.council.epoch.effects import compose_replacement
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Content
 from tests.attacks.councils import new_tellers
 from tests.network.councils import keys_of
 from tests.pages.halls import store_keys

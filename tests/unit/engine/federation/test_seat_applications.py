@@ -6,11 +6,11 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.federation.seat_applications import SeatApplicationExchange, build_application, verify_application
-from node.engine.serialization.seat_application import pack_application, read_application
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.federation.seats import build_seats
-from protocol.ids import format_operation_id
+from folkmoot.engine.federation.seat_applications import SeatApplicationExchange, build_application, verify_application
+from folkmoot.engine.serialization.seat_application import pack_application, read_application
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.federation.seats import build_seats
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Teller, seed
 from tests.support.federations.federations import (
     VALLEY,

@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from node.engine.councils.continuation import needs_resume
-from protocol.codec import decode
-from protocol.council.charter import NEWEST_RULES, parse_charter
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.engine.councils.continuation import needs_resume
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.charter import NEWEST_RULES, parse_charter
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.valleys import DELEGATE, Valley
 from tests.support.councils.real_charters import build_adoption
 from tests.support.councils.restored_councils import replace_teller

@@ -9,13 +9,13 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.federation.seat_applications import SeatApplicationExchange, build_application, verify_application
-from node.engine.federation.teller_offers import list_offers, set_stays_on, sign_offer
-from node.engine.serialization.seat_application import pack_application, pack_offer, read_application, read_offer
-from protocol.codec import decode, encode
-from protocol.council.operations.kinds import TellerKeys
-from protocol.errors import Refusal
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.federation.seat_applications import SeatApplicationExchange, build_application, verify_application
+from folkmoot.engine.federation.teller_offers import list_offers, set_stays_on, sign_offer
+from folkmoot.engine.serialization.seat_application import pack_application, pack_offer, read_application, read_offer
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.council.operations.kinds import TellerKeys
+from folkmoot_protocol.errors import Refusal
 from tests.support.councils.small_councils import Teller, World
 from tests.support.federations.federations import (
     build_mandate,

@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.formats.charts.trace import draw_trace
-from node.formats.documents.trace_text import describe_trace, summarize_trace
-from node.views.queries.federation.traces import get_parent_decision
+from folkmoot.formats.charts.trace import draw_trace
+from folkmoot.formats.documents.trace_text import describe_trace, summarize_trace
+from folkmoot.views.queries.federation.traces import get_parent_decision
 from tests.support.federations.brought_traces import bring_traces_down
 from tests.support.federations.false_reports import on_a_node
 from tests.support.federations.federation_ballots import SIMPLE

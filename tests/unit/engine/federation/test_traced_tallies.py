@@ -8,14 +8,14 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from node.engine.councils import state_cache
-from node.engine.councils.council_service import CouncilService
-from node.engine.federation import tracing
-from node.engine.storage.store import Store
-from node.formats.charts.trace import draw_trace
-from node.formats.documents.trace_text import describe_trace, summarize_trace
-from node.views.queries.federation.traces import get_parent_decision
-from protocol.light_client.trace import read_trace
+from folkmoot.engine.councils import state_cache
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.federation import tracing
+from folkmoot.engine.storage.store import Store
+from folkmoot.formats.charts.trace import draw_trace
+from folkmoot.formats.documents.trace_text import describe_trace, summarize_trace
+from folkmoot.views.queries.federation.traces import get_parent_decision
+from folkmoot_protocol.light_client.trace import read_trace
 from tests.attacks.councils import leave
 from tests.support.councils.restored_councils import carry_all
 from tests.support.federations import traced_tallies as scene

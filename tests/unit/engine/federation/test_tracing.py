@@ -2,11 +2,11 @@
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.federation import decision_delivery, tracing
-from node.engine.federation.decision_delivery import DecisionCarrier
-from node.engine.storage.store import Store
-from protocol.light_client.trace import read_trace
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.federation import decision_delivery, tracing
+from folkmoot.engine.federation.decision_delivery import DecisionCarrier
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.light_client.trace import read_trace
 from tests.support.councils.small_councils import Teller, wire
 from tests.support.federations.federations import build_mandate, decide
 from tests.support.federations.made_up_traces import let_delegate_vote, pack_trace

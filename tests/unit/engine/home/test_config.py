@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home import config
-from node.engine.home.config import Settings
-from node.errors import Refused
+from folkmoot.engine.home import config
+from folkmoot.engine.home.config import Settings
+from folkmoot.errors import Refused
 
 
 @pytest.fixture(autouse=True)

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from node.engine.home.hosted_room import HostedRoom, HostNotice, load_hosted_room, save_hosted_room
+from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice, load_hosted_room, save_hosted_room
 
 
 def test_hosted_room_is_saved_and_loaded(tmp_path: Path) -> None:

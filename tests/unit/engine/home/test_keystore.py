@@ -13,12 +13,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.engine.home import kernel_keyring, recovery_words
-from node.engine.home.keystore import INTERACTIVE_COST, HashingCost, Keystore, NodeKeys, Secrets
-from node.errors import Refused
-from node.support import private_files
-from protocol.ids import format_did_key, format_operation_id
-from protocol.keys import derive_public_key
+from folkmoot.engine.home import kernel_keyring, recovery_words
+from folkmoot.engine.home.keystore import INTERACTIVE_COST, HashingCost, Keystore, NodeKeys, Secrets
+from folkmoot.errors import Refused
+from folkmoot.support import private_files
+from folkmoot_protocol.ids import format_did_key, format_operation_id
+from folkmoot_protocol.keys import derive_public_key
 from tests.support.files.recovery_words import RIGHT, SEED, WRONG
 from tests.support.harness.table_tests import for_each_row
 from tests.support.nodes.homes import PASSPHRASE, Home

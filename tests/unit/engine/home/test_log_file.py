@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.config import Config, Settings
-from node.engine.home.log_file import logging_to
+from folkmoot.engine.home.config import Config, Settings
+from folkmoot.engine.home.log_file import logging_to
 
 log = logging.getLogger("folkmoot.test")
 

@@ -11,19 +11,19 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from node.engine.councils.branch_choice import load_choices
-from node.engine.councils.orphaned_operations import OrphanSubmitter
-from node.engine.councils.program_limits import find_program_limit, limit_program
-from node.engine.home.config import Config
-from node.engine.home.start_record import find_node_key, is_database_restored, record_start
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.runtime.maintenance.backup import create_backup, restore_backup
-from node.runtime.maintenance.repair import repair_database
-from node.runtime.run import lock_home
-from node.support.peer_addresses import parse_address
-from node.support.system import read_wall_clock
-from node.testing import LOOPBACK, address, connected, node_at, settled
+from folkmoot.engine.councils.branch_choice import load_choices
+from folkmoot.engine.councils.orphaned_operations import OrphanSubmitter
+from folkmoot.engine.councils.program_limits import find_program_limit, limit_program
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.home.start_record import find_node_key, is_database_restored, record_start
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.runtime.maintenance.backup import create_backup, restore_backup
+from folkmoot.runtime.maintenance.repair import repair_database
+from folkmoot.runtime.run import lock_home
+from folkmoot.support.peer_addresses import parse_address
+from folkmoot.support.system import read_wall_clock
+from folkmoot.testing import LOOPBACK, address, connected, node_at, settled
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import Person, Teller, World, wire
 from tests.support.nodes.homes import Home

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.errors import Refused
-from node.testing import node_at
+from folkmoot.errors import Refused
+from folkmoot.testing import node_at
 from tests.support.nodes.homes import Home
 
 pytestmark = pytest.mark.trio

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.config import Config
-from node.engine.home.replace_home import (
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.home.replace_home import (
     confirm_incoming_home,
     has_incoming_home,
     install_incoming_home,

@@ -6,11 +6,17 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.actions.members.agent_keys import pick_agent_key
-from node.engine.home.ssh_agent import Identity, convert_identity, format_fingerprint, parse_identities, parse_signature
-from node.errors import Refused
-from protocol import keys
-from protocol.log.operation import MAX_HEADER
+from folkmoot.cli.actions.members.agent_keys import pick_agent_key
+from folkmoot.engine.home.ssh_agent import (
+    Identity,
+    convert_identity,
+    format_fingerprint,
+    parse_identities,
+    parse_signature,
+)
+from folkmoot.errors import Refused
+from folkmoot_protocol import keys
+from folkmoot_protocol.log.operation import MAX_HEADER
 from tests.support.services.ssh_agents import Agent, needs_agent, run_agent
 
 

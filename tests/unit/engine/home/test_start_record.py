@@ -10,12 +10,12 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.config import Config
-from node.engine.home.start_record import ShutdownKind, ShutdownRecord, record_start
-from node.engine.storage.database import connect_read_only
-from node.engine.storage.salvage import SalvageReader
-from node.engine.storage.store import Store
-from node.runtime.maintenance.systemd import Unit
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.home.start_record import ShutdownKind, ShutdownRecord, record_start
+from folkmoot.engine.storage.database import connect_read_only
+from folkmoot.engine.storage.salvage import SalvageReader
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.maintenance.systemd import Unit
 
 
 def simulate_run(config: Config, *, killed: bool = False) -> ShutdownKind:

@@ -9,12 +9,12 @@ import pytest
 import trio
 from trio.testing import MockClock
 
-from node.engine.p2p.address_book import AddressBook
-from node.engine.p2p.address_record import MAX_COUNTER, sign_record
-from node.engine.p2p.dial_schedule import ADDRESS_SOURCES, PeerRoute
-from node.engine.p2p.peer_dialler import list_dial_targets
-from node.engine.storage.store import Store
-from protocol.keys import derive_public_key
+from folkmoot.engine.p2p.address_book import AddressBook
+from folkmoot.engine.p2p.address_record import MAX_COUNTER, sign_record
+from folkmoot.engine.p2p.dial_schedule import ADDRESS_SOURCES, PeerRoute
+from folkmoot.engine.p2p.peer_dialler import list_dial_targets
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.keys import derive_public_key
 
 pytestmark = pytest.mark.trio
 

@@ -4,10 +4,10 @@ from types import SimpleNamespace
 import pytest
 import trio
 
-from node.engine.p2p.dial_schedule import FIRST_DELAY, PeerRoute, compute_next_delay, compute_optional_delay
-from node.engine.p2p.relay_search import RelaySearch
-from node.support.dial_delay import MAX_DELAY
-from node.support.isolated_tasks import IsolatedNursery
+from folkmoot.engine.p2p.dial_schedule import FIRST_DELAY, PeerRoute, compute_next_delay, compute_optional_delay
+from folkmoot.engine.p2p.relay_search import RelaySearch
+from folkmoot.support.dial_delay import MAX_DELAY
+from folkmoot.support.isolated_tasks import IsolatedNursery
 
 JITTER = 1.5
 """The largest random factor by which the wait before the next attempt to reach a peer is multiplied."""

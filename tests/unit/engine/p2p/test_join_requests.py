@@ -11,14 +11,14 @@ import pytest
 import trio
 from trio.testing import wait_all_tasks_blocked
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.p2p.council_download import CouncilDownloads
-from node.engine.p2p.retry_interval import RetryIntervals
-from node.engine.p2p.sync_messages import RefusalFrame
-from node.engine.p2p.sync_session import CLOSED_REFUSAL, LATER_REFUSAL, SyncReport
-from node.engine.storage.metadata import PendingJoin
-from node.engine.storage.store import Store
-from node.support.isolated_tasks import IsolatedNursery
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.p2p.council_download import CouncilDownloads
+from folkmoot.engine.p2p.retry_interval import RetryIntervals
+from folkmoot.engine.p2p.sync_messages import RefusalFrame
+from folkmoot.engine.p2p.sync_session import CLOSED_REFUSAL, LATER_REFUSAL, SyncReport
+from folkmoot.engine.storage.metadata import PendingJoin
+from folkmoot.engine.storage.store import Store
+from folkmoot.support.isolated_tasks import IsolatedNursery
 from tests.support.councils.small_councils import Person, World, seed
 
 pytestmark = pytest.mark.trio

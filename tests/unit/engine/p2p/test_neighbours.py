@@ -8,8 +8,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bench._village import BenchCouncil
-from node.engine.p2p.neighbours import NEIGHBOURS, SMALL_COUNCIL, PeerPlan, PeerStates, choose_neighbours
-from protocol.light_client.epoch_link import EpochLink
+from folkmoot.engine.p2p.neighbours import NEIGHBOURS, SMALL_COUNCIL, PeerPlan, PeerStates, choose_neighbours
+from folkmoot_protocol.light_client.epoch_link import EpochLink
 from tests.support.councils.small_councils import seed
 
 Members = dict[bytes, set[bytes]]

@@ -7,12 +7,12 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.p2p.call_back import CallLimits
-from node.engine.p2p.port_mapping import CONSENT_FILE, Consent
-from node.engine.transport.upnp_router import is_outside_ip
-from node.support import home_network
-from node.support.home_network import HomeNetwork, find_default_route, find_hardware_address
-from node.views.messages.reach import SIMILAR_NETWORKS
+from folkmoot.engine.p2p.call_back import CallLimits
+from folkmoot.engine.p2p.port_mapping import CONSENT_FILE, Consent
+from folkmoot.engine.transport.upnp_router import is_outside_ip
+from folkmoot.support import home_network
+from folkmoot.support.home_network import HomeNetwork, find_default_route, find_hardware_address
+from folkmoot.views.messages.reach import SIMILAR_NETWORKS
 from tests.support.nodes.homes import run_in_thread
 
 ROUTER = "02:00:00:00:00:01"

@@ -1,9 +1,9 @@
 """Tests of what attempts and arrivals show about a node's addresses, and of how that is worded."""
 
-from node.engine.p2p.reach_findings import CallResult, Finding, judge_arrival, judge_calls
-from node.runtime.maintenance.doctor import _examine_reach
-from node.views.messages.reach import describe_reach
-from node.views.schemas.nodes import ReachAnswer
+from folkmoot.engine.p2p.reach_findings import CallResult, Finding, judge_arrival, judge_calls
+from folkmoot.runtime.maintenance.doctor import _examine_reach
+from folkmoot.views.messages.reach import describe_reach
+from folkmoot.views.schemas.nodes import ReachAnswer
 
 OWN, OTHER = "192.0.2.1", "192.0.2.2"
 PROOF = Finding("reachable", 1, None, frozenset({b"ana"}))

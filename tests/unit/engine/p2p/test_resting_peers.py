@@ -5,14 +5,19 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.p2p.resting_peers import RestingPeers
-from node.runtime.demo.village import free_ports
-from node.support.peer_addresses import name_hosts
-from node.testing import node_at
-from node.views.messages.tellers.tellers import describe_unreachable_tellers
-from node.views.queries.councils import build_council_for_node
-from node.views.queries.tellers.teller_silence import SILENCE_MS, find_silence_start, get_last_seen, wait_for_tellers
-from node.web.components.tellers.counting_status import get_counting_status
+from folkmoot.engine.p2p.resting_peers import RestingPeers
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.support.peer_addresses import name_hosts
+from folkmoot.testing import node_at
+from folkmoot.views.messages.tellers.tellers import describe_unreachable_tellers
+from folkmoot.views.queries.councils import build_council_for_node
+from folkmoot.views.queries.tellers.teller_silence import (
+    SILENCE_MS,
+    find_silence_start,
+    get_last_seen,
+    wait_for_tellers,
+)
+from folkmoot.web.components.tellers.counting_status import get_counting_status
 from tests.network.councils import keys_of, submit
 from tests.support.councils.small_councils import Person, Teller, World, wire
 from tests.support.pages.page_client import open_pages

@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.engine.p2p.single_points import Layout, Way, find_single_points
+from folkmoot.engine.p2p.single_points import Layout, Way, find_single_points
 
 
 def keys(letters):

@@ -2,7 +2,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.engine.p2p.sync_messages import (
+from folkmoot.engine.p2p.sync_messages import (
     MAX_FRAME,
     Acknowledgement,
     AttachmentChunk,
@@ -26,9 +26,9 @@ from node.engine.p2p.sync_messages import (
     decode_frame,
     encode_frame,
 )
-from protocol.codec import encode
-from protocol.errors import Malformed
-from protocol.log.operation import MAX_ENVELOPE
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.operation import MAX_ENVELOPE
 from tests.support.harness.strategies import letters
 from tests.support.harness.table_tests import for_each_row
 

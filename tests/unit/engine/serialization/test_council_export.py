@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.serialization.bundle_packing import list_missing, pack_bundle
-from node.engine.serialization.council_export import pack_council
-from node.engine.serialization.log_export import LogHead, pack_content
-from node.errors import Refused
-from protocol.log.operation import MAX_INLINE
+from folkmoot.engine.serialization.bundle_packing import list_missing, pack_bundle
+from folkmoot.engine.serialization.council_export import pack_council
+from folkmoot.engine.serialization.log_export import LogHead, pack_content
+from folkmoot.errors import Refused
+from folkmoot_protocol.log.operation import MAX_INLINE
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import open_pages
 from tests.support.replication.log_files import pack_log

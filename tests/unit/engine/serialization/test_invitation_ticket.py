@@ -5,7 +5,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from node.engine.serialization.invitation_ticket import (
+from folkmoot.engine.serialization.invitation_ticket import (
     NEWER_RULES_VERSION,
     TICKET_VERSION,
     Ticket,
@@ -17,10 +17,10 @@ from node.engine.serialization.invitation_ticket import (
     qr_text,
     select_addresses,
 )
-from protocol.codec import encode
-from protocol.errors import Malformed, Misuse
-from protocol.ids import format_node_key
-from protocol.keys import derive_public_key
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed, Misuse
+from folkmoot_protocol.ids import format_node_key
+from folkmoot_protocol.keys import derive_public_key
 from tests.support.harness.strategies import letters
 from tests.support.harness.table_tests import for_each_row
 

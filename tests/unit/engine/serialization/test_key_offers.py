@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.engine.serialization.invitation_ticket import parse_ticket
-from node.engine.serialization.key_offers import (
+from folkmoot.engine.serialization.invitation_ticket import parse_ticket
+from folkmoot.engine.serialization.key_offers import (
     PASS_PREFIX,
     CouncilAddress,
     DelegateOffer,
@@ -18,11 +18,18 @@ from node.engine.serialization.key_offers import (
     TellerOffer,
     parse_seat_invitation,
 )
-from protocol.council.operations.kinds import TellerKeys, enrolment_message, node_message, teller_message
-from protocol.council.rules import VERSIONS
-from protocol.errors import Malformed
-from protocol.ids import b58encode
-from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, TELLER_DOMAIN, derive_public_key, sign
+from folkmoot_protocol.council.operations.kinds import TellerKeys, enrolment_message, node_message, teller_message
+from folkmoot_protocol.council.rules import VERSIONS
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import b58encode
+from folkmoot_protocol.keys import (
+    ENROLMENT_DOMAIN,
+    NODE_DOMAIN,
+    POSSESSION_DOMAIN,
+    TELLER_DOMAIN,
+    derive_public_key,
+    sign,
+)
 from tests.support.councils.small_councils import Person, seed
 from tests.support.federations.federations import make_delegate
 

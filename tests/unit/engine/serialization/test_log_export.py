@@ -5,7 +5,7 @@ import io
 import msgspec
 import pytest
 
-from node.engine.serialization.log_export import (
+from folkmoot.engine.serialization.log_export import (
     ChunkReader,
     LogHead,
     check_log,
@@ -15,11 +15,11 @@ from node.engine.serialization.log_export import (
     pack_head,
     pack_item,
 )
-from node.errors import Refused
-from protocol.codec import encode
-from protocol.council import charter as charters
-from protocol.errors import Malformed
-from protocol.log.operation import Content, Envelope
+from folkmoot.errors import Refused
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council import charter as charters
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.log.operation import Content, Envelope
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.harness.table_tests import for_each_row
 from tests.support.replication.log_files import pack_log
@@ -197,6 +197,6 @@ def test_log_with_unknown_rules_is_checked_as_far_as_possible(monkeypatch: pytes
 
 
 def test_no_log_is_checked_with_a_faulty_libsodium(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("node.support.library_check.is_libsodium_sound", lambda: False)
+    monkeypatch.setattr("folkmoot.support.library_check.is_libsodium_sound", lambda: False)
     with pytest.raises(Refused, match="accepts invalid secret votes"):
         check_log(io.BytesIO(export_log(World())))

@@ -2,10 +2,15 @@
 
 import pytest
 
-from node.engine.serialization.seat_application import MAX_TEXT, format_application, pack_application, read_application
-from protocol.codec import encode
-from protocol.council.federation.epochs_to_carry import ApplicationParts
-from protocol.errors import Malformed
+from folkmoot.engine.serialization.seat_application import (
+    MAX_TEXT,
+    format_application,
+    pack_application,
+    read_application,
+)
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.federation.epochs_to_carry import ApplicationParts
+from folkmoot_protocol.errors import Malformed
 
 PAPER = ApplicationParts(b"founding", (b"first", b"second"))
 

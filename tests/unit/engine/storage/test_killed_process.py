@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.storage.store import Store
+from folkmoot.engine.storage.store import Store
 from tests.support.councils.small_councils import Person, World, wire
 
 ADA = Person("Ada")
@@ -18,9 +18,9 @@ import os
 import sys
 from pathlib import Path
 import trio
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from protocol.log.operation import decode_envelope
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot_protocol.log.operation import decode_envelope
 
 async def main(path, envelopes):
     service = CouncilService(Store(path), lambda: 0, bytes(32))

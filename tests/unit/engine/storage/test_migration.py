@@ -9,10 +9,10 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage import database
-from node.engine.storage.store import Store
-from node.errors import Refused
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage import database
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
 from tests.support.councils.small_councils import Person, World, small_charter
 
 FOLDER = Path(__file__).parents[3] / "vectors"

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.storage.store import AttachmentLocation, SavedAttachment, Store, StoreBatch
-from protocol.log.operation import Content
+from folkmoot.engine.storage.store import AttachmentLocation, SavedAttachment, Store, StoreBatch
+from folkmoot_protocol.log.operation import Content
 
 NO = "✗"
 
@@ -43,7 +43,7 @@ def test_erased_texts_are_dropped_from_memory(store: Store) -> None:
 
 
 def test_text_cache_is_bounded(store: Store, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("node.engine.storage.store._MAX_CACHED_TEXTS", 2)
+    monkeypatch.setattr("folkmoot.engine.storage.store._MAX_CACHED_TEXTS", 2)
     places = save_texts(store, **{f"t{number}": f"{number}" for number in range(5)})
     for _ in range(2):
         assert [found.data for place in places.values() if (found := store.find_attachment(place))] == [

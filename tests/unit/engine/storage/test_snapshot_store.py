@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.storage.database import StoreChanged
-from node.engine.storage.snapshot_store import SnapshotStore
-from node.engine.storage.store import Store, StoreBatch
-from node.errors import NeedsWriting
+from folkmoot.engine.storage.database import StoreChanged
+from folkmoot.engine.storage.snapshot_store import SnapshotStore
+from folkmoot.engine.storage.store import Store, StoreBatch
+from folkmoot.errors import NeedsWriting
 
 WRITE = """
 import os, sqlite3, sys

@@ -12,14 +12,14 @@ from shutil import which
 
 import pytest
 
-from node.engine.councils.attachment_items import pack_attachment
-from node.engine.storage.database import StoreGone, read_previous_digest
-from node.engine.storage.metadata import PendingJoin, SavedPeer
-from node.engine.storage.salvage import SalvageReader
-from node.engine.storage.store import AttachmentLocation, SavedAttachment, SavedOperation, Store, StoreBatch
-from node.errors import Refused, StoreFailed
-from protocol.log.bundle import pack_content
-from protocol.log.operation import Content
+from folkmoot.engine.councils.attachment_items import pack_attachment
+from folkmoot.engine.storage.database import StoreGone, read_previous_digest
+from folkmoot.engine.storage.metadata import PendingJoin, SavedPeer
+from folkmoot.engine.storage.salvage import SalvageReader
+from folkmoot.engine.storage.store import AttachmentLocation, SavedAttachment, SavedOperation, Store, StoreBatch
+from folkmoot.errors import Refused, StoreFailed
+from folkmoot_protocol.log.bundle import pack_content
+from folkmoot_protocol.log.operation import Content
 from tests.support.councils.small_councils import Person, World
 
 COUNCIL = b"c" * 32
@@ -136,7 +136,7 @@ def test_flush_syncs_deferred_saves_once(tmp_path: Path) -> None:
     program = f"""
 import os
 from pathlib import Path
-from node.engine.storage.store import Store, StoreBatch
+from folkmoot.engine.storage.store import Store, StoreBatch
 store = Store(Path({str(tmp_path / "folkmoot.db")!r}))
 number = store.get_council_number(b"c" * 32)
 for row in range(1, 5):

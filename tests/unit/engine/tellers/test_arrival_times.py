@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.engine.tellers.clock import Clock
-from node.engine.tellers.teller import Teller
-from node.engine.tellers.unset_clock import TIME_SERVER_WAIT_MS
+from folkmoot.engine.tellers.clock import Clock
+from folkmoot.engine.tellers.teller import Teller
+from folkmoot.engine.tellers.unset_clock import TIME_SERVER_WAIT_MS
 from tests.unit.engine.tellers.test_vote_times import HALL, MINUTE, NOON, CouncilWithBallot, Node
 
 pytestmark = pytest.mark.trio

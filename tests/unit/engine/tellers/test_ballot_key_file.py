@@ -9,14 +9,14 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.engine.tellers.ballot_key_file import BallotKeyFile
-from node.engine.tellers.clock import Clock
-from node.engine.tellers.teller import Teller as NodeTeller
-from node.errors import Refused
-from node.runtime.maintenance.backup import create_backup
-from protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION, compute_latest_end
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.ballot_key_file import BallotKeyFile
+from folkmoot.engine.tellers.clock import Clock
+from folkmoot.engine.tellers.teller import Teller as NodeTeller
+from folkmoot.errors import Refused
+from folkmoot.runtime.maintenance.backup import create_backup
+from folkmoot_protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION, compute_latest_end
 from tests.attacks.councils import new_tellers
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Teller, wire

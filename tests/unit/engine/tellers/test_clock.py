@@ -10,13 +10,13 @@ from typing import Any
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.engine.tellers import clock as clocks
-from node.engine.tellers.clock import Clock
-from node.engine.tellers.teller import Teller
-from node.web.components.tellers.counting_status import get_counting_status
-from protocol.ids import format_node_key
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers import clock as clocks
+from folkmoot.engine.tellers.clock import Clock
+from folkmoot.engine.tellers.teller import Teller
+from folkmoot.web.components.tellers.counting_status import get_counting_status
+from folkmoot_protocol.ids import format_node_key
 from tests.support.councils.small_councils import Person, World
 
 HOUR = 3_600_000

@@ -3,12 +3,12 @@
 from contextlib import closing
 from pathlib import Path
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.engine.tellers.contacts import Contacts
-from node.support.clock_limits import RECENT_MS
-from protocol.council.teller_tasks.attendance import SYNC_CHECK_INTERVAL
-from protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.contacts import Contacts
+from folkmoot.support.clock_limits import RECENT_MS
+from folkmoot_protocol.council.teller_tasks.attendance import SYNC_CHECK_INTERVAL
+from folkmoot_protocol.council.teller_tasks.proposed_closes import ATTENDANCE_PERIOD
 
 COUNCIL = b"\1" * 32
 HALL = b"\2" * 32

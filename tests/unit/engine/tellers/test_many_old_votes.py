@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.engine.tellers.teller import Teller
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.teller import Teller
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import seed, wire
 from tests.support.harness.step_counter import count_instructions

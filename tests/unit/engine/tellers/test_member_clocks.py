@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.engine.tellers.member_clocks import MemberClocks
-from node.views.pending.registry import get_member_actions
-from protocol.ids import format_operation_id
+from folkmoot.engine.tellers.member_clocks import MemberClocks
+from folkmoot.views.pending.registry import get_member_actions
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership, revoke
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.teller_rooms import DAY, HALL, HOUR, MINUTE, play

@@ -6,12 +6,12 @@ import msgspec
 import pytest
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.engine.tellers.host_listening import HostListening
-from node.engine.tellers.last_minute import LastMinute
-from node.support.isolated_tasks import FaultCounter
-from protocol.council.voting.ballot import Ballot
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.host_listening import HostListening
+from folkmoot.engine.tellers.last_minute import LastMinute
+from folkmoot.support.isolated_tasks import FaultCounter
+from folkmoot_protocol.council.voting.ballot import Ballot
 from tests.support.nodes.teller_rooms import DAY, HALL, HOUR, MINUTE, Room, StandInHost, play
 
 WITNESS = b"w" * 32

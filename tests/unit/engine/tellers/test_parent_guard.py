@@ -9,12 +9,12 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.engine.tellers.restored_teller import RecoveryTimeouts
-from node.engine.tellers.teller import Teller as NodeTeller
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import digest
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.restored_teller import RecoveryTimeouts
+from folkmoot.engine.tellers.teller import Teller as NodeTeller
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import digest
 from tests.attacks.councils import copy_council, new_tellers
 from tests.support.councils.small_councils import Teller, World, wire
 from tests.support.federations.federations import (

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.engine.tellers.restored_teller import RecoveryTimeouts, TellerRecovery
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.restored_teller import RecoveryTimeouts, TellerRecovery
 from tests.attacks.councils import found_with_members
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, wire
 from tests.support.federations.federations import decide, found_parent

@@ -4,10 +4,10 @@ import pytest
 from msgspec import to_builtins
 from msgspec.structs import replace
 
-from node.engine.home.keystore import NodeKeys
-from node.engine.tellers.relayed_questions import check_relay
-from node.formats.parsing.effect_sheet import format_sheet, read_sheet
-from protocol.log.operation import Envelope
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.tellers.relayed_questions import check_relay
+from folkmoot.formats.parsing.effect_sheet import format_sheet, read_sheet
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.small_councils import attachment, seed, wire
 from tests.support.federations.endorsing_federations import found_commune, found_federation
 from tests.support.federations.federations import VALLEY

@@ -9,8 +9,8 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.home.keystore import NodeKeys
-from node.testing import node_at, settled
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.testing import node_at, settled
 from tests.attacks.councils import found_with_members
 from tests.support.assemblies.assembly_evenings import describe_result
 from tests.support.councils.small_councils import Person, seed, wire

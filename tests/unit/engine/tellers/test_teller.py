@@ -4,12 +4,12 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.orphaned_operations import OrphanSubmitter
-from node.engine.storage.store import Store
-from node.engine.tellers.restored_teller import RecoveryTimeouts
-from node.engine.tellers.teller import Teller as NodeTeller
-from protocol.log.bundle import BundleHeader, pack_envelope, pack_header
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.orphaned_operations import OrphanSubmitter
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.restored_teller import RecoveryTimeouts
+from folkmoot.engine.tellers.teller import Teller as NodeTeller
+from folkmoot_protocol.log.bundle import BundleHeader, pack_envelope, pack_header
 from tests.attacks.councils import found_with_members, revoke
 from tests.support.councils.small_councils import Person, Teller, World, small_charter, wire
 
@@ -391,7 +391,7 @@ async def test_a_teller_processes_a_batch_as_a_whole(hall: TellerNode, monkeypat
     begun = len(world.said)
     for request in requests:
         world.move(ADA, {"kind": "admit", "request": request}, (request,))
-    monkeypatch.setattr("node.engine.councils.council_service._MAX_STEP", 0.0)  # as on a computer that is very slow
+    monkeypatch.setattr("folkmoot.engine.councils.council_service._MAX_STEP", 0.0)  # as on a computer that is very slow
     async with trio.open_nursery() as nursery:
         nursery.start_soon(hall.teller.run)
         for batch in (world.said[:begun], world.said[begun:]):

@@ -9,15 +9,15 @@ import pytest
 import trio
 from trio.testing import MockClock
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store, StoreBatch
-from node.engine.tellers.clock import Clock
-from node.engine.tellers.restored_teller import RecoveryTimeouts
-from node.engine.tellers.teller import Teller as NodeTeller
-from node.errors import Refused, StoreFailed
-from node.views.queries.ballots import ballots
-from protocol.log.operation import Envelope
-from protocol.time_units import DAY_MS
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store, StoreBatch
+from folkmoot.engine.tellers.clock import Clock
+from folkmoot.engine.tellers.restored_teller import RecoveryTimeouts
+from folkmoot.engine.tellers.teller import Teller as NodeTeller
+from folkmoot.errors import Refused, StoreFailed
+from folkmoot.views.queries.ballots import ballots
+from folkmoot_protocol.log.operation import Envelope
+from folkmoot_protocol.time_units import DAY_MS
 from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import Person, Teller, World, small_charter, wire
 
@@ -400,7 +400,7 @@ async def test_a_peers_clock_counts_for_ten_minutes_without_a_time_server(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     node = Node(tmp_path / "hall.db")
-    monkeypatch.setattr("node.engine.tellers.peer_clocks.time", SimpleNamespace(monotonic=lambda: node.now / 1000))
+    monkeypatch.setattr("folkmoot.engine.tellers.peer_clocks.time", SimpleNamespace(monotonic=lambda: node.now / 1000))
     clock = Clock(node.store, node.service.clock, node.service.clock, lambda: False)
     teller = NodeTeller(node.service, node.store, HALL.seed, clock=clock)
     teller.handle_clock_offset(MILL.node, -120 * MINUTE)

@@ -1,6 +1,6 @@
 """Tests of the limits on a node's connections, and of the choice of the peers that get one."""
 
-from node.engine.transport.connection_limits import ConnectionAdmission
+from folkmoot.engine.transport.connection_limits import ConnectionAdmission
 
 
 class Clock:

@@ -8,10 +8,10 @@ import trio
 import trio.lowlevel
 from trio.testing import MockClock
 
-from node.engine.transport import DialTarget, Unreachable
-from node.engine.transport.dial_race import HandshakeTurns, race_dials
-from node.engine.transport.public_dial import connect_to_first, drop_nearby_ips, select_allowed_ips
-from node.support.peer_addresses import parse_address
+from folkmoot.engine.transport import DialTarget, Unreachable
+from folkmoot.engine.transport.dial_race import HandshakeTurns, race_dials
+from folkmoot.engine.transport.public_dial import connect_to_first, drop_nearby_ips, select_allowed_ips
+from folkmoot.support.peer_addresses import parse_address
 
 HOME, GATE, OTHER = TARGETS = [
     DialTarget(parse_address(f"{host}/tcp/443")) for host in ("/ip4/10.0.0.2", "/dns/mill.example", "/ip4/10.0.0.3")

@@ -4,7 +4,7 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.transport.events import Connected, Disconnected, Discovered, Event, EventBus, EventStream
+from folkmoot.engine.transport.events import Connected, Disconnected, Discovered, Event, EventBus, EventStream
 
 pytestmark = pytest.mark.trio
 

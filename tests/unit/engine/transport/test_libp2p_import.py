@@ -12,11 +12,11 @@ ROOT = Path(__file__).parents[4]
 
 PROGRAM = """
 import sys
-from node.engine.transport.libp2p_import import UNUSED_LIBRARIES, import_libp2p
+from folkmoot.engine.transport.libp2p_import import UNUSED_LIBRARIES, import_libp2p
 
 import_libp2p()
 import libp2p
-import node.engine.transport.gossipsub, node.engine.transport.incoming_streams
+import folkmoot.engine.transport.gossipsub, folkmoot.engine.transport.incoming_streams
 
 loaded = {name.partition(".")[0] for name in sys.modules}
 assert not loaded & UNUSED_LIBRARIES, loaded & UNUSED_LIBRARIES

@@ -4,7 +4,7 @@ import libp2p.io.msgio
 import pytest
 from libp2p.io.exceptions import IncompleteReadError
 
-from node.engine.transport.libp2p_patches import apply_patches
+from folkmoot.engine.transport.libp2p_patches import apply_patches
 
 apply_patches()
 pytestmark = pytest.mark.trio

@@ -1,6 +1,6 @@
 """Tests of the network addresses that a node gives to others."""
 
-from node.engine.transport.listeners import list_advertised_addresses
+from folkmoot.engine.transport.listeners import list_advertised_addresses
 
 
 def test_a_computer_with_many_addresses_publishes_no_more_than_an_operation_can_hold() -> None:

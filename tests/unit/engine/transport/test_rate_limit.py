@@ -1,6 +1,6 @@
 """Tests of limits on the rate of requests: callers that exceed it wait."""
 
-from node.engine.transport.rate_limit import KeyedRateLimiter, RateLimiter
+from folkmoot.engine.transport.rate_limit import KeyedRateLimiter, RateLimiter
 
 
 class Clock:

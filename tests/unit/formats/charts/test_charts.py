@@ -7,11 +7,11 @@ from xml.etree import ElementTree
 
 import pytest
 
-from node.features.count.charts import draw_svg, draw_text_chart
-from node.features.count.charts.budget import format_money, list_project_lines
-from node.features.count.charts.stages import list_stages
-from node.features.count.counting import CountedElection, count_file
-from node.formats.charts.svg import (
+from folkmoot.features.count.charts import draw_svg, draw_text_chart
+from folkmoot.features.count.charts.budget import format_money, list_project_lines
+from folkmoot.features.count.charts.stages import list_stages
+from folkmoot.features.count.counting import CountedElection, count_file
+from folkmoot.formats.charts.svg import (
     Drawing,
     estimate_width,
     format_coordinate,
@@ -19,12 +19,12 @@ from node.formats.charts.svg import (
     shorten_to_width,
     wrap_to_width,
 )
-from node.formats.charts.trace import draw_trace
-from node.formats.documents.trace_text import TraceSummary, TraceSummaryStep
-from node.formats.file_formats.elections import ElectionFile, read_blt, read_cvotes, read_pabulib, read_preflib
-from node.formats.parsing.counting_rules import find_rule
-from node.support.text_width import measure_width
-from protocol.counting.elections import BudgetElection, Project
+from folkmoot.formats.charts.trace import draw_trace
+from folkmoot.formats.documents.trace_text import TraceSummary, TraceSummaryStep
+from folkmoot.formats.file_formats.elections import ElectionFile, read_blt, read_cvotes, read_pabulib, read_preflib
+from folkmoot.formats.parsing.counting_rules import find_rule
+from folkmoot.support.text_width import measure_width
+from folkmoot_protocol.counting.elections import BudgetElection, Project
 from tests.support.harness.table_tests import for_each_row
 
 

@@ -6,13 +6,13 @@ from typing import Any
 
 import pytest
 
-from node.formats.documents.certificate_file import describe_certificate, read_certificate_file, to_json
-from node.formats.documents.earlier_wording import say_the_same
-from node.formats.documents.result_explanation import describe_outcome, describe_ties, explain_rounds, format_result
-from node.formats.parsing.ballot_question import describe_terms
-from node.formats.parsing.pledges import PledgeRound
-from protocol.council.voting.certificate import Certificate, read_certificate
-from protocol.tellers.ballot_question import BallotQuestion
+from folkmoot.formats.documents.certificate_file import describe_certificate, read_certificate_file, to_json
+from folkmoot.formats.documents.earlier_wording import say_the_same
+from folkmoot.formats.documents.result_explanation import describe_outcome, describe_ties, explain_rounds, format_result
+from folkmoot.formats.parsing.ballot_question import describe_terms
+from folkmoot.formats.parsing.pledges import PledgeRound
+from folkmoot_protocol.council.voting.certificate import Certificate, read_certificate
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion
 
 # The release at commit 7c2aa63 wrote these sentences. Each line of the file holds one result.
 EARLIER = [

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from node.formats.documents.result_explanation import (
+from folkmoot.formats.documents.result_explanation import (
     describe_outcome,
     describe_ties,
     explain_rounds,
@@ -15,8 +15,8 @@ from node.formats.documents.result_explanation import (
     list_bars,
     list_winners,
 )
-from protocol.errors import Refusal
-from protocol.tellers.ballot_question import BallotQuestion, Vote, tally_votes
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion, Vote, tally_votes
 
 THREE = ["Oil", "Wood", "Gas"]
 

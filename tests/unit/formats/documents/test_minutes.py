@@ -8,7 +8,7 @@ from typing import Any, Final
 
 import pytest
 
-from node.formats.documents.minutes import (
+from folkmoot.formats.documents.minutes import (
     Minutes,
     Signature,
     find_browser,
@@ -16,8 +16,8 @@ from node.formats.documents.minutes import (
     format_minutes_text,
     print_pdf,
 )
-from node.formats.documents.result_explanation import ResultBar
-from node.support.text_width import measure_width
+from folkmoot.formats.documents.result_explanation import ResultBar
+from folkmoot.support.text_width import measure_width
 
 SHEET: Final = Minutes(
     council="Mill",

@@ -11,13 +11,13 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.formats.file_formats.accounts.bank_file import read_bank_file
-from node.formats.file_formats.archives.documents import read_document
-from node.formats.file_formats.archives.people import list_names, read_member_tables
-from node.formats.file_formats.archives.reader import UnknownEncodings, read_source
-from node.formats.file_formats.elections import read_election
-from node.support.text_decoding import UTF8, UnknownEncoding, decode_text
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.accounts.bank_file import read_bank_file
+from folkmoot.formats.file_formats.archives.documents import read_document
+from folkmoot.formats.file_formats.archives.people import list_names, read_member_tables
+from folkmoot.formats.file_formats.archives.reader import UnknownEncodings, read_source
+from folkmoot.formats.file_formats.elections import read_election
+from folkmoot.support.text_decoding import UTF8, UnknownEncoding, decode_text
+from folkmoot_protocol.errors import Malformed
 
 FIRST = "Jörg Müller"
 """A name that reads alike in several encodings, so that the first line does not tell them apart."""

@@ -15,23 +15,23 @@ from babel.messages.catalog import Catalog
 from babel.messages.pofile import write_po
 from markupsafe import Markup
 
-from node.cli.terminal.reader_language import terminal_language
-from node.formats.i18n import catalogue as words_catalogue
-from node.formats.i18n import languages
-from node.formats.i18n.languages import (
+from folkmoot.cli.terminal.reader_language import terminal_language
+from folkmoot.formats.i18n import catalogue as words_catalogue
+from folkmoot.formats.i18n import languages
+from folkmoot.formats.i18n.languages import (
     Language,
     TranslatedLanguage,
     list_languages,
     load_language,
     parse_accept_language,
 )
-from node.views.messages.ballots.ballot_status import describe_ballot_status
-from node.views.messages.ballots.paper_votes import ON_PAPER, is_paper_vote_comment
-from node.views.messages.discussion.proposal_status import describe_proposal_status
-from node.views.messages.motions.motion_status import describe_motion_status
-from node.views.messages.overview import describe_news, describe_pending_item, format_inbox_headline
-from node.views.messages.reader_context import ACTION_LABELS, Reader, button_label, capitalize
-from node.web.rendering import _build_environment
+from folkmoot.views.messages.ballots.ballot_status import describe_ballot_status
+from folkmoot.views.messages.ballots.paper_votes import ON_PAPER, is_paper_vote_comment
+from folkmoot.views.messages.discussion.proposal_status import describe_proposal_status
+from folkmoot.views.messages.motions.motion_status import describe_motion_status
+from folkmoot.views.messages.overview import describe_news, describe_pending_item, format_inbox_headline
+from folkmoot.views.messages.reader_context import ACTION_LABELS, Reader, button_label, capitalize
+from folkmoot.web.rendering import _build_environment
 from scripts import texts
 from tests.support.harness.table_tests import for_each_row
 from tests.unit.views.messages import test_status as told

@@ -7,9 +7,9 @@ import subprocess
 
 import pytest
 
-from node.formats.i18n.languages import list_languages, load_language
-from node.formats.i18n.script_texts import build_words_script, list_script_texts
-from node.web.static_files import find_static_file, list_scripts, load_static_text
+from folkmoot.formats.i18n.languages import list_languages, load_language
+from folkmoot.formats.i18n.script_texts import build_words_script, list_script_texts
+from folkmoot.web.static_files import find_static_file, list_scripts, load_static_text
 
 COUNTS = [0, 1, 2, 3, 11, 100, 101, 203, 1011]
 NAMES = ["Ana", "Ben", "ليلى", "%(name)s {name} $&"]

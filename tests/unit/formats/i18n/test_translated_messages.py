@@ -8,9 +8,9 @@ from typing import Any, get_args
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.visitor_view import VisitorView
-from node.formats.i18n.languages import (
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.formats.i18n.languages import (
     CATALOGUES,
     TERMINAL_LANGUAGE,
     Language,
@@ -18,17 +18,17 @@ from node.formats.i18n.languages import (
     list_languages,
     load_language,
 )
-from node.views.messages.effects import describe_effect
-from node.views.messages.failure_reasons import REASONS, describe_failure
-from node.views.messages.motions.effect_sentences import TABLE
-from node.views.messages.motions.motions import describe_motion
-from node.views.messages.operations import operation_texts, own_action_text
-from node.views.messages.people import PeopleNames
-from node.views.queries.motions.decision_status import find_end_reason
-from node.web import error_messages
-from protocol.council import lapse_reasons
-from protocol.council.operations.committees import Dissolve, Form, Overrule, Reform
-from protocol.council.operations.kinds import (
+from folkmoot.views.messages.effects import describe_effect
+from folkmoot.views.messages.failure_reasons import REASONS, describe_failure
+from folkmoot.views.messages.motions.effect_sentences import TABLE
+from folkmoot.views.messages.motions.motions import describe_motion
+from folkmoot.views.messages.operations import operation_texts, own_action_text
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.motions.decision_status import find_end_reason
+from folkmoot.web import error_messages
+from folkmoot_protocol.council import lapse_reasons
+from folkmoot_protocol.council.operations.committees import Dissolve, Form, Overrule, Reform
+from folkmoot_protocol.council.operations.kinds import (
     OPERATION_KINDS,
     Admit,
     Adopt,
@@ -43,8 +43,8 @@ from protocol.council.operations.kinds import (
     TellerKeys,
     TellersChange,
 )
-from protocol.council.operations.reviews import Answer, Ask, Stay
-from protocol.council.operations.seats import (
+from folkmoot_protocol.council.operations.reviews import Answer, Ask, Stay
+from folkmoot_protocol.council.operations.seats import (
     Believe,
     ElectDelegates,
     HandUp,
@@ -228,7 +228,7 @@ def test_terminal_english_has_no_typographic_quotes_or_direction_marks(scene: Sa
 def test_every_kind_has_a_text(scene: SampleFederation) -> None:
     """If this fails for a new kind of operation or change, it needs a text for people."""
     assert {type(effect) for effect in scene.motions()} == {*get_args(Effect), Elect, ElectDelegates}
-    source = "\n".join(path.read_text() for path in sorted(ROOT.glob("protocol/council/**/*.py")))
+    source = "\n".join(path.read_text() for path in sorted(ROOT.glob("protocol/folkmoot_protocol/council/**/*.py")))
     made = set(re.findall(r'"kind": "([a-z-]+)"', source)) | set(re.findall(r'_named\(\s*"([a-z-]+)"', source))
     assert {effect["kind"] for effect in scene.effects()} >= made | TABLE["titles"].keys() - {
         "elect",
@@ -255,7 +255,9 @@ REASON_FUNCTIONS = (
 def iter_reasons() -> Iterator[str]:
     """Yield the start of each reason for having no effect that occurs in `protocol/` and the API queries."""
     yield from (getattr(lapse_reasons, name) for name in lapse_reasons.__all__)
-    for path in sorted([*ROOT.glob("protocol/council/**/*.py"), *ROOT.glob("node/views/queries/**/*.py")]):
+    for path in sorted(
+        [*ROOT.glob("protocol/folkmoot_protocol/council/**/*.py"), *ROOT.glob("node/folkmoot/views/queries/**/*.py")]
+    ):
         for node in ast.walk(ast.parse(path.read_text())):
             if isinstance(node, ast.Dict):
                 pairs = zip(node.keys, node.values, strict=True)

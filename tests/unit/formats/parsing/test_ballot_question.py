@@ -2,15 +2,15 @@
 
 import pytest
 
-from node.errors import Refused
-from node.formats.parsing.ballot_question import (
+from folkmoot.errors import Refused
+from folkmoot.formats.parsing.ballot_question import (
     describe_answer_format,
     describe_terms,
     list_unaffordable,
     parse_question,
 )
-from node.formats.parsing.choice import parse_choice
-from protocol.tellers.ballot_question import BallotQuestion
+from folkmoot.formats.parsing.choice import parse_choice
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion
 from tests.support.harness.table_tests import for_each_row
 
 

@@ -4,9 +4,9 @@ from typing import Any
 
 import pytest
 
-from node.errors import Refused
-from node.formats.parsing.choice import format_choice, format_exact_choice, list_readings, parse_choice, read_choice
-from protocol.tellers.ballot_question import BallotQuestion
+from folkmoot.errors import Refused
+from folkmoot.formats.parsing.choice import format_choice, format_exact_choice, list_readings, parse_choice, read_choice
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion
 from tests.support.harness.table_tests import for_each_row
 
 OPTIONS = ["Oil stove", "Wood stove", "Nothing"]

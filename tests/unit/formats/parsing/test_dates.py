@@ -7,8 +7,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.errors import Refused
-from node.formats.parsing.dates import day_start, next_day_start, parse_future_day, parse_month, today
+from folkmoot.errors import Refused
+from folkmoot.formats.parsing.dates import day_start, next_day_start, parse_future_day, parse_month, today
 from tests.support.harness.strategies import letters
 from tests.support.harness.table_tests import for_each_row
 

@@ -6,9 +6,9 @@ from datetime import UTC, datetime
 
 import pytest
 
-from node.cli.terminal.formatting import format_deadline
-from node.errors import Refused
-from node.formats.parsing.durations import (
+from folkmoot.cli.terminal.formatting import format_deadline
+from folkmoot.errors import Refused
+from folkmoot.formats.parsing.durations import (
     ZONED_TIME_FORMAT,
     format_duration,
     format_local_time,

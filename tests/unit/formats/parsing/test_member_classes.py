@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.errors import Refused
-from node.formats.parsing.member_classes import describe_classes, describe_weights, parse_classes
+from folkmoot.errors import Refused
+from folkmoot.formats.parsing.member_classes import describe_classes, describe_weights, parse_classes
 from tests.support.harness.table_tests import for_each_row
 
 

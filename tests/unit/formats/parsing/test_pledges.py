@@ -10,12 +10,12 @@ import pytest
 from hypothesis import given as held
 from hypothesis import strategies as st
 
-from node.errors import Refused
-from node.formats.documents.result_explanation import describe_outcome, explain_rounds, format_result, list_bars
-from node.formats.parsing.ballot_question import describe_answer_format, describe_terms
-from node.formats.parsing.choice import format_choice, parse_choice
-from node.formats.parsing.opened_ballots import get_ballot_question
-from node.formats.parsing.pledges import (
+from folkmoot.errors import Refused
+from folkmoot.formats.documents.result_explanation import describe_outcome, explain_rounds, format_result, list_bars
+from folkmoot.formats.parsing.ballot_question import describe_answer_format, describe_terms
+from folkmoot.formats.parsing.choice import format_choice, parse_choice
+from folkmoot.formats.parsing.opened_ballots import get_ballot_question
+from folkmoot.formats.parsing.pledges import (
     PledgeRound,
     PledgeTotal,
     build_pledge_question,
@@ -24,12 +24,12 @@ from node.formats.parsing.pledges import (
     restore_question,
     sum_pledges,
 )
-from node.formats.parsing.whole_amounts import parse_needs, parse_whole_amount
-from node.web.components.ballots.ballot_form import build_ballot_form
-from protocol.council.charter import Charter, parse_charter
-from protocol.council.operations.ballots import OpenBallot
-from protocol.ids import format_operation_id
-from protocol.tellers.ballot_question import BallotQuestion, check_choice, check_question, tally_votes
+from folkmoot.formats.parsing.whole_amounts import parse_needs, parse_whole_amount
+from folkmoot.web.components.ballots.ballot_form import build_ballot_form
+from folkmoot_protocol.council.charter import Charter, parse_charter
+from folkmoot_protocol.council.operations.ballots import OpenBallot
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion, check_choice, check_question, tally_votes
 from tests.support.councils.small_councils import small_charter
 from tests.support.harness.table_tests import for_each_row
 

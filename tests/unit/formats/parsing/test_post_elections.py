@@ -5,12 +5,12 @@ import random
 import pytest
 from msgspec.structs import replace
 
-from node.errors import Refused
-from node.formats.parsing.office_elections import build_ranked_question, build_ticked_question
-from node.formats.parsing.post_candidates import has_post_candidate, parse_post_candidate
-from node.formats.parsing.post_marks import PostCandidate, PostElection, encode_post_mark, parse_post_mark
-from protocol.council.operations.ballots import OpenBallot
-from protocol.ids import format_operation_id
+from folkmoot.errors import Refused
+from folkmoot.formats.parsing.office_elections import build_ranked_question, build_ticked_question
+from folkmoot.formats.parsing.post_candidates import has_post_candidate, parse_post_candidate
+from folkmoot.formats.parsing.post_marks import PostCandidate, PostElection, encode_post_mark, parse_post_mark
+from folkmoot_protocol.council.operations.ballots import OpenBallot
+from folkmoot_protocol.ids import format_operation_id
 
 OAK, NORTH, YEW, OTHER_YEW = (bytes([number]) * 32 for number in range(4))
 COMMUNES = {OAK: ["Oak"], NORTH: ["Oak (North)"], YEW: ["Yew"], OTHER_YEW: ["yew"]}

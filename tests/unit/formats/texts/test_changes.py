@@ -5,8 +5,8 @@ from collections.abc import Callable
 import pytest
 from hypothesis import given
 
-from node.formats.texts.changes import format_changes, list_changes
-from node.formats.texts.paragraphs import list_paragraphs, normalize_line_breaks
+from folkmoot.formats.texts.changes import format_changes, list_changes
+from folkmoot.formats.texts.paragraphs import list_paragraphs, normalize_line_breaks
 from tests.support.harness.step_counter import count_instructions
 from tests.unit.formats.texts.samples import RULES, draw_odd_versions, write_rules
 

@@ -9,8 +9,8 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from node.formats.texts.merge import Draft, Question, is_contained, merge_amendment, merge_changes
-from node.formats.texts.paragraphs import list_paragraphs, list_sentence_spans, normalize_line_breaks
+from folkmoot.formats.texts.merge import Draft, Question, is_contained, merge_amendment, merge_changes
+from folkmoot.formats.texts.paragraphs import list_paragraphs, list_sentence_spans, normalize_line_breaks
 from tests.support.harness.step_counter import count_instructions
 from tests.unit.formats.texts.samples import RULES, draw_odd_versions, write_rules
 

@@ -5,9 +5,9 @@ from random import Random
 
 import pytest
 
-from node.formats.texts.changes import list_changes
-from node.formats.texts.merge import is_contained, merge_changes
-from node.formats.texts.outcomes import OutcomeFinder
+from folkmoot.formats.texts.changes import list_changes
+from folkmoot.formats.texts.merge import is_contained, merge_changes
+from folkmoot.formats.texts.outcomes import OutcomeFinder
 
 SUBJECTS = ("plots", "water", "tools", "guests", "money")
 RULES = [

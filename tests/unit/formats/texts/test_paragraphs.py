@@ -3,8 +3,8 @@
 import pytest
 from hypothesis import given
 
-from node.formats.texts.invisible import reveal_controls
-from node.formats.texts.paragraphs import (
+from folkmoot.formats.texts.invisible import reveal_controls
+from folkmoot.formats.texts.paragraphs import (
     QuoteIndex,
     find_style,
     list_paragraphs,

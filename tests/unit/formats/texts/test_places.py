@@ -6,10 +6,10 @@ from random import Random
 import pytest
 from hypothesis import given
 
-from node.formats.i18n.languages import load_language
-from node.formats.texts.changes import compare_texts
-from node.formats.texts.paragraphs import normalize_line_breaks
-from node.views.messages.discussion.change_lines import format_differences
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.formats.texts.changes import compare_texts
+from folkmoot.formats.texts.paragraphs import normalize_line_breaks
+from folkmoot.views.messages.discussion.change_lines import format_differences
 from tests.unit.formats.texts.samples import draw_odd_versions
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.formats.texts.quotes import QuotedText
+from folkmoot.formats.texts.quotes import QuotedText
 
 ROOM, VAN, LONG = "# Room\n\nIt costs 10 euros.\n\n", "# Van\n\nIt costs 10 euros.\n\n", "word " * 50
 

@@ -5,7 +5,7 @@ from unicodedata import normalize
 
 import pytest
 
-from node.formats.texts.stacked_marks import limit_stacked_marks
+from folkmoot.formats.texts.stacked_marks import limit_stacked_marks
 from tests.support.councils.small_councils import World
 from tests.support.pages.page_client import open_pages
 

@@ -7,8 +7,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.formats.texts.text_diff import align_sequences, diff_texts
-from node.web.pages.new_ballot_or_proposal import suggest_deadlines
+from folkmoot.formats.texts.text_diff import align_sequences, diff_texts
+from folkmoot.web.pages.new_ballot_or_proposal import suggest_deadlines
 
 WORDS = st.lists(st.sampled_from("abc"), max_size=9)
 

@@ -16,10 +16,10 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from node.errors import Refused
-from node.runtime.gateway.acme_account import AcmeAccount
-from node.runtime.gateway.renewal_info import get_certificate_id, update_renewal_time
-from node.runtime.gateway.tls_certificate import find_renewal_time, get_wait_seconds, obtain_certificate
+from folkmoot.errors import Refused
+from folkmoot.runtime.gateway.acme_account import AcmeAccount
+from folkmoot.runtime.gateway.renewal_info import get_certificate_id, update_renewal_time
+from folkmoot.runtime.gateway.tls_certificate import find_renewal_time, get_wait_seconds, obtain_certificate
 from tests.support.services.root_certificates import drop_root_certificates
 
 NAME = "hall.mill.test"
@@ -113,7 +113,7 @@ def pauses(monkeypatch: pytest.MonkeyPatch) -> list[float]:
     """The pauses of the ACME client in seconds. They move its clock instead of taking time."""
     made = list[float]()
     clock = SimpleNamespace(time=time.time, monotonic=lambda: sum(made), sleep=made.append)
-    monkeypatch.setattr("node.runtime.gateway.acme_client.time", clock)
+    monkeypatch.setattr("folkmoot.runtime.gateway.acme_client.time", clock)
     return made
 
 

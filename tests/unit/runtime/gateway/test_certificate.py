@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from node.errors import Refused
-from node.runtime.gateway.acme_account import AcmeAccount
-from node.runtime.gateway.tls_certificate import (
+from folkmoot.errors import Refused
+from folkmoot.runtime.gateway.acme_account import AcmeAccount
+from folkmoot.runtime.gateway.tls_certificate import (
     find_renewal_time,
     get_wait_seconds,
     hash_public_key,
@@ -116,7 +116,7 @@ def test_certificate_for_another_name_is_replaced(place: tuple[Path, str], tmp_p
 
 
 def test_public_authority_is_not_asked_for_a_test_domain(tmp_path: Path) -> None:
-    from node.engine.home.config import Settings
+    from folkmoot.engine.home.config import Settings
 
     with pytest.raises(Refused, match="No public authority"):
         obtain_certificate(NAME, tmp_path, AcmeAccount(Settings().hall_authority, b""), lambda _: None)

@@ -6,14 +6,14 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.engine.p2p.address_record import select_public_addresses
-from node.engine.storage.store import Store
-from node.runtime.gateway.circles import parse_keepers
-from node.runtime.gateway.lease import NameLease
-from node.runtime.gateway.name_offers import Offer, encode_offers, parse_offers
-from node.runtime.gateway.name_registry import NameRegistry
-from node.runtime.gateway.shared_names import spread_over_gates
-from protocol.errors import Malformed
+from folkmoot.engine.p2p.address_record import select_public_addresses
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.gateway.circles import parse_keepers
+from folkmoot.runtime.gateway.lease import NameLease
+from folkmoot.runtime.gateway.name_offers import Offer, encode_offers, parse_offers
+from folkmoot.runtime.gateway.name_registry import NameRegistry
+from folkmoot.runtime.gateway.shared_names import spread_over_gates
+from folkmoot_protocol.errors import Malformed
 
 CIRCLE, HOLDER, BIRCH, GLEN, IVY = (bytes([n]) * 32 for n in range(5))
 ALL = {HOLDER, BIRCH, GLEN}

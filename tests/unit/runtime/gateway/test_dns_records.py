@@ -13,10 +13,10 @@ from threading import Thread
 
 import pytest
 
-from node.runtime.gateway.acme_account import AcmeAccount
-from node.runtime.gateway.dns_records import describe_wrong_records, is_pointing_here
-from node.runtime.gateway.lease import NameLease
-from node.runtime.gateway.tls_certificate import format_caa_record, obtain_certificate
+from folkmoot.runtime.gateway.acme_account import AcmeAccount
+from folkmoot.runtime.gateway.dns_records import describe_wrong_records, is_pointing_here
+from folkmoot.runtime.gateway.lease import NameLease
+from folkmoot.runtime.gateway.tls_certificate import format_caa_record, obtain_certificate
 from tests.support.services.certificate_authority import run_authority
 
 LEASE = NameLease(bytes(32), 4747, "hall.mill.test", domain="gate.test")
@@ -80,7 +80,7 @@ def test_stale_record_is_reported(directory: str) -> None:
 
 def test_local_ipv4_override_counts_as_pointing_here(monkeypatch: pytest.MonkeyPatch) -> None:
     """In the council's own network, some routers return this computer's IPv4 address but the gateway's IPv6 address."""
-    monkeypatch.setattr("node.runtime.gateway.dns_records.is_own_ip", "192.168.1.5".__eq__)
+    monkeypatch.setattr("folkmoot.runtime.gateway.dns_records.is_own_ip", "192.168.1.5".__eq__)
     dns = {"gate.gate.test": ["192.0.2.7", "2001:db8::7"], "hall.mill.test": ["192.168.1.5", "2001:db8::7"]}
     assert is_pointing_here(LEASE, dns.__getitem__)
     assert describe_wrong_records(LEASE, AcmeAccount("", b""), dns.__getitem__) == ""

@@ -6,10 +6,10 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from node.runtime.demo.village import free_ports
-from node.runtime.gateway.invitation import GatewayInvitation, format_invitation
-from node.runtime.gateway.lease import NameLease
-from node.support import private_files
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.runtime.gateway.invitation import GatewayInvitation, format_invitation
+from folkmoot.runtime.gateway.lease import NameLease
+from folkmoot.support import private_files
 from tests.network.loopback_gates import lead_names_here
 from tests.support.councils.small_councils import Teller
 from tests.support.nodes.homes import RunningNode, run_in_thread

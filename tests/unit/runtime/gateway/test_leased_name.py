@@ -17,12 +17,12 @@ import pytest
 import trio
 from trio.testing import MockClock
 
-from node.errors import Refused
-from node.runtime.gateway.acme_account import AcmeAccount
-from node.runtime.gateway.lease import NameLease
-from node.runtime.gateway.leased_name import LeasedName
-from node.runtime.gateway.renewal_info import update_renewal_time
-from node.runtime.gateway.tls_certificate import find_renewal_time, format_caa_record, obtain_certificate
+from folkmoot.errors import Refused
+from folkmoot.runtime.gateway.acme_account import AcmeAccount
+from folkmoot.runtime.gateway.lease import NameLease
+from folkmoot.runtime.gateway.leased_name import LeasedName
+from folkmoot.runtime.gateway.renewal_info import update_renewal_time
+from folkmoot.runtime.gateway.tls_certificate import find_renewal_time, format_caa_record, obtain_certificate
 from tests.support.services.tls_certificates import create_certificate
 
 NAME, DAY = "hall.mill.test", 86_400
@@ -155,7 +155,7 @@ async def test_hall_with_new_keys_is_shown_its_new_caa_record(
 
     The old DNS record names the previous account, so the authority refuses the new one.
     """
-    monkeypatch.setattr("node.runtime.gateway.leased_name.describe_wrong_records", lambda *_: "")
+    monkeypatch.setattr("folkmoot.runtime.gateway.leased_name.describe_wrong_records", lambda *_: "")
     detail = f"CAA record for {NAME} prevents issuance"
     ours.says["/newOrder"] = {"type": "urn:ietf:params:acme:error:caa", "detail": detail}
     host: Any = SimpleNamespace()
@@ -181,12 +181,12 @@ async def test_certificate_is_renewed_soon_after_the_computer_wakes(
     start = awake()
     now = SimpleNamespace(time=lambda: begun + slept[0] + awake() - start)
     for part in ("leased_name", "tls_certificate", "renewal_info"):
-        monkeypatch.setattr(f"node.runtime.gateway.{part}.time", now)
+        monkeypatch.setattr(f"folkmoot.runtime.gateway.{part}.time", now)
 
     async def run_inline(work: Any) -> Any:  # the autojump clock does not wait for threads
         return work()
 
-    monkeypatch.setattr("node.runtime.gateway.leased_name._run_in_thread", run_inline)
+    monkeypatch.setattr("folkmoot.runtime.gateway.leased_name._run_in_thread", run_inline)
     host: Any = SimpleNamespace(list_connected_peers=lambda: {LEASE.peer}, changed=trio.Event())
     leased = LeasedName(LEASE, tmp_path / "hall", AcmeAccount("http://127.0.0.1:1/", b""), host, lambda: None)
     asked = trio.Event()

@@ -12,14 +12,14 @@ import msgspec
 import pytest
 import trio
 
-from node.engine.home.config import Config, Settings
-from node.runtime.demo.village import free_ports
-from node.runtime.gateway.lease import NameLease
-from node.runtime.run import serve
-from node.support import private_files
-from node.support.tls import create_unverified_context
-from node.testing import node_at
-from protocol.keys import derive_public_key
+from folkmoot.engine.home.config import Config, Settings
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.runtime.gateway.lease import NameLease
+from folkmoot.runtime.run import serve
+from folkmoot.support import private_files
+from folkmoot.support.tls import create_unverified_context
+from folkmoot.testing import node_at
+from folkmoot_protocol.keys import derive_public_key
 from tests.support.councils.small_councils import World, wire
 from tests.support.services.tls_certificates import create_certificate
 

@@ -6,14 +6,14 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.runtime.gateway.bandwidth_limit import BandwidthLimit
-from node.runtime.gateway.client_tokens import ClientTokens
-from node.runtime.gateway.invitation import GatewayInvitation, format_invitation, parse_invitation
-from node.runtime.gateway.name_registry import INVITATION_DAYS, NameRegistry
-from protocol.codec import encode
-from protocol.errors import Malformed
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.runtime.gateway.bandwidth_limit import BandwidthLimit
+from folkmoot.runtime.gateway.client_tokens import ClientTokens
+from folkmoot.runtime.gateway.invitation import GatewayInvitation, format_invitation, parse_invitation
+from folkmoot.runtime.gateway.name_registry import INVITATION_DAYS, NameRegistry
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed
 
 MILL, ASH = bytes(32), b"a" * 32
 
@@ -183,7 +183,7 @@ def test_damaged_invitation_is_rejected(own: str) -> None:
 
 
 def test_invitation_from_a_newer_version_is_identified(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("node.runtime.gateway.invitation.encode", lambda what: encode([*what, "", "more"]))
+    monkeypatch.setattr("folkmoot.runtime.gateway.invitation.encode", lambda what: encode([*what, "", "more"]))
     text = format_invitation(GatewayInvitation(MILL, 4747, "mill.gate.test", bytes(16)))
     with pytest.raises(Malformed, match="newer version of Folkmoot"):
         parse_invitation(text)

@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.runtime.gateway.tls_client_hello import ACME_PROTOCOL, MAX_HELLO_BYTES, ClientHello, ClientHelloParser
-from protocol.errors import Malformed
+from folkmoot.runtime.gateway.tls_client_hello import ACME_PROTOCOL, MAX_HELLO_BYTES, ClientHello, ClientHelloParser
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.step_counter import count_instructions
 
 

@@ -8,15 +8,15 @@ import msgspec
 import pytest
 import trio
 
-from node.engine.home.config import Config
-from node.engine.tellers.clock import Clock
-from node.runtime.hosting.host import prepare_hosting
-from node.runtime.hosting.messages import MAX_MESSAGE_BYTES, StartRoom, create_socket_pair
-from node.runtime.hosting.room_process import _confirm_home
-from node.runtime.hosting.rooms import Rooms
-from node.runtime.run import Node
-from node.support.isolated_tasks import IsolatedNursery
-from node.testing import LOOPBACK, node_at
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.tellers.clock import Clock
+from folkmoot.runtime.hosting.host import prepare_hosting
+from folkmoot.runtime.hosting.messages import MAX_MESSAGE_BYTES, StartRoom, create_socket_pair
+from folkmoot.runtime.hosting.room_process import _confirm_home
+from folkmoot.runtime.hosting.rooms import Rooms
+from folkmoot.runtime.run import Node
+from folkmoot.support.isolated_tasks import IsolatedNursery
+from folkmoot.testing import LOOPBACK, node_at
 from tests.support.nodes.hosted_rooms import MILL
 
 NOON = 1_800_014_400_000
@@ -46,9 +46,9 @@ async def test_a_waking_room_doubts_the_clock_until_it_is_set_back(
         return replace(node, clock=Clock(node.store, lambda: now, lambda: 0, lambda: False))
 
     ours, launcher = create_socket_pair()
-    monkeypatch.setattr("node.runtime.hosting.privileges.list_capabilities", set)  # as for an ordinary user
+    monkeypatch.setattr("folkmoot.runtime.hosting.privileges.list_capabilities", set)  # as for an ordinary user
     # A forked process would ask the kernel whether a time server confirms the jump.
-    monkeypatch.setattr("node.runtime.hosting.host.start_launcher", lambda *_: ours)
+    monkeypatch.setattr("folkmoot.runtime.hosting.host.start_launcher", lambda *_: ours)
     with ours, launcher:
         open_rooms = prepare_hosting(Config(tmp_path / "host", SETTINGS))
         async with node_at(tmp_path / "host", clock=lambda: NOON) as host:

@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from node.runtime.hosting.counting_duty import CountingDuty
-from node.runtime.hosting.peer_exchange import PeerExchange
-from node.testing import node_at
-from protocol.council.charter import GROUP_RULES, NEWEST_RULES
+from folkmoot.runtime.hosting.counting_duty import CountingDuty
+from folkmoot.runtime.hosting.peer_exchange import PeerExchange
+from folkmoot.testing import node_at
+from folkmoot_protocol.council.charter import GROUP_RULES, NEWEST_RULES
 from tests.network.councils import keys_of
 from tests.support.councils.restored_councils import replace_teller
 from tests.support.councils.small_councils import World, small_charter, wire

@@ -13,12 +13,12 @@ import pytest
 import trio
 import trio.testing
 
-from node.engine.home.config import Config
-from node.engine.tellers.clock import Clock
-from node.errors import Refused
-from node.runtime.hosting.administration import HostAdministration
-from node.runtime.hosting.host import prepare_hosting
-from node.runtime.hosting.messages import (
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.tellers.clock import Clock
+from folkmoot.errors import Refused
+from folkmoot.runtime.hosting.administration import HostAdministration
+from folkmoot.runtime.hosting.host import prepare_hosting
+from folkmoot.runtime.hosting.messages import (
     MAX_MESSAGE_BYTES,
     LauncherRequest,
     RemoveRoom,
@@ -27,11 +27,11 @@ from node.runtime.hosting.messages import (
     StartRoom,
     create_socket_pair,
 )
-from node.runtime.hosting.rooms import Rooms
-from node.runtime.run import Node
-from node.support.isolated_tasks import IsolatedNursery
-from node.testing import node_at
-from protocol.time_units import DAY_MS, DAY_SECONDS
+from folkmoot.runtime.hosting.rooms import Rooms
+from folkmoot.runtime.run import Node
+from folkmoot.support.isolated_tasks import IsolatedNursery
+from folkmoot.testing import node_at
+from folkmoot_protocol.time_units import DAY_MS, DAY_SECONDS
 from tests.support.nodes.hosted_rooms import LANE, MILL
 
 from .test_clock_jumps import NOON, SETTINGS
@@ -114,8 +114,8 @@ async def open_server(home: Path) -> AsyncIterator[Server]:
     with (
         ours,
         launcher,
-        patch("node.runtime.hosting.privileges.list_capabilities", set),  # as for an ordinary user
-        patch("node.runtime.hosting.host.start_launcher", lambda *_: ours),
+        patch("folkmoot.runtime.hosting.privileges.list_capabilities", set),  # as for an ordinary user
+        patch("folkmoot.runtime.hosting.host.start_launcher", lambda *_: ours),
     ):
         open_rooms = prepare_hosting(Config(home / "host", SETTINGS))
         async with node_at(home / "host", clock=lambda: NOON) as node, trio.open_nursery() as nursery:

@@ -8,13 +8,13 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from node.engine.home.hosted_room import HostedRoom, HostNotice
-from node.runtime.hosting.messages import MAX_MESSAGE_BYTES, RoomEnded, StartRoom, create_socket_pair
-from node.runtime.hosting.room_certificate import RoomCertificate
-from node.runtime.hosting.room_homes import RoomHomes
-from node.runtime.hosting.room_launcher import RoomLauncher
-from node.runtime.hosting.wake_record import WakeRecord, load_wake_record, save_wake_record
-from node.runtime.hosting.wake_schedule import WakeSchedule
+from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice
+from folkmoot.runtime.hosting.messages import MAX_MESSAGE_BYTES, RoomEnded, StartRoom, create_socket_pair
+from folkmoot.runtime.hosting.room_certificate import RoomCertificate
+from folkmoot.runtime.hosting.room_homes import RoomHomes
+from folkmoot.runtime.hosting.room_launcher import RoomLauncher
+from folkmoot.runtime.hosting.wake_record import WakeRecord, load_wake_record, save_wake_record
+from folkmoot.runtime.hosting.wake_schedule import WakeSchedule
 from tests.support.nodes.hosted_rooms import MILL
 
 
@@ -22,7 +22,7 @@ def test_the_launcher_reports_a_failed_fork_and_goes_on(tmp_path: Path, monkeypa
     def fail_to_fork() -> int:
         raise OSError(errno.ENOMEM, os.strerror(errno.ENOMEM))
 
-    monkeypatch.setattr("node.runtime.hosting.privileges.list_capabilities", set)  # as for an ordinary user
+    monkeypatch.setattr("folkmoot.runtime.hosting.privileges.list_capabilities", set)  # as for an ordinary user
     monkeypatch.setattr(os, "fork", fail_to_fork)
     (tmp_path / "rooms" / MILL).mkdir(parents=True)
     start = StartRoom(MILL, HostedRoom(f"https://{MILL}.valley.test", HostNotice("Valley")), 0, 0)
@@ -58,7 +58,7 @@ def test_a_room_with_an_absurd_wake_time_starts_at_once(tmp_path: Path) -> None:
 def test_a_room_that_cannot_write_is_not_started_without_pause(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, vote_end: int | None
 ) -> None:
-    monkeypatch.setattr("node.runtime.hosting.privileges.list_capabilities", set)
+    monkeypatch.setattr("folkmoot.runtime.hosting.privileges.list_capabilities", set)
     monkeypatch.setattr(os, "waitpid", lambda *_: (7, 1 << 8))  # The real one would reap other tests' processes.
     save_wake_record(tmp_path / "rooms" / MILL, WakeRecord(running=False, count=vote_end, later=1))
     schedule = WakeSchedule()

@@ -6,8 +6,8 @@ import pytest
 import trio
 import trio.testing
 
-from node.runtime.hosting.messages import MAX_MESSAGE_BYTES, create_socket_pair
-from node.runtime.hosting.rooms import RoomProcessHandle
+from folkmoot.runtime.hosting.messages import MAX_MESSAGE_BYTES, create_socket_pair
+from folkmoot.runtime.hosting.rooms import RoomProcessHandle
 
 
 @pytest.mark.trio

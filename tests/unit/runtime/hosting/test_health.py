@@ -7,11 +7,11 @@ from typing import NamedTuple
 
 import pytest
 
-from node.engine.home.backup_reminder import record_copy
-from node.engine.home.config import Config
-from node.engine.storage.store import Store
-from node.runtime.hosting import health
-from node.runtime.hosting.room_registry import RoomRegistry
+from folkmoot.engine.home.backup_reminder import record_copy
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.hosting import health
+from folkmoot.runtime.hosting.room_registry import RoomRegistry
 from tests.support.services.tls_certificates import create_certificate
 
 DAY = 86_400

@@ -9,10 +9,10 @@ from typing import Any, NoReturn
 
 import pytest
 
-from node.engine.transport import Unreachable
-from node.engine.transport.public_dial import dialled_peer
-from node.runtime.hosting.outgoing_connections import LocalHostAddress, OutgoingConnections
-from node.testing import node_at
+from folkmoot.engine.transport import Unreachable
+from folkmoot.engine.transport.public_dial import dialled_peer
+from folkmoot.runtime.hosting.outgoing_connections import LocalHostAddress, OutgoingConnections
+from folkmoot.testing import node_at
 from tests.network.councils import all_envelopes, submit
 from tests.network.libp2p_hosts import host_settings, run_hosts
 from tests.support.councils.small_councils import World

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.storage.store import Store
-from node.engine.tellers.clock import Clock
-from node.errors import Refused
-from node.runtime.hosting.administration import list_expired_rooms
-from node.runtime.hosting.room_registry import RoomRegistry, is_room_label
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.clock import Clock
+from folkmoot.errors import Refused
+from folkmoot.runtime.hosting.administration import list_expired_rooms
+from folkmoot.runtime.hosting.room_registry import RoomRegistry, is_room_label
 
 DAY = 86_400
 

@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
-from node.engine.home.hosted_room import HostedRoom, HostNotice
-from node.runtime.hosting.room_process import load_room_config
+from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice
+from folkmoot.runtime.hosting.room_process import load_room_config
 
 
 def test_a_hosted_council_has_no_chat_server_in_the_network_of_its_host(tmp_path: Path) -> None:

@@ -3,8 +3,8 @@
 from contextlib import closing
 from pathlib import Path
 
-from node.engine.storage.store import Store
-from node.runtime.hosting.start_link import StartLink
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.hosting.start_link import StartLink
 
 
 def test_the_link_stays_until_it_is_replaced(tmp_path: Path) -> None:

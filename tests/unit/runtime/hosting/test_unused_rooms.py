@@ -5,14 +5,14 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from node.engine.councils.operation_observers import StoredOperation
-from node.engine.home.hosted_room import HostedRoom, HostNotice, hash_council
-from node.engine.tellers.clock import Clock
-from node.runtime.hosting.messages import StartRoom
-from node.runtime.hosting.room_registry import RegisteredRoom
-from node.runtime.hosting.room_tasks import UNUSED_SECONDS, RoomTasks
-from node.testing import LOOPBACK, node_at
-from protocol.time_units import DAY_MS
+from folkmoot.engine.councils.operation_observers import StoredOperation
+from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice, hash_council
+from folkmoot.engine.tellers.clock import Clock
+from folkmoot.runtime.hosting.messages import StartRoom
+from folkmoot.runtime.hosting.room_registry import RegisteredRoom
+from folkmoot.runtime.hosting.room_tasks import UNUSED_SECONDS, RoomTasks
+from folkmoot.testing import LOOPBACK, node_at
+from folkmoot_protocol.time_units import DAY_MS
 from tests.support.councils.small_councils import World, wire
 from tests.support.nodes.hosted_rooms import ADA, MILL
 from tests.support.pages.page_client import PageClient, open_pages

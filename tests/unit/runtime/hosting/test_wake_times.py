@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from node.runtime.hosting.wake_record import WakeRecord, load_wake_record, save_wake_record
-from node.runtime.hosting.wake_schedule import MAX_LEAD_SECONDS, WakeSchedule
+from folkmoot.runtime.hosting.wake_record import WakeRecord, load_wake_record, save_wake_record
+from folkmoot.runtime.hosting.wake_schedule import MAX_LEAD_SECONDS, WakeSchedule
 
 NOW = 1_800_000_000.0
 

@@ -19,18 +19,18 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.config import Config
-from node.engine.home.keystore import Keystore, NodeKeys
-from node.engine.storage.database import copy_database
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.runtime.gateway.name_registry import NameRegistry
-from node.runtime.maintenance.backup import create_backup, restore_backup
-from node.runtime.run import lock_home
-from node.support import private_files
-from node.support.private_files import open_temporary_folder
-from node.testing import LOOPBACK, give_keys, node_at
-from protocol.ids import format_operation_id
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.home.keystore import Keystore, NodeKeys
+from folkmoot.engine.storage.database import copy_database
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.runtime.gateway.name_registry import NameRegistry
+from folkmoot.runtime.maintenance.backup import create_backup, restore_backup
+from folkmoot.runtime.run import lock_home
+from folkmoot.support import private_files
+from folkmoot.support.private_files import open_temporary_folder
+from folkmoot.testing import LOOPBACK, give_keys, node_at
+from folkmoot_protocol.ids import format_operation_id
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import Person, World, wire
 from tests.support.harness.clocks import BLINK
@@ -237,7 +237,7 @@ async def test_removed_usb_stick_is_reported_as_the_cause(tmp_path: Path, monkey
         return copy_database(source, target)
 
     stick.mkdir()
-    monkeypatch.setattr("node.runtime.maintenance.backup.copy_database", pulled_out)
+    monkeypatch.setattr("folkmoot.runtime.maintenance.backup.copy_database", pulled_out)
     done = home.moot("backup", str(stick / "backup"))
     assert (done.code, done.out) == (1, "")
     assert done.err.startswith(f"moot: {stick / 'backup'} is not complete, because its disk or USB stick was removed")

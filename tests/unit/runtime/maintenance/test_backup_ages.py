@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from node.runtime.maintenance.host_backup_folder import expire_files, rename_files
-from protocol.time_units import DAY_MS
+from folkmoot.runtime.maintenance.host_backup_folder import expire_files, rename_files
+from folkmoot_protocol.time_units import DAY_MS
 from tests.simulation.restores.computer import replace_folder
 from tests.support.backups.home_scenes import MILL, held_in, ids, ok, store, talk, used_host
 from tests.support.backups.wrong_dates import days_later

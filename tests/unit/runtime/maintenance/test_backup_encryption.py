@@ -11,9 +11,9 @@ from random import Random
 
 import pytest
 
-from node.errors import Refused
-from node.runtime.maintenance import backup, backup_encryption
-from node.runtime.maintenance.backup_encryption import DecryptingReader, EncryptingWriter
+from folkmoot.errors import Refused
+from folkmoot.runtime.maintenance import backup, backup_encryption
+from folkmoot.runtime.maintenance.backup_encryption import DecryptingReader, EncryptingWriter
 from tests.support.nodes.homes import Home, run_in_thread
 
 CHUNK = 1 << 16

@@ -2,10 +2,10 @@
 
 import pytest
 
-from node.engine.home.config import Config
-from node.engine.home.keystore import HashingCost, Keystore
-from node.errors import Refused
-from node.runtime.maintenance.backup import create_backup
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.home.keystore import HashingCost, Keystore
+from folkmoot.errors import Refused
+from folkmoot.runtime.maintenance.backup import create_backup
 
 PASSPHRASE = b"three plain words"
 

@@ -14,18 +14,18 @@ import pytest
 import trio
 from cryptography import x509
 
-from node.engine.home.config import Config, Settings, load_config
-from node.errors import Refused
-from node.runtime.demo.village import free_ports
-from node.runtime.gateway.renewal_info import get_certificate_id, load_certificate
-from node.runtime.maintenance import lego_certificate_renewal as tls_certificate_renewal
-from node.runtime.maintenance.hall_doctor import examine_hall_address
-from node.runtime.maintenance.lego_certificate_renewal import LegoCertificate, set_hall_name
-from node.runtime.maintenance.lego_providers import SUGGESTED_PROVIDERS, check_provider
-from node.runtime.maintenance.save_settings import save_settings
-from node.runtime.run import serve
-from node.support.peer_addresses import is_own_ip
-from node.web import web_server as server
+from folkmoot.engine.home.config import Config, Settings, load_config
+from folkmoot.errors import Refused
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.runtime.gateway.renewal_info import get_certificate_id, load_certificate
+from folkmoot.runtime.maintenance import lego_certificate_renewal as tls_certificate_renewal
+from folkmoot.runtime.maintenance.hall_doctor import examine_hall_address
+from folkmoot.runtime.maintenance.lego_certificate_renewal import LegoCertificate, set_hall_name
+from folkmoot.runtime.maintenance.lego_providers import SUGGESTED_PROVIDERS, check_provider
+from folkmoot.runtime.maintenance.save_settings import save_settings
+from folkmoot.runtime.run import serve
+from folkmoot.support.peer_addresses import is_own_ip
+from folkmoot.web import web_server as server
 from tests.support.services.certificate_authority import count_issued, run_authority
 from tests.unit.runtime.gateway.test_leased_name import serve_authority, write_signed_certificate
 

@@ -19,25 +19,25 @@ import httpx
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
-from node.api.token_auth import read_token
-from node.client import process_of
-from node.engine.home.config import PORT
-from node.engine.home.keystore import NodeKeys
-from node.engine.storage.store import Store
-from node.engine.tellers.clock import Clock
-from node.errors import StoreFailed
-from node.formats.i18n.languages import load_language
-from node.runtime.maintenance.council_doctor import examine_teller
-from node.runtime.maintenance.doctor import examine_home
-from node.support.build import COMMIT, COMMIT_FILE, get_version
-from node.testing import QUICK, give_keys
-from node.views.schemas import Outcome, TellerAnswer
-from node.views.schemas.maintenance import Finding
-from node.web.admin.doctor_messages import build_doctor_messages
-from protocol.council import charter as charters
-from protocol.council.epoch.record import seal_epoch
-from protocol.council.epoch.signatures import sign_epoch
-from protocol.keys import derive_public_key
+from folkmoot.api.token_auth import read_token
+from folkmoot.client import process_of
+from folkmoot.engine.home.config import PORT
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.storage.store import Store
+from folkmoot.engine.tellers.clock import Clock
+from folkmoot.errors import StoreFailed
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.runtime.maintenance.council_doctor import examine_teller
+from folkmoot.runtime.maintenance.doctor import examine_home
+from folkmoot.support.build import COMMIT, COMMIT_FILE, get_version
+from folkmoot.testing import QUICK, give_keys
+from folkmoot.views.schemas import Outcome, TellerAnswer
+from folkmoot.views.schemas.maintenance import Finding
+from folkmoot.web.admin.doctor_messages import build_doctor_messages
+from folkmoot_protocol.council import charter as charters
+from folkmoot_protocol.council.epoch.record import seal_epoch
+from folkmoot_protocol.council.epoch.signatures import sign_epoch
+from folkmoot_protocol.keys import derive_public_key
 from tests.support.councils.small_councils import World, build_epoch_operation, seed
 from tests.support.nodes.homes import PATIENCE, SETTINGS, Home, RunningNode, run_in_thread
 from tests.warm_moot import PreloadedMoot
@@ -118,8 +118,8 @@ def test_unresponsive_node_is_reported(here: RunningNode) -> None:
 @pytest.mark.slow
 def test_doctor_advises_a_restart_after_an_update(here: RunningNode, tmp_path: Path) -> None:
     assert "version" not in run_checks(here.home)
-    for part in ("node", "protocol"):
-        shutil.copytree(ROOT / part, tmp_path / "new" / part)
+    for part in ("node/folkmoot", "protocol/folkmoot_protocol"):
+        shutil.copytree(ROOT / part, tmp_path / "new" / Path(part).name)
     shutil.copy(ROOT / "cli.py", tmp_path / "new")
     (tmp_path / "new" / COMMIT_FILE).write_text(COMMIT or "")
     done = subprocess.run(
@@ -134,7 +134,7 @@ def test_doctor_advises_a_restart_after_an_update(here: RunningNode, tmp_path: P
 
 def test_doctor_notices_a_node_of_another_build(here: RunningNode, monkeypatch: pytest.MonkeyPatch) -> None:
     running = here.home.moot("--version").out.removeprefix("moot ").strip()
-    monkeypatch.setattr("node.runtime.maintenance.doctor.COMMIT", "c0ffee" * 6 + "c0de")
+    monkeypatch.setattr("folkmoot.runtime.maintenance.doctor.COMMIT", "c0ffee" * 6 + "c0de")
     assert run_checks(here.home)["version"] == [
         (
             "bad",
@@ -279,7 +279,7 @@ def test_health_needs_no_token_but_metrics_do(here: RunningNode) -> None:
 @pytest.mark.slow
 def test_health_reports_a_failed_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        "node.runtime.run._STOP_DELAY", 3600.0
+        "folkmoot.runtime.run._STOP_DELAY", 3600.0
     )  # Otherwise the node ends half a second after the failure.
     # A round of syncs would meet the failure too, and end the node at once.
     monkeypatch.setattr("tests.support.nodes.homes.QUICK", dataclasses.replace(QUICK, every=3600.0))

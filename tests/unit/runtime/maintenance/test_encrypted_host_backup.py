@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from node.errors import Refused
-from node.runtime.maintenance import backup
-from node.runtime.maintenance.age_keys import parse_public_key
-from node.runtime.maintenance.backup_encryption import DecryptingReader, EncryptingWriter, derive_host_keys
-from node.support import private_files
+from folkmoot.errors import Refused
+from folkmoot.runtime.maintenance import backup
+from folkmoot.runtime.maintenance.age_keys import parse_public_key
+from folkmoot.runtime.maintenance.backup_encryption import DecryptingReader, EncryptingWriter, derive_host_keys
+from folkmoot.support import private_files
 from tests.support.backups.home_scenes import (
     MILL,
     PUBLIC_KEY,

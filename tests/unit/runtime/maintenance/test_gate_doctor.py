@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.runtime.maintenance.gate_doctor import examine_gate, examine_gate_connection
-from node.views.schemas.gate import GateAnswer, LookAnswer, NameLine
+from folkmoot.runtime.maintenance.gate_doctor import examine_gate, examine_gate_connection
+from folkmoot.views.schemas.gate import GateAnswer, LookAnswer, NameLine
 from tests.support.harness.table_tests import for_each_row
 
 NAME = "mill.gate.test"

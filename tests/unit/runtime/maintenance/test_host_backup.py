@@ -5,15 +5,15 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.backup_reminder import find_last_copy_time
-from node.engine.home.config import Config
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.runtime.maintenance.backup import restore_backup
-from node.runtime.maintenance.host_backup import back_up_host
-from node.runtime.maintenance.host_restore import HostRestore, restore_host
-from node.runtime.maintenance.restore import verify_backup
-from node.testing import LOOPBACK, node_at
+from folkmoot.engine.home.backup_reminder import find_last_copy_time
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.runtime.maintenance.backup import restore_backup
+from folkmoot.runtime.maintenance.host_backup import back_up_host
+from folkmoot.runtime.maintenance.host_restore import HostRestore, restore_host
+from folkmoot.runtime.maintenance.restore import verify_backup
+from folkmoot.testing import LOOPBACK, node_at
 from tests.network.councils import keys_of
 from tests.support.backups.wrong_dates import days_later
 from tests.support.councils.small_councils import Person, World, wire

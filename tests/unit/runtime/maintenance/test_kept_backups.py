@@ -9,16 +9,16 @@ from pathlib import Path
 import pytest
 import trio
 
-from node.engine.home.backup_reminder import find_last_backup_time
-from node.engine.home.keystore import Keystore
-from node.engine.storage.database import copy_database
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.runtime.maintenance.backup import create_backup
-from node.runtime.maintenance.backup_encryption import is_encrypted
-from node.runtime.maintenance.kept_backups import choose_kept_path, list_kept_backups
-from node.support import private_files
-from node.testing import node_at
+from folkmoot.engine.home.backup_reminder import find_last_backup_time
+from folkmoot.engine.home.keystore import Keystore
+from folkmoot.engine.storage.database import copy_database
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.runtime.maintenance.backup import create_backup
+from folkmoot.runtime.maintenance.backup_encryption import is_encrypted
+from folkmoot.runtime.maintenance.kept_backups import choose_kept_path, list_kept_backups
+from folkmoot.support import private_files
+from folkmoot.testing import node_at
 from tests.support.backups.home_scenes import (
     ADA,
     BEN,
@@ -223,7 +223,7 @@ def test_a_stick_that_changes_data_is_not_called_a_damaged_database(tmp_path, mo
         spoil(target, 3)
         return counts
 
-    monkeypatch.setattr("node.runtime.maintenance.backup.copy_database", copy_to_bad_stick)
+    monkeypatch.setattr("folkmoot.runtime.maintenance.backup.copy_database", copy_to_bad_stick)
     assert f"The disk of {file.parent} may be failing" in home.moot("backup", str(file)).err
     assert file.read_bytes() == before
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from protocol.time_units import DAY_SECONDS
+from folkmoot_protocol.time_units import DAY_SECONDS
 from tests.simulation.restores.computer import replace_folder
 from tests.support.backups.home_scenes import (
     MILL,

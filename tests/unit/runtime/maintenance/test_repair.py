@@ -14,22 +14,22 @@ import msgspec
 import pytest
 import trio
 
-from node.engine.councils.orphaned_operations import OrphanSubmitter
-from node.engine.councils.waiting_bundles import BUNDLE_PATTERN
-from node.engine.home.config import Config
-from node.engine.home.keystore import NodeKeys
-from node.engine.storage.metadata import PendingJoin
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.runtime.maintenance.backup import create_backup, restore_backup
-from node.runtime.maintenance.repair import repair_database
-from node.runtime.run import Node, lock_home, read_clock
-from node.support.peer_addresses import parse_address
-from node.testing import LOOPBACK, address, connected, node_at, settled
-from node.web.startup_page import describe_fault
-from protocol.council import charter as charters
-from protocol.log.bundle import BundleHeader, pack_envelope, pack_header
-from protocol.log.operation import Envelope, select_inline_contents
+from folkmoot.engine.councils.orphaned_operations import OrphanSubmitter
+from folkmoot.engine.councils.waiting_bundles import BUNDLE_PATTERN
+from folkmoot.engine.home.config import Config
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.storage.metadata import PendingJoin
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.runtime.maintenance.backup import create_backup, restore_backup
+from folkmoot.runtime.maintenance.repair import repair_database
+from folkmoot.runtime.run import Node, lock_home, read_clock
+from folkmoot.support.peer_addresses import parse_address
+from folkmoot.testing import LOOPBACK, address, connected, node_at, settled
+from folkmoot.web.startup_page import describe_fault
+from folkmoot_protocol.council import charter as charters
+from folkmoot_protocol.log.bundle import BundleHeader, pack_envelope, pack_header
+from folkmoot_protocol.log.operation import Envelope, select_inline_contents
 from tests.network.councils import HALL, keys_of
 from tests.support.backups.home_scenes import start
 from tests.support.councils.small_councils import Person, World, small_charter, wire
@@ -308,7 +308,7 @@ def test_backup_from_before_a_repair_is_not_overwritten(
     before = file.read_bytes()
     home.database_path.unlink()
     with monkeypatch.context() as early:
-        early.setattr("node.runtime.maintenance.repair.read_wall_clock", lambda: 0)
+        early.setattr("folkmoot.runtime.maintenance.repair.read_wall_clock", lambda: 0)
         assert repair_database(home, anew=True).damage
     done = Home(home.home).moot("backup", str(file))
     (earlier,) = tmp_path.glob("a.backup.before-loss-*")

@@ -7,8 +7,8 @@ from random import Random
 
 import pytest
 
-from node.support import private_files
-from protocol.time_units import DAY_SECONDS
+from folkmoot.support import private_files
+from folkmoot_protocol.time_units import DAY_SECONDS
 from tests.simulation.restores.mishaps import damage_operation, damage_text, lose_database
 from tests.support.backups.home_scenes import MILL, RECEIPT, held_by, ids, ok, start, store, talk, used_home, used_host
 from tests.support.nodes.hosted_rooms import open_registry

@@ -6,9 +6,9 @@ from contextlib import closing
 
 import pytest
 
-from node.engine.councils.branch_choice import NO_NEWER_COPY
-from node.engine.storage.store import Store
-from node.support import private_files
+from folkmoot.engine.councils.branch_choice import NO_NEWER_COPY
+from folkmoot.engine.storage.store import Store
+from folkmoot.support import private_files
 from tests.support.backups.home_scenes import RECEIPT, list_files, ok, start, used_home
 from tests.support.backups.key_damage import change_letter
 from tests.support.nodes.homes import Home

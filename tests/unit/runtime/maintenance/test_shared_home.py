@@ -8,13 +8,13 @@ from types import SimpleNamespace
 
 import pytest
 
-from node.client import process_of, start, stop
-from node.engine.home.config import load_config
-from node.engine.home.keystore import Keystore
-from node.runtime.maintenance.systemd import UNIT_NAME, Unit, find_packaged_unit, find_shared_unit, find_unit
-from node.views.schemas import CouncilLine
-from node.views.schemas.hall import HallAnswer
-from protocol.keys import derive_public_key
+from folkmoot.client import process_of, start, stop
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.keystore import Keystore
+from folkmoot.runtime.maintenance.systemd import UNIT_NAME, Unit, find_packaged_unit, find_shared_unit, find_unit
+from folkmoot.views.schemas import CouncilLine
+from folkmoot.views.schemas.hall import HallAnswer
+from folkmoot_protocol.keys import derive_public_key
 from tests.pages.raw_requests import send_request, sign_in_headers
 from tests.support.nodes.homes import PASSPHRASE, CommandResult, Home, run_in_thread
 from tests.support.pages.local_browser import Browser
@@ -26,8 +26,8 @@ class Administrator(Home):
     """Someone who runs `moot` commands at the council's computer without naming a data folder."""
 
     def __init__(self, units: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-        monkeypatch.setattr("node.runtime.maintenance.systemd._SYSTEM", units)
-        monkeypatch.setattr("node.runtime.maintenance.systemd.PACKAGED", units / "packaged")
+        monkeypatch.setattr("folkmoot.runtime.maintenance.systemd._SYSTEM", units)
+        monkeypatch.setattr("folkmoot.runtime.maintenance.systemd.PACKAGED", units / "packaged")
         monkeypatch.setenv("XDG_DATA_HOME", str(units / "own"))
         self.path = ""  # type: ignore[assignment]  # MOOT_HOME is not set
         self.units = units

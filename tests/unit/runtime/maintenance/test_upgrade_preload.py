@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.config import load_config
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.runtime.maintenance.upgrade_preload import preload_logs
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.runtime.maintenance.upgrade_preload import preload_logs
 from tests.support.councils.small_councils import wire
 from tests.unit.engine.councils.test_replay_cache import Home, has_same_state, home, store_council, write_comments
 from tests.unit.engine.councils.test_state_cache import early

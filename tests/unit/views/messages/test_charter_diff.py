@@ -2,11 +2,11 @@
 
 from typing import cast
 
-from node.engine.councils.council_service import CouncilService
-from node.views.messages.motions.effect_wording import word_effect
-from node.views.messages.motions.motions import describe_motion
-from node.views.messages.people import PeopleNames
-from protocol.council.operations.kinds import Office
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.views.messages.motions.effect_wording import word_effect
+from folkmoot.views.messages.motions.motions import describe_motion
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.operations.kinds import Office
 from tests.life.commune import MemoryService
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World

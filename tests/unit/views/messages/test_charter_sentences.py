@@ -9,19 +9,19 @@ from itertools import combinations, pairwise
 import pytest
 from msgspec import inspect
 
-from node.engine.councils.charter_merge import carry_over
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.formats.i18n.english import TERMINAL_LANGUAGE, Language
-from node.views.messages.motions.charter_sentences import (
+from folkmoot.engine.councils.charter_merge import carry_over
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot.formats.i18n.english import TERMINAL_LANGUAGE, Language
+from folkmoot.views.messages.motions.charter_sentences import (
     SECTIONS,
     TABLE,
     find_changed_rules,
     word_changes,
     word_charter,
 )
-from node.views.messages.motions.rule_changes import list_new_behaviours
-from node.web.static_files import load_static_text
-from protocol.council.charter import (
+from folkmoot.views.messages.motions.rule_changes import list_new_behaviours
+from folkmoot.web.static_files import load_static_text
+from folkmoot_protocol.council.charter import (
     ASSEMBLY_RULES,
     KNOWN_RULES,
     NEWEST_RULES,
@@ -32,9 +32,9 @@ from protocol.council.charter import (
     Charter,
     parse_charter,
 )
-from protocol.council.rules import RULES_BY_VERSION
-from protocol.errors import Malformed
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.rules import RULES_BY_VERSION
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.real_charters import Street, build_setup_charter
 
 ENGLISH = Language()

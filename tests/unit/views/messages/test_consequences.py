@@ -8,26 +8,26 @@ from typing import Any
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.formats.i18n.languages import TERMINAL_LANGUAGE, Language
-from node.runtime.maintenance.council_doctor import examine_stray_tellers
-from node.views.messages.council_status import describe_council_status
-from node.views.messages.json_data import effect_data
-from node.views.messages.members.consequences import (
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.formats.i18n.languages import TERMINAL_LANGUAGE, Language
+from folkmoot.runtime.maintenance.council_doctor import examine_stray_tellers
+from folkmoot.views.messages.council_status import describe_council_status
+from folkmoot.views.messages.json_data import effect_data
+from folkmoot.views.messages.members.consequences import (
     list_absence_consequences,
     list_leaving_consequences,
     list_quorum_warnings,
 )
-from node.views.messages.motions.motion_details import list_motion_consequences
-from node.views.messages.people import PeopleNames
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries import councils
-from node.views.queries.motions.related_items import list_related_items
-from node.views.queries.motions.withdrawal_consequences import list_withdrawal_consequences
-from protocol.council.operations.kinds import Remove
-from protocol.ids import format_operation_id
-from protocol.keys import derive_public_key
+from folkmoot.views.messages.motions.motion_details import list_motion_consequences
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries import councils
+from folkmoot.views.queries.motions.related_items import list_related_items
+from folkmoot.views.queries.motions.withdrawal_consequences import list_withdrawal_consequences
+from folkmoot_protocol.council.operations.kinds import Remove
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import derive_public_key
 from tests.attacks.councils import leave
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter
 from tests.support.nodes.council_on_node import ADA, BEN, CLEO, TELLERS, CouncilOnNode

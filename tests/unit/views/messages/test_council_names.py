@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from node.views.messages.people import PeopleNames, short_council
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.people import PeopleNames, short_council
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import World, seed
 from tests.support.federations.federations import found_parent, found_test_commune, seat_council, submit_application
 from tests.support.nodes.homes import open_service

@@ -6,17 +6,17 @@ from typing import Any
 
 import pytest
 
-from node.formats.charts.html_bars import build_bar_rows
-from node.formats.i18n.languages import load_language
-from node.views.messages.ballots.count_rounds import describe_count
-from node.views.messages.ballots.vote_counts import describe_count_chart, format_choice
-from node.views.queries.ballots.ballots import build_question
-from node.views.queries.ballots.unwanted_options import count_unwanted
-from node.views.schemas.ballots import UnwantedLine
-from node.web.components.ballots.ballot_form import build_ballot_form
-from protocol.council.federation.seat_votes import SplitChoice
-from protocol.counting.rules import COUNTING_RULES
-from protocol.tellers.ballot_question import BallotQuestion, tally_votes
+from folkmoot.formats.charts.html_bars import build_bar_rows
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.views.messages.ballots.count_rounds import describe_count
+from folkmoot.views.messages.ballots.vote_counts import describe_count_chart, format_choice
+from folkmoot.views.queries.ballots.ballots import build_question
+from folkmoot.views.queries.ballots.unwanted_options import count_unwanted
+from folkmoot.views.schemas.ballots import UnwantedLine
+from folkmoot.web.components.ballots.ballot_form import build_ballot_form
+from folkmoot_protocol.council.federation.seat_votes import SplitChoice
+from folkmoot_protocol.counting.rules import COUNTING_RULES
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion, tally_votes
 from tests.support.harness.table_tests import for_each_row
 
 WHO = ["Ali", "Mei", "Tom"]

@@ -2,8 +2,8 @@
 
 import re
 
-from node.formats.i18n.languages import load_language
-from node.views.messages.federation.delegate_wording import DELEGATE_TEXTS, adapt_language
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.views.messages.federation.delegate_wording import DELEGATE_TEXTS, adapt_language
 
 
 def test_each_replaced_text_is_still_in_use():

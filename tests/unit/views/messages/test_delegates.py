@@ -1,13 +1,13 @@
 """Tests of messages about a council's delegates in its federation, and about a federation whose founders have left."""
 
-from node.views.messages.motions.effect_wording import word_effect
-from node.views.messages.overview import describe_pending_item
-from node.views.messages.people import PeopleNames
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_inbox_items
-from protocol.council.operations.members import leave_message
-from protocol.council.operations.seats import Mandated
-from protocol.keys import LEAVE_DOMAIN, sign
+from folkmoot.views.messages.motions.effect_wording import word_effect
+from folkmoot.views.messages.overview import describe_pending_item
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot_protocol.council.operations.members import leave_message
+from folkmoot_protocol.council.operations.seats import Mandated
+from folkmoot_protocol.keys import LEAVE_DOMAIN, sign
 from tests.life.commune import DAY, MemoryService
 from tests.support.councils.small_councils import default_rules
 from tests.support.federations.federation_ballots import FederationBallot

@@ -2,8 +2,8 @@
 
 from datetime import datetime
 
-from node.formats.i18n.languages import load_language
-from node.views.messages.motions.effect_formats import EffectFormats
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.views.messages.motions.effect_formats import EffectFormats
 
 
 def test_a_quotation_reveals_a_members_direction_marks_but_not_our_own():

@@ -4,21 +4,21 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.actions.motions.charter import describe_charter_terms
-from node.formats.i18n.english import TERMINAL_LANGUAGE, Language
-from node.formats.parsing.effect_sheet import EffectSheet
-from node.views.messages.effect_lines import list_marked_lines
-from node.views.messages.effects import describe_effect
-from node.views.messages.federation.sheet_formats import SheetFormats
-from node.views.messages.motions.council_formats import CouncilFormats
-from node.views.messages.motions.effect_lines import format_row, list_row_lines
-from node.views.messages.motions.effect_sentences import TABLE
-from node.views.messages.motions.effect_wording import word_decision, word_effect, word_entry
-from node.views.messages.motions.motions import describe_motion
-from node.views.messages.people import PeopleNames
-from protocol.council.operations.kinds import CharterChange, SetShares
-from protocol.council.operations.seats import Instruct
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.motions.charter import describe_charter_terms
+from folkmoot.formats.i18n.english import TERMINAL_LANGUAGE, Language
+from folkmoot.formats.parsing.effect_sheet import EffectSheet
+from folkmoot.views.messages.effect_lines import list_marked_lines
+from folkmoot.views.messages.effects import describe_effect
+from folkmoot.views.messages.federation.sheet_formats import SheetFormats
+from folkmoot.views.messages.motions.council_formats import CouncilFormats
+from folkmoot.views.messages.motions.effect_lines import format_row, list_row_lines
+from folkmoot.views.messages.motions.effect_sentences import TABLE
+from folkmoot.views.messages.motions.effect_wording import word_decision, word_effect, word_entry
+from folkmoot.views.messages.motions.motions import describe_motion
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.operations.kinds import CharterChange, SetShares
+from folkmoot_protocol.council.operations.seats import Instruct
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.commune import MemoryService
 from tests.pages.halls import ADA, BEN, CLEO, admit_member
 from tests.support.councils.real_charters import DAY, build_setup_charter

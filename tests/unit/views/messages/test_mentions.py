@@ -2,7 +2,7 @@
 
 from random import Random
 
-from node.views.messages.discussion.mentions import MentionFinder, has_mention_sign
+from folkmoot.views.messages.discussion.mentions import MentionFinder, has_mention_sign
 
 NAMES = {b"a": "Ana", b"l": "Ana Lopez", b"g": "Gül", b"G": "gül", b"o": "O’Neil", b"w": "王芳", b"r": "राम"}
 FINDER = MentionFinder(NAMES)

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import open_pages, plain_page_text
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.views.messages.motions.objections import list_objections, parse_objection
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.news import list_news
+from folkmoot.views.messages.motions.objections import list_objections, parse_objection
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.news import list_news
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode
 from tests.support.nodes.proposals_on_node import hall, membership, move_adoption

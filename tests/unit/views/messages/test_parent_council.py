@@ -2,11 +2,11 @@
 
 import pytest
 
-from node.formats.i18n.languages import Language
-from node.views.messages.federation.parent_council import describe_delegate, describe_seat_vote
-from node.views.messages.reader_context import Reader
-from node.views.schemas.ballots import SeatVote
-from node.views.schemas.mandates import DelegateAnswer, MandateAnswer
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.federation.parent_council import describe_delegate, describe_seat_vote
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.schemas.ballots import SeatVote
+from folkmoot.views.schemas.mandates import DelegateAnswer, MandateAnswer
 
 UNANSWERED = {
     "told": None, "discretion": False, "later": None, "late": False, "delegate": "Dan", "said": None, "verdict": "silent",

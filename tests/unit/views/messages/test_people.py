@@ -2,12 +2,12 @@
 
 import pytest
 
-from node.engine.councils.visitor_view import VisitorView
-from node.formats.i18n.languages import load_language
-from node.views.messages.people import PeopleNames, format_distinct_name, short_key
-from protocol.ids import format_did_key
-from protocol.keys import derive_public_key
-from protocol.log.operation import Draft
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.views.messages.people import PeopleNames, format_distinct_name, short_key
+from folkmoot_protocol.ids import format_did_key
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import Draft
 from tests.support.councils.small_councils import Person, attachment
 from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode
 from tests.support.nodes.proposals_on_node import hall

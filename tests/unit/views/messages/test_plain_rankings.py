@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.formats.i18n.languages import Language
-from node.views.messages.federation.plain_rankings import reword_ranking
-from protocol.tellers.question_fields import BallotQuestion
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.federation.plain_rankings import reword_ranking
+from folkmoot_protocol.tellers.question_fields import BallotQuestion
 
 OPTIONS = ["Olga (Ash)", "Udo (Elm)", "O'Neil (Fir)", "None of them"]
 

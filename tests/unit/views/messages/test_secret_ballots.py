@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.formats.i18n.languages import Language
-from node.views.messages.ballots.ballot_status import describe_ballot_status, is_running
-from node.views.messages.ballots.secret_ballots import (
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.ballots.ballot_status import describe_ballot_status, is_running
+from folkmoot.views.messages.ballots.secret_ballots import (
     describe_opening_quorum,
     describe_vote_secrecy,
     find_sole_observer,
@@ -20,21 +20,21 @@ from node.views.messages.ballots.secret_ballots import (
     list_main_secrecy_notes,
     list_secrecy_notes,
 )
-from node.views.messages.motions.motion_details import list_motion_consequences
-from node.views.messages.people import PeopleNames
-from node.views.messages.reader_context import Reader
-from node.views.queries.ballots.ballot_results import build_ballot_result, build_result_line
-from node.views.queries.ballots.ballots import build_ballot_answer as shown
-from node.views.queries.ballots.ballots import build_ballot_line
-from node.views.queries.ballots.secret_ballots import build_secrecy_answer, find_server_role
-from node.views.schemas import ListedNode
-from node.views.schemas.ballots import QuestionAnswer
-from node.web.components.ballots import secret_votes
-from node.web.error_messages import REFUSAL_MESSAGES, describe_refusal
-from protocol.council.operations.kinds import CharterChange
-from protocol.council.voting.ballot_terms import SECRET_SEATS, SECRET_SIZE, SECRET_WEIGHTS
-from protocol.ids import parse_operation_id
-from protocol.tellers.secret_votes import MAX_QUORUMS
+from folkmoot.views.messages.motions.motion_details import list_motion_consequences
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.queries.ballots.ballot_results import build_ballot_result, build_result_line
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer as shown
+from folkmoot.views.queries.ballots.ballots import build_ballot_line
+from folkmoot.views.queries.ballots.secret_ballots import build_secrecy_answer, find_server_role
+from folkmoot.views.schemas import ListedNode
+from folkmoot.views.schemas.ballots import QuestionAnswer
+from folkmoot.web.components.ballots import secret_votes
+from folkmoot.web.error_messages import REFUSAL_MESSAGES, describe_refusal
+from folkmoot_protocol.council.operations.kinds import CharterChange
+from folkmoot_protocol.council.voting.ballot_terms import SECRET_SEATS, SECRET_SIZE, SECRET_WEIGHTS
+from folkmoot_protocol.ids import parse_operation_id
+from folkmoot_protocol.tellers.secret_votes import MAX_QUORUMS
 from tests.support.councils.secret_ballots import RULES, SecretCouncil
 from tests.support.councils.small_councils import World, small_charter, wire
 from tests.support.harness.table_tests import for_each_row

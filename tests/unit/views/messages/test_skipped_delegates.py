@@ -4,11 +4,11 @@ import shutil
 
 import pytest
 
-from node.views.messages.failure_reasons import CONSENT_INVALID, DELEGATE_SKIPPED, TERM_POSTDATED
-from node.views.messages.motions.effect_wording import word_decision
-from node.views.messages.people import PeopleNames
-from node.views.queries.motions.obsolete_motions import find_superseded_reason
-from protocol.council.lapse_reasons import MANDATE_TOO_LONG
+from folkmoot.views.messages.failure_reasons import CONSENT_INVALID, DELEGATE_SKIPPED, TERM_POSTDATED
+from folkmoot.views.messages.motions.effect_wording import word_decision
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.motions.obsolete_motions import find_superseded_reason
+from folkmoot_protocol.council.lapse_reasons import MANDATE_TOO_LONG
 from tests.life.commune import MemoryService
 from tests.life.predictions.proposals import ZED, distort
 from tests.pages.halls import request_to_join

@@ -3,16 +3,16 @@
 from datetime import UTC, datetime
 from typing import Any
 
-from node.features.month.messages import name_month
-from node.formats.i18n.languages import Language, load_language
-from node.views.messages.ballots.ballot_status import describe_ballot_status, describe_vote_status
-from node.views.messages.council_status import describe_council_status
-from node.views.messages.discussion.proposal_status import describe_proposal_status
-from node.views.messages.motions.motion_status import describe_motion_status
-from node.views.messages.overview import describe_news, describe_pending_item, format_inbox_headline
-from node.views.messages.reader_context import ACTION_LABELS, Reader, StatusText, button_label, join_names
-from node.views.pending.registry import load_features, load_item_kinds
-from node.views.schemas import (
+from folkmoot.features.month.messages import name_month
+from folkmoot.formats.i18n.languages import Language, load_language
+from folkmoot.views.messages.ballots.ballot_status import describe_ballot_status, describe_vote_status
+from folkmoot.views.messages.council_status import describe_council_status
+from folkmoot.views.messages.discussion.proposal_status import describe_proposal_status
+from folkmoot.views.messages.motions.motion_status import describe_motion_status
+from folkmoot.views.messages.overview import describe_news, describe_pending_item, format_inbox_headline
+from folkmoot.views.messages.reader_context import ACTION_LABELS, Reader, StatusText, button_label, join_names
+from folkmoot.views.pending.registry import load_features, load_item_kinds
+from folkmoot.views.schemas import (
     Assent,
     CouncilAnswer,
     CouncilLine,
@@ -22,7 +22,7 @@ from node.views.schemas import (
     ProposalLine,
     StandingAnswer,
 )
-from node.views.schemas.ballots import (
+from folkmoot.views.schemas.ballots import (
     BallotAnswer,
     BallotLine,
     BallotTeller,
@@ -31,12 +31,12 @@ from node.views.schemas.ballots import (
     ResultLine,
     VoterAnswer,
 )
-from node.views.schemas.endorsements import EndorsementAnswer
-from node.views.schemas.fates import LastAnswer
-from node.views.schemas.news import DecidedAnswer, NewsAnswer
-from node.views.schemas.outcomes import Setback
-from node.views.schemas.pending import TurnAnswer
-from node.views.schemas.votes import CastAnswer
+from folkmoot.views.schemas.endorsements import EndorsementAnswer
+from folkmoot.views.schemas.fates import LastAnswer
+from folkmoot.views.schemas.news import DecidedAnswer, NewsAnswer
+from folkmoot.views.schemas.outcomes import Setback
+from folkmoot.views.schemas.pending import TurnAnswer
+from folkmoot.views.schemas.votes import CastAnswer
 from tests.support.harness.table_tests import for_each_row
 
 ENGLISH = Language(UTC)
@@ -525,7 +525,7 @@ def test_pending_items_are_described(answer: TurnAnswer, words: str, can: tuple[
 
 
 def test_every_kind_of_pending_item_has_a_test_case() -> None:
-    core_kinds = [one.item_kinds for name, one in load_features().items() if name.startswith("node.views.pending.")]
+    core_kinds = [one.item_kinds for name, one in load_features().items() if name.startswith("folkmoot.views.pending.")]
     assert {answer.kind for answer, *_ in TURNS} >= {kind for kinds in core_kinds for kind in kinds}
 
 

@@ -2,11 +2,11 @@
 
 import pytest
 
-from node.views.messages.ballots.strongly_affected import describe_affected, describe_affected_votes
-from node.views.messages.overview import describe_pending_item
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_inbox_items
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.ballots.strongly_affected import describe_affected, describe_affected_votes
+from folkmoot.views.messages.overview import describe_pending_item
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.council_on_node import ADA, BEN, CLEO, HOUR, CouncilOnNode
 from tests.support.nodes.proposals_on_node import hall as founded

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.testing import address
+from folkmoot.testing import address
 from tests.support.harness.clocks import use_clock
 from tests.support.nodes.homes import PASSPHRASE, PATIENCE, Home, MemberPair, found_together, run_in_thread
 
@@ -50,7 +50,7 @@ def test_vote_is_not_opened_while_a_change_of_its_voters_is_pending(
 
     If he opened a ballot in the committee then, the teller would refuse to count it.
     """
-    monkeypatch.setattr("node.client.ballots._SETTLING_SECONDS", 0.1)
+    monkeypatch.setattr("folkmoot.client.ballots._SETTLING_SECONDS", 0.1)
     two = MemberPair(Home(tmp_path / "ana"), Home(tmp_path / "ben"))
     command = ("ballot", "open", "Gravel?", "--committee", "Roads", "--in", "2d")
     with run_in_thread(two.ben.path):

@@ -7,12 +7,12 @@ from typing import Any
 
 import pytest
 
-from node.views.messages.ballots.ballot_status import describe_ballot_status
-from node.views.messages.overview import describe_pending_item
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_votes_to_cast
-from node.views.queries.ballots.ballots import build_ballot_answer
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.ballots.ballot_status import describe_ballot_status
+from folkmoot.views.messages.overview import describe_pending_item
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_votes_to_cast
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.federations.federation_ballots import YES, FederationBallot
 from tests.support.federations.federations import build_mandate, decide
 from tests.unit.views.queries.test_seat_votes import run_node_with_logs

@@ -4,8 +4,8 @@ from random import Random
 
 import pytest
 
-from node.views.queries.federation.founder_decisions import list_lone_decisions
-from protocol.ids import format_operation_id
+from folkmoot.views.queries.federation.founder_decisions import list_lone_decisions
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave, new_tellers
 from tests.support.councils.real_charters import DAY, build_adoption
 from tests.support.councils.small_councils import Person, Teller, wire

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from node.formats.i18n.languages import Language
-from node.web.notifications.email_delivery import Mailbox
-from node.web.notifications.email_digests import build_digest
-from node.web.notifications.push_messages import build_push_message
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.web.notifications.email_delivery import Mailbox
+from folkmoot.web.notifications.email_digests import build_digest
+from folkmoot.web.notifications.push_messages import build_push_message
 from tests.life.stories import Start, _do, parse_steps
 from tests.support.councils.small_councils import wire
 from tests.support.pages.page_client import open_pages

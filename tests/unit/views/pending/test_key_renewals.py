@@ -7,16 +7,16 @@ from pathlib import Path
 
 import pytest
 
-from node.formats.i18n.languages import Language
-from node.views.pending.inbox import list_inbox_items
-from node.views.pending.registry import get_member_actions
-from node.web.auth.new_phones import NewPhone
-from node.web.notifications.email_delivery import Mailbox
-from node.web.notifications.email_digests import build_digest
-from node.web.notifications.push_messages import build_push_message
-from protocol.council.operations.kinds import enrolment_message
-from protocol.ids import format_operation_id
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.pending.registry import get_member_actions
+from folkmoot.web.auth.new_phones import NewPhone
+from folkmoot.web.notifications.email_delivery import Mailbox
+from folkmoot.web.notifications.email_digests import build_digest
+from folkmoot.web.notifications.push_messages import build_push_message
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from tests.attacks.councils import membership, revoke
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World, small_charter, wire

@@ -5,10 +5,10 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from node.views.pending.unclear_assents import list_assent_notes
-from node.web.notifications.push_messages import build_push_message
-from protocol.council.operations.seats import Instruct
-from protocol.ids import format_operation_id
+from folkmoot.views.pending.unclear_assents import list_assent_notes
+from folkmoot.web.notifications.push_messages import build_push_message
+from folkmoot_protocol.council.operations.seats import Instruct
+from folkmoot_protocol.ids import format_operation_id
 from tests.network.councils import all_envelopes, submit
 from tests.support.councils.real_charters import HOUR, PLAIN
 from tests.support.federations.advising_communes import DELEGATE, TITLE, AdvisingCommune

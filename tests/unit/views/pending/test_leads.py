@@ -2,13 +2,13 @@
 
 import pytest
 
-from node.engine.councils.passed_questions import ANSWER_MARGIN_MS, TIER_RULE, TIER_TITLE
-from node.views.messages.overview import describe_pending_item
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_inbox_items
-from node.web.notifications.email_digests import send_emails
-from node.web.notifications.push_messages import build_push_message
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.passed_questions import ANSWER_MARGIN_MS, TIER_RULE, TIER_TITLE
+from folkmoot.views.messages.overview import describe_pending_item
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.web.notifications.email_digests import send_emails
+from folkmoot.web.notifications.push_messages import build_push_message
+from folkmoot_protocol.ids import format_operation_id
 from tests.network.councils import all_envelopes, submit
 from tests.support.councils.real_charters import PLAIN
 from tests.support.councils.small_councils import attachment, default_rules

@@ -5,14 +5,14 @@ import time
 import pytest
 from msgspec.structs import replace
 
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.runtime.maintenance.council_doctor import examine_council
-from node.views.queries.ballots.old_assemblies import map_outdated_results
-from node.views.schemas import CouncilLine, Outcome
-from protocol.council.assembly.elections import ELECTION_RULE, build_election_choice
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot.runtime.maintenance.council_doctor import examine_council
+from folkmoot.views.queries.ballots.old_assemblies import map_outdated_results
+from folkmoot.views.schemas import CouncilLine, Outcome
+from folkmoot_protocol.council.assembly.elections import ELECTION_RULE, build_election_choice
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, AssemblyCouncil
 from tests.support.councils.former_tellers import copy_world
 from tests.support.councils.small_councils import Person

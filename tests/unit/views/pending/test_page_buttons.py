@@ -1,5 +1,5 @@
-"""Tests: a page offers exactly the actions that `node/views/pending/` and the features declare: to do something, and to
-withdraw it.
+"""Tests: a page offers exactly the actions that `node/folkmoot/views/pending/` and the features declare: to do
+something, and to withdraw it.
 """
 
 from collections import defaultdict, deque
@@ -9,10 +9,10 @@ from typing import Final, NamedTuple
 
 import pytest
 
-from node.features.meeting.queries import get_stage
-from node.views.pending.registry import get_member_actions, load_features, load_item_kinds
-from node.views.pending.registry import list_pending_items as all_open
-from protocol.ids import format_operation_id
+from folkmoot.features.meeting.queries import get_stage
+from folkmoot.views.pending.registry import get_member_actions, load_features, load_item_kinds
+from folkmoot.views.pending.registry import list_pending_items as all_open
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.commune import Commune
 from tests.life.feature_registry import USUAL
 from tests.life.stories import Start, _do, parse_steps

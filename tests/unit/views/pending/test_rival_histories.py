@@ -3,11 +3,11 @@
 import pytest
 import trio
 
-from node.formats.i18n.languages import Language
-from node.views.messages.federation.waiting_details import list_asked_notes
-from node.views.messages.federation.waiting_effects import build_asked_effect
-from node.views.pending.inbox import list_inbox_items
-from protocol.ids import format_operation_id
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.federation.waiting_details import list_asked_notes
+from folkmoot.views.messages.federation.waiting_effects import build_asked_effect
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.predictions.terminal import read_commands
 from tests.support.councils.restored_councils import back_up
 from tests.support.councils.small_councils import Person, Teller, World, small_charter

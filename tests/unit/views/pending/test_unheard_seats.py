@@ -4,15 +4,15 @@ from itertools import count
 
 import pytest
 
-from node.engine.councils.lost_epochs import list_lost_epochs
-from node.engine.federation.seat_applications import build_application
-from node.views.pending.inbox import list_inbox_items
-from node.views.pending.registry import get_member_actions
-from node.views.queries.federation.seat_repair import QUIET_MS, build_repair
-from node.views.queries.federation.seats import build_seats
-from node.views.queries.federation.unheard_seats import list_believable_epochs
-from protocol.codec import decode
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.engine.councils.lost_epochs import list_lost_epochs
+from folkmoot.engine.federation.seat_applications import build_application
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.pending.registry import get_member_actions
+from folkmoot.views.queries.federation.seat_repair import QUIET_MS, build_repair
+from folkmoot.views.queries.federation.seats import build_seats
+from folkmoot.views.queries.federation.unheard_seats import list_believable_epochs
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import copy_council, forge_epoch, new_tellers
 from tests.support.councils.restored_councils import back_up, build_resume, carry_all, replace_teller
 from tests.support.councils.small_councils import Teller, World

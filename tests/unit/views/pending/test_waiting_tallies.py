@@ -5,12 +5,12 @@ import re
 import pytest
 import trio
 
-from node.engine.home.keystore import NodeKeys
-from node.testing import node_at, settled
-from node.views.pending.inbox import list_inbox_items
-from node.views.pending.unclear_assents import list_assent_notes
-from node.web.notifications.push_messages import build_push_message
-from protocol.ids import format_operation_id
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.testing import node_at, settled
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.pending.unclear_assents import list_assent_notes
+from folkmoot.web.notifications.push_messages import build_push_message
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.network.councils import keys_of
 from tests.support.councils.real_charters import DAY, HOUR

@@ -4,12 +4,12 @@ from typing import Any
 
 import pytest
 
-from node.errors import Refused
-from node.features.accounts.account_exports_queries import export_accounts
-from node.features.accounts.schemas import SumAnswer
-from node.features.year.queries import get_period_sums
-from node.views.messages.people import PeopleNames
-from protocol.council.accounting.accounts import COMMON_ACCOUNT, COUNCIL_ACCOUNT, MEMBER_ACCOUNT
+from folkmoot.errors import Refused
+from folkmoot.features.accounts.account_exports_queries import export_accounts
+from folkmoot.features.accounts.schemas import SumAnswer
+from folkmoot.features.year.queries import get_period_sums
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot_protocol.council.accounting.accounts import COMMON_ACCOUNT, COUNCIL_ACCOUNT, MEMBER_ACCOUNT
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode
 from tests.support.nodes.proposals_on_node import membership

@@ -2,16 +2,16 @@
 
 import pytest
 
-from node.cli.actions.discussion.proposal_output import ProposalView, show_proposal
-from node.cli.actions.motions.text_assents import ChosenVersion, present_version
-from node.formats.i18n.languages import Language
-from node.views.messages.people import PeopleNames
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.discussion.drafts import is_draft
-from node.views.queries.discussion.proposal_status import ProposalStatuses
-from node.views.queries.discussion.proposals import build_proposal_answer
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.discussion.proposal_output import ProposalView, show_proposal
+from folkmoot.cli.actions.motions.text_assents import ChosenVersion, present_version
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.discussion.drafts import is_draft
+from folkmoot.views.queries.discussion.proposal_status import ProposalStatuses
+from folkmoot.views.queries.discussion.proposals import build_proposal_answer
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.life.commune import MemoryService
 from tests.support.councils.real_charters import PLAIN, Street, build_setup_charter

@@ -2,14 +2,14 @@
 
 import pytest
 
-from node.engine.councils.visitor_view import VisitorView
-from node.engine.home.keystore import NodeKeys
-from node.views.pending.unclear_assents import list_assent_notes
-from node.views.queries.ballots.vote_progress import build_instruction_progress
-from node.views.queries.federation.held_reports import save_report
-from node.views.queries.federation.report_exchange import write_report
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.views.pending.unclear_assents import list_assent_notes
+from folkmoot.views.queries.ballots.vote_progress import build_instruction_progress
+from folkmoot.views.queries.federation.held_reports import save_report
+from folkmoot.views.queries.federation.report_exchange import write_report
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import seed, wire
 from tests.support.federations.answering_towers import FERRY, AnsweringTower

@@ -4,13 +4,13 @@ from datetime import UTC, timedelta, timezone
 
 import pytest
 
-from node.formats.parsing.dates import day_start, today
-from node.views.messages.motions.assignments import describe_assignment
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.motions.decisions import list_decisions
-from node.views.schemas.annotations import UndertakingAnswer
-from protocol.ids import format_operation_id
+from folkmoot.formats.parsing.dates import day_start, today
+from folkmoot.views.messages.motions.assignments import describe_assignment
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.motions.decisions import list_decisions
+from folkmoot.views.schemas.annotations import UndertakingAnswer
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.council_on_node import ADA, BEN, CLEO, HOUR, CouncilOnNode
 from tests.support.nodes.proposals_on_node import membership, move_adoption, proposal_answer

@@ -1,8 +1,8 @@
 """Tests of what the API says about a ballot's result."""
 
-from node.formats.documents.result_explanation import list_ties
-from node.views.queries.ballots.ballot_results import _find_lapse_reason, find_epoch_effect, is_decision_in_force
-from protocol.tellers.ballot_question import BallotQuestion, tally_votes
+from folkmoot.formats.documents.result_explanation import list_ties
+from folkmoot.views.queries.ballots.ballot_results import _find_lapse_reason, find_epoch_effect, is_decision_in_force
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion, tally_votes
 from tests.support.assemblies.convened_evenings import ConvenedEvening
 
 

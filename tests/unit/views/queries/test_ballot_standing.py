@@ -5,16 +5,16 @@ from types import SimpleNamespace
 import pytest
 import trio
 
-from node.errors import Refused
-from node.formats.i18n.languages import Language
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.ballots.ballots import build_ballot_answer, build_vote_draft
-from protocol.council.operations.members import revocation_message
-from protocol.ids import format_operation_id
-from protocol.keys import REVOCATION_DOMAIN, sign
-from protocol.log.operation import decode_envelope
-from protocol.tellers.teller_profiles import TELLER_PROFILES
-from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
+from folkmoot.errors import Refused
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer, build_vote_draft
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import REVOCATION_DOMAIN, sign
+from folkmoot_protocol.log.operation import decode_envelope
+from folkmoot_protocol.tellers.teller_profiles import TELLER_PROFILES
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import QuorumWorld, membership
 from tests.life.commune import MemoryService, TranslatedService
 from tests.support.councils.secret_ballots import RULES, encrypt_vote

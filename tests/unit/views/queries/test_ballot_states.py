@@ -1,9 +1,9 @@
 """Each reason for which a ballot stops taking votes, on its own."""
 
-from node.views.messages.failure_reasons import BALLOT_KEYS_LOST, BALLOT_WITHDRAWN
-from node.views.queries.ballots.ballot_states import find_standing, is_open, is_undecided, list_running, takes_votes
-from protocol.council import lapse_reasons
-from protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION, compute_latest_end
+from folkmoot.views.messages.failure_reasons import BALLOT_KEYS_LOST, BALLOT_WITHDRAWN
+from folkmoot.views.queries.ballots.ballot_states import find_standing, is_open, is_undecided, list_running, takes_votes
+from folkmoot_protocol.council import lapse_reasons
+from folkmoot_protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION, compute_latest_end
 from tests.life.commune import MemoryService
 from tests.support.councils.earlier_tellers import ChangingCouncil
 from tests.support.councils.real_charters import PLAIN

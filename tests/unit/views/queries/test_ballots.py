@@ -6,21 +6,21 @@ from typing import Any
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.views.messages.effects import describe_effect
-from node.views.messages.people import PeopleNames
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.ballots import ballots
-from node.views.queries.event_stream import EventPosition, stream_events
-from node.views.queries.ineffective_operations import reason_without_effect
-from node.views.queries.news import list_news
-from protocol.council.epoch.record import ComposedEpoch
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.voting.certificate import read_certificate, verify_certificate
-from protocol.ids import format_did_key, format_operation_id
-from protocol.keys import derive_public_key
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.views.messages.effects import describe_effect
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.ballots import ballots
+from folkmoot.views.queries.event_stream import EventPosition, stream_events
+from folkmoot.views.queries.ineffective_operations import reason_without_effect
+from folkmoot.views.queries.news import list_news
+from folkmoot_protocol.council.epoch.record import ComposedEpoch
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.voting.certificate import read_certificate, verify_certificate
+from folkmoot_protocol.ids import format_did_key, format_operation_id
+from folkmoot_protocol.keys import derive_public_key
 from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import (
     Teller,

@@ -7,18 +7,18 @@ from typing import Any
 import pytest
 from trio.to_thread import run_sync
 
-from node.formats.i18n.languages import Language
-from node.views.messages.ballots.ballot_outcomes import describe_result
-from node.views.messages.federation.binding_decisions import describe_parent_result
-from node.views.messages.overview import describe_decision
-from node.views.messages.people import PeopleNames
-from node.views.messages.reader_context import Reader
-from node.views.queries.ballots.ballot_results import build_result_line
-from node.views.queries.federation.answer_windows import find_answer_window
-from node.views.queries.federation.endorsements import build_ballot_endorsement
-from node.views.queries.motions.decisions import list_decisions
-from node.views.schemas.news import DecidedAnswer
-from protocol.ids import format_operation_id
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.ballots.ballot_outcomes import describe_result
+from folkmoot.views.messages.federation.binding_decisions import describe_parent_result
+from folkmoot.views.messages.overview import describe_decision
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.queries.ballots.ballot_results import build_result_line
+from folkmoot.views.queries.federation.answer_windows import find_answer_window
+from folkmoot.views.queries.federation.endorsements import build_ballot_endorsement
+from folkmoot.views.queries.motions.decisions import list_decisions
+from folkmoot.views.schemas.news import DecidedAnswer
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import World, attachment, wire
 from tests.support.federations.endorsing_federations import TieredWorld, found_federation, found_named_commune
 from tests.support.federations.federations import VALLEY

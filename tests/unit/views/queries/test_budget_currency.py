@@ -2,12 +2,12 @@
 
 import pytest
 
-from node.errors import Refused
-from node.formats.parsing.costs import names_currency
-from node.views.queries.ballots.ballot_drafts import build_ballot_draft
-from node.views.schemas.ballot_drafts import BallotAsked
-from protocol.codec import encode
-from protocol.ids import format_operation_id
+from folkmoot.errors import Refused
+from folkmoot.formats.parsing.costs import names_currency
+from folkmoot.views.queries.ballots.ballot_drafts import build_ballot_draft
+from folkmoot.views.schemas.ballot_drafts import BallotAsked
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.account_entries import write_entry
 from tests.support.councils.farm_councils import ADA, make_council
 from tests.support.pages.page_client import open_pages

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.views.messages.discussion.comment_texts import list_earlier_texts
-from node.views.schemas import CommentAnswer
+from folkmoot.views.messages.discussion.comment_texts import list_earlier_texts
+from folkmoot.views.schemas import CommentAnswer
 from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode
 from tests.support.nodes.proposals_on_node import proposal_answer
 from tests.unit.views.messages.test_strongly_affected import founded, hall

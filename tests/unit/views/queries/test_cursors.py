@@ -9,16 +9,16 @@ from random import Random
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.cursors import Place, format_cursor, parse_cursor
-from node.engine.storage.store import Store
-from node.errors import Refused, StoreFailed
-from node.views.queries.event_stream import LIVE_EVENTS, EventPosition, stream_events
-from node.views.queries.operations import build_operation_answer, list_arrived_ids, list_operation_ids
-from protocol.codec import MAX_DEPTH
-from protocol.errors import Malformed
-from protocol.ids import format_did_key, format_node_key, format_operation_id
-from protocol.log.operation import Envelope
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.cursors import Place, format_cursor, parse_cursor
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused, StoreFailed
+from folkmoot.views.queries.event_stream import LIVE_EVENTS, EventPosition, stream_events
+from folkmoot.views.queries.operations import build_operation_answer, list_arrived_ids, list_operation_ids
+from folkmoot_protocol.codec import MAX_DEPTH
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import format_did_key, format_node_key, format_operation_id
+from folkmoot_protocol.log.operation import Envelope
 from tests.support.councils.small_councils import Person, World
 from tests.vectors.make import FOLDER
 

@@ -4,9 +4,9 @@ from random import Random
 
 import pytest
 
-from node.errors import Refused
-from node.views.queries.outcomes.decision_cursors import LISTED, HeardOutcomes, compute_mark
-from protocol.errors import Malformed
+from folkmoot.errors import Refused
+from folkmoot.views.queries.outcomes.decision_cursors import LISTED, HeardOutcomes, compute_mark
+from folkmoot_protocol.errors import Malformed
 
 COUNCIL = bytes(32)
 YEARS = {str(number): (number // 150, b"") for number in range(3 * LISTED)}

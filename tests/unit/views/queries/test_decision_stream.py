@@ -7,16 +7,16 @@ from functools import partial
 import pytest
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.visitor_view import VisitorView
-from node.engine.storage.store import Store
-from node.views.queries.event_stream import LIVE_EVENTS, EventPosition, stream_events
-from node.views.queries.federation.events_above import EventsAbove
-from node.views.queries.federation.held_reports import save_report
-from node.views.queries.federation.report_exchange import write_report
-from node.views.queries.outcomes import decision_stream
-from node.views.queries.outcomes.decision_stream import build_decision_page, map_final_outcomes
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.engine.storage.store import Store
+from folkmoot.views.queries.event_stream import LIVE_EVENTS, EventPosition, stream_events
+from folkmoot.views.queries.federation.events_above import EventsAbove
+from folkmoot.views.queries.federation.held_reports import save_report
+from folkmoot.views.queries.federation.report_exchange import write_report
+from folkmoot.views.queries.outcomes import decision_stream
+from folkmoot.views.queries.outcomes.decision_stream import build_decision_page, map_final_outcomes
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN
 from tests.support.councils.small_councils import World, wire
 from tests.support.federations.aged_federations import AgedFederation

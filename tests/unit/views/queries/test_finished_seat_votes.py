@@ -2,12 +2,12 @@
 
 import pytest
 
-from node.views.queries.federation.answer_totals import get_answer_totals
-from node.views.queries.federation.seat_votes import build_seat_vote
-from node.views.queries.federation.seats import list_council_tree
-from protocol.council.operations.members import leave_message
-from protocol.council.rules import NEWEST_RULES
-from protocol.keys import LEAVE_DOMAIN, sign
+from folkmoot.views.queries.federation.answer_totals import get_answer_totals
+from folkmoot.views.queries.federation.seat_votes import build_seat_vote
+from folkmoot.views.queries.federation.seats import list_council_tree
+from folkmoot_protocol.council.operations.members import leave_message
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.keys import LEAVE_DOMAIN, sign
 from tests.support.councils.small_councils import World, default_rules
 from tests.support.federations.endorsing_federations import found_commune, found_federation
 from tests.support.federations.federation_ballots import YES, FederationBallot

@@ -6,15 +6,15 @@ from functools import partial
 import msgspec
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.views.queries.ballots.ballots import build_ballot_answer, build_vote_draft
-from node.views.queries.ballots.refused_yes import describe_possible_answers
-from node.views.queries.motions.former_holders import brings_someone_back
-from node.views.queries.motions.obsolete_motions import find_superseded_reason
-from protocol.council.operations.seats import Mandated
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer, build_vote_draft
+from folkmoot.views.queries.ballots.refused_yes import describe_possible_answers
+from folkmoot.views.queries.motions.former_holders import brings_someone_back
+from folkmoot.views.queries.motions.obsolete_motions import find_superseded_reason
+from folkmoot_protocol.council.operations.seats import Mandated
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.nodes.council_on_node import CouncilOnNode
 from tests.support.pages.signing_scenes import ADA, BEN, CLEO, DAY, Commune, press_agree
 

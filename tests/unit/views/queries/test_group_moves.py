@@ -1,7 +1,7 @@
 """Tests of the votes for which the move of a council to another computer has to wait."""
 
-from node.views.queries.group_moves import list_open_votes
-from protocol.codec import encode
+from folkmoot.views.queries.group_moves import list_open_votes
+from folkmoot_protocol.codec import encode
 from tests.life.commune import MemoryService
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.unit.council.teller_tasks.test_opening_secret_votes import PLAIN, falsify_next_operation

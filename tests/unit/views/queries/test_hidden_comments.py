@@ -5,9 +5,9 @@ Summaries and file names are shown with the proposal.
 
 import pytest
 
-from node.views.pending.inbox import list_inbox_items
-from node.views.schemas import CommentAnswer
-from protocol.ids import format_operation_id
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.schemas import CommentAnswer
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode
 from tests.support.nodes.proposals_on_node import membership, proposal_answer

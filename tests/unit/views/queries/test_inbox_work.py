@@ -4,9 +4,9 @@ from contextlib import closing
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.views.pending.inbox import list_inbox_items
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.views.pending.inbox import list_inbox_items
 from tests.support.councils.large_votes import LargeVote
 from tests.support.councils.small_councils import Person, World
 from tests.support.harness.step_counter import count_instructions

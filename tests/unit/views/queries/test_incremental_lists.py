@@ -2,10 +2,10 @@
 
 import pytest
 
-from node.views.queries.ballots.ballots import list_ballots
-from node.views.queries.councils import list_epochs
-from node.views.queries.discussion.proposals import list_proposals
-from protocol.ids import format_operation_id
+from folkmoot.views.queries.ballots.ballots import list_ballots
+from folkmoot.views.queries.councils import list_epochs
+from folkmoot.views.queries.discussion.proposals import list_proposals
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.nodes.council_on_node import ADA, BEN, HOUR, CouncilOnNode
 from tests.support.nodes.proposals_on_node import hall
 

@@ -2,10 +2,10 @@
 
 from typing import Any
 
-from node.views.messages.json_data import is_same_effect
-from node.views.queries.federation.instructions import list_proposed_instructions
-from node.views.queries.motions.motion_drafts import build_instruction, build_instruction_plan
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.views.messages.json_data import is_same_effect
+from folkmoot.views.queries.federation.instructions import list_proposed_instructions
+from folkmoot.views.queries.motions.motion_drafts import build_instruction, build_instruction_plan
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.support.councils.small_councils import default_rules
 from tests.support.federations.federation_ballots import FederationBallot
 from tests.support.federations.federations import build_mandate

@@ -5,14 +5,14 @@ import shutil
 
 import pytest
 
-from node.cli.actions.proofs.votes import check_votes
-from node.formats.documents.certificate_file import to_json
-from node.formats.documents.minutes import format_long_time
-from node.formats.documents.voting_period import END_NOT_SHOWN
-from node.formats.i18n.languages import Language
-from node.views.messages.ballots.ballot_outcomes import describe_late_end
-from protocol.council.voting.certificate import build_certificate
-from protocol.log.operation import decode_envelope
+from folkmoot.cli.actions.proofs.votes import check_votes
+from folkmoot.formats.documents.certificate_file import to_json
+from folkmoot.formats.documents.minutes import format_long_time
+from folkmoot.formats.documents.voting_period import END_NOT_SHOWN
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.ballots.ballot_outcomes import describe_late_end
+from folkmoot_protocol.council.voting.certificate import build_certificate
+from folkmoot_protocol.log.operation import decode_envelope
 from tests.support.councils.sleeping_councils import DAY, HOUR, Liar
 from tests.support.pages.proof_checker import check_files
 from tests.unit.views.queries.test_ballot_standing import Village

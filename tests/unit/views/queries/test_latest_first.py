@@ -1,8 +1,8 @@
 """Tests of the order behind `last` and the lists of proposals, when a clock is wrong."""
 
-from node.views.queries.discussion.proposals import list_open_proposals
-from node.views.queries.latest_first import sort_latest_first
-from protocol.time_units import DAY_MS
+from folkmoot.views.queries.discussion.proposals import list_open_proposals
+from folkmoot.views.queries.latest_first import sort_latest_first
+from folkmoot_protocol.time_units import DAY_MS
 from tests.support.councils.small_councils import World
 
 

@@ -5,19 +5,19 @@ A motion that had enough may then need one more: members are asked again.
 
 import pytest
 
-from node.views.messages.json_data import effect_data
-from node.views.messages.motions.motion_status import describe_motion_status
-from node.views.messages.people import PeopleNames
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries import councils
-from node.views.queries.discussion.proposals import list_proposals
-from node.views.queries.motions.assent_operations import build_assent_plan
-from node.views.queries.motions.committees import build_coming_state, list_committees
-from node.views.queries.motions.motions import build_motion_answer as shown
-from node.views.queries.motions.related_items import list_related_items
-from protocol.council.charter import parse_charter
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.json_data import effect_data
+from folkmoot.views.messages.motions.motion_status import describe_motion_status
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries import councils
+from folkmoot.views.queries.discussion.proposals import list_proposals
+from folkmoot.views.queries.motions.assent_operations import build_assent_plan
+from folkmoot.views.queries.motions.committees import build_coming_state, list_committees
+from folkmoot.views.queries.motions.motions import build_motion_answer as shown
+from folkmoot.views.queries.motions.related_items import list_related_items
+from folkmoot_protocol.council.charter import parse_charter
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode
 from tests.support.nodes.proposals_on_node import hall, membership

@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.views.queries.motions.motion_drafts import build_motion_plan
-from protocol.council.operations.kinds import Admit, Adopt, Erase
-from protocol.ids import parse_operation_id
+from folkmoot.views.queries.motions.motion_drafts import build_motion_plan
+from folkmoot_protocol.council.operations.kinds import Admit, Adopt, Erase
+from folkmoot_protocol.ids import parse_operation_id
 from tests.support.councils.small_councils import Person, World
 
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.views.queries.federation.passed_progress import list_tier_standings
-from node.views.queries.federation.passed_questions import find_passed_question
+from folkmoot.views.queries.federation.passed_progress import list_tier_standings
+from folkmoot.views.queries.federation.passed_questions import find_passed_question
 from tests.support.councils.real_charters import DAY, HOUR
 from tests.support.federations.answering_tiers import MARGIN, build_instruction, found_tiers, run_tower, seat_tiers
 

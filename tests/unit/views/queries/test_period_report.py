@@ -7,14 +7,14 @@ from datetime import UTC, timedelta, timezone
 
 import pytest
 
-from node.cli.actions.proofs.logs import _find_entries
-from node.client.reader import Reader
-from node.formats.documents.report_sheet import format_report_html, list_entry_lines
-from node.formats.i18n.languages import Language
-from node.formats.parsing.dates import today
-from node.views.messages.period_report import Period, word_entry, word_report
-from node.views.queries.period_report import build_period_report
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.proofs.logs import _find_entries
+from folkmoot.client.reader import Reader
+from folkmoot.formats.documents.report_sheet import format_report_html, list_entry_lines
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.formats.parsing.dates import today
+from folkmoot.views.messages.period_report import Period, word_entry, word_report
+from folkmoot.views.queries.period_report import build_period_report
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.real_charters import HOUR, PLAIN
 from tests.support.federations.counted_federations import count_votes, hand_over, open_vote
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune

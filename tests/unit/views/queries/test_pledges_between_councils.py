@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 from msgspec import to_builtins
 
-from node.formats.parsing.pledges import build_pledge_question
-from protocol.ids import format_operation_id
+from folkmoot.formats.parsing.pledges import build_pledge_question
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.farm_councils import build_classes
 from tests.support.councils.small_councils import wire
 from tests.support.federations.endorsing_federations import TieredWorld, found_commune

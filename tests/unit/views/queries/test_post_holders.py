@@ -5,22 +5,22 @@ from contextlib import asynccontextmanager
 
 import pytest
 
-from node.cli.actions.ballots.ballot_output import BallotHints, show_ballot
-from node.cli.actions.federation.asked import show_asked
-from node.cli.actions.proofs.logs import _describe_period
-from node.formats.i18n.languages import TERMINAL_LANGUAGE
-from node.formats.parsing.post_marks import PostCandidate, PostElection, encode_post_mark
-from node.support.manual import MANUAL
-from node.views.messages.federation.post_holders import format_post
-from node.views.messages.period_report import Period
-from node.views.messages.reader_context import Reader
-from node.views.queries.ballots.ballots import build_ballot_answer
-from node.views.queries.councils import build_council_answer
-from node.views.queries.federation import post_holders
-from node.views.queries.federation.asked import fetch_asked
-from node.views.queries.period_report import build_period_report
-from protocol.ids import format_operation_id
-from protocol.log.operation import Content
+from folkmoot.cli.actions.ballots.ballot_output import BallotHints, show_ballot
+from folkmoot.cli.actions.federation.asked import show_asked
+from folkmoot.cli.actions.proofs.logs import _describe_period
+from folkmoot.formats.i18n.languages import TERMINAL_LANGUAGE
+from folkmoot.formats.parsing.post_marks import PostCandidate, PostElection, encode_post_mark
+from folkmoot.support.manual import MANUAL
+from folkmoot.views.messages.federation.post_holders import format_post
+from folkmoot.views.messages.period_report import Period
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer
+from folkmoot.views.queries.councils import build_council_answer
+from folkmoot.views.queries.federation import post_holders
+from folkmoot.views.queries.federation.asked import fetch_asked
+from folkmoot.views.queries.period_report import build_period_report
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Content
 from tests.support.councils.small_councils import attachment
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.towers import DAY, set_clocks

@@ -4,7 +4,7 @@ from itertools import count
 
 import pytest
 
-from node.views.queries.progress import build_progress
+from folkmoot.views.queries.progress import build_progress
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Person
 from tests.support.federations.endorsing_federations import found_commune, found_federation

@@ -5,25 +5,25 @@ from typing import Any
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.visitor_view import VisitorView
-from node.engine.storage.store import Store
-from node.errors import Refused
-from node.views.messages.ballots.ballot_status import describe_ballot_status
-from node.views.messages.discussion.proposal_status import describe_proposal_status
-from node.views.messages.overview import describe_news, describe_pending_item
-from node.views.messages.people import PeopleNames
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.discussion import proposals
-from node.views.queries.members.signed_operations import build_signed_operations
-from node.views.queries.motions.assent_operations import build_assent_plan, build_version_plan
-from node.views.queries.motions.decisions import list_decisions
-from node.views.queries.motions.lost_assents import list_lost_assents
-from node.views.queries.news import list_news
-from protocol.council.operations.members import revocation_message
-from protocol.ids import format_did_key, format_operation_id
-from protocol.keys import REVOCATION_DOMAIN, derive_public_key, sign
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.engine.storage.store import Store
+from folkmoot.errors import Refused
+from folkmoot.views.messages.ballots.ballot_status import describe_ballot_status
+from folkmoot.views.messages.discussion.proposal_status import describe_proposal_status
+from folkmoot.views.messages.overview import describe_news, describe_pending_item
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.discussion import proposals
+from folkmoot.views.queries.members.signed_operations import build_signed_operations
+from folkmoot.views.queries.motions.assent_operations import build_assent_plan, build_version_plan
+from folkmoot.views.queries.motions.decisions import list_decisions
+from folkmoot.views.queries.motions.lost_assents import list_lost_assents
+from folkmoot.views.queries.news import list_news
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.ids import format_did_key, format_operation_id
+from folkmoot_protocol.keys import REVOCATION_DOMAIN, derive_public_key, sign
 from tests.support.councils.small_councils import Person, seed, wire
 from tests.support.federations.federation_ballots import YES, FederationBallot
 from tests.support.harness.step_counter import count_instructions

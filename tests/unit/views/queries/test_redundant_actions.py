@@ -1,6 +1,6 @@
 """Tests of the reasons that members are given when adding a program's key has no effect."""
 
-from node.views.queries.motions.redundant_actions import find_redundant_reason
+from folkmoot.views.queries.motions.redundant_actions import find_redundant_reason
 from tests.attacks.councils import found_with_members
 from tests.support.councils.program_keys import enrol
 from tests.support.councils.small_councils import seed

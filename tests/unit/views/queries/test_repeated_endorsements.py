@@ -2,17 +2,17 @@
 
 import pytest
 
-from node.views.messages.audience_language import audience_language
-from node.views.messages.ballots.ballot_status import describe_ballot_status
-from node.views.messages.federation.repeated_endorsements import describe_repetition
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.ballots.ballots import build_ballot_answer
-from node.views.queries.federation.endorsements import build_endorsements, get_endorsement
-from node.views.queries.motions.decisions import list_decisions
-from node.views.queries.tellers.teller_waits import list_teller_waits
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.audience_language import audience_language
+from folkmoot.views.messages.ballots.ballot_status import describe_ballot_status
+from folkmoot.views.messages.federation.repeated_endorsements import describe_repetition
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer
+from folkmoot.views.queries.federation.endorsements import build_endorsements, get_endorsement
+from folkmoot.views.queries.motions.decisions import list_decisions
+from folkmoot.views.queries.tellers.teller_waits import list_teller_waits
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.real_charters import TimedWitness
 from tests.support.councils.small_councils import Person, wire
 from tests.support.federations.delegate_federations import DelegateFederation

@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from node.views.queries.federation.requested_instructions import list_requested_instructions
-from node.views.schemas.mandates import WordAnswer
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot.views.queries.federation.requested_instructions import list_requested_instructions
+from folkmoot.views.schemas.mandates import WordAnswer
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.support.federations.federation_ballots import YES, FederationBallot
 from tests.support.federations.federations import decide
 from tests.unit.views.queries.test_seat_votes import run_node_with_logs

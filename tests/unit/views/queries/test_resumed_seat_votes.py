@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.engine.councils.seat_applications import has_left
-from node.views.queries.federation.seat_votes import build_seat_vote
+from folkmoot.engine.councils.seat_applications import has_left
+from folkmoot.views.queries.federation.seat_votes import build_seat_vote
 from tests.support.councils.restored_councils import back_up, build_resume, carry_all
 from tests.support.federations.federation_ballots import YES, FederationBallot
 from tests.support.federations.federations import decide

@@ -7,18 +7,18 @@ from typing import Any
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.views.messages.effects import describe_effect
-from node.views.messages.motions.motions import describe_motion
-from node.views.messages.people import PeopleNames
-from node.views.queries.federation.mandates import list_child_delegates, list_mandates
-from node.views.queries.federation.seat_status import list_seat_standings
-from node.views.queries.federation.seat_votes import build_seat_vote, list_replaceable_votes
-from node.views.queries.federation.seats import build_seats
-from node.views.schemas.ballots import SeatVote
-from protocol.council.operations.seats import Instruct
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import Membership, format_did_key
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.views.messages.effects import describe_effect
+from folkmoot.views.messages.motions.motions import describe_motion
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.federation.mandates import list_child_delegates, list_mandates
+from folkmoot.views.queries.federation.seat_status import list_seat_standings
+from folkmoot.views.queries.federation.seat_votes import build_seat_vote, list_replaceable_votes
+from folkmoot.views.queries.federation.seats import build_seats
+from folkmoot.views.schemas.ballots import SeatVote
+from folkmoot_protocol.council.operations.seats import Instruct
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import Membership, format_did_key
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.federations.federation_ballots import YES, FederationBallot
 from tests.support.federations.federations import build_mandate, decide

@@ -5,14 +5,14 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.actions.federation.seats import pick_child, show_seat, show_seats
-from node.engine.context import Network
-from node.engine.p2p.peer_connections import KnownPeer
-from node.views.queries.federation.seats import build_seats, list_council_tree
-from protocol.council.epoch.signatures import pack_signatures, sign_replacement
-from protocol.council.operation_outcomes import InsertedOperation
-from protocol.errors import Refusal
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.federation.seats import pick_child, show_seat, show_seats
+from folkmoot.engine.context import Network
+from folkmoot.engine.p2p.peer_connections import KnownPeer
+from folkmoot.views.queries.federation.seats import build_seats, list_council_tree
+from folkmoot_protocol.council.epoch.signatures import pack_signatures, sign_replacement
+from folkmoot_protocol.council.operation_outcomes import InsertedOperation
+from folkmoot_protocol.errors import Refusal
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import forge_epoch, new_tellers
 from tests.support.councils.small_councils import Person, Teller, World, build_epoch_operation, seed
 from tests.support.federations.federations import (

@@ -5,21 +5,21 @@ from itertools import combinations
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.storage.store import Store
-from node.formats.documents.certificate_file import describe_certificate
-from node.views.messages.effects import build_effects
-from node.views.messages.people import PeopleNames
-from node.views.queries.ballots.ballot_results import build_ballot_result
-from node.views.queries.federation.list_routes import list_running_routes
-from node.views.queries.federation.outcomes_above import OutcomesAbove
-from node.views.queries.federation.reported_lists import build_answer_route
-from node.views.queries.federation.seat_votes import build_seat_vote
-from node.views.queries.federation.shared_votes import build_shared_vote
-from node.views.schemas.tallies import OurShare, SharedVote
-from protocol.codec import encode
-from protocol.council.voting.certificate import build_certificate
-from protocol.light_client.tally import Tally
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.storage.store import Store
+from folkmoot.formats.documents.certificate_file import describe_certificate
+from folkmoot.views.messages.effects import build_effects
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.ballots.ballot_results import build_ballot_result
+from folkmoot.views.queries.federation.list_routes import list_running_routes
+from folkmoot.views.queries.federation.outcomes_above import OutcomesAbove
+from folkmoot.views.queries.federation.reported_lists import build_answer_route
+from folkmoot.views.queries.federation.seat_votes import build_seat_vote
+from folkmoot.views.queries.federation.shared_votes import build_shared_vote
+from folkmoot.views.schemas.tallies import OurShare, SharedVote
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.voting.certificate import build_certificate
+from folkmoot_protocol.light_client.tally import Tally
 from tests.support.federations.tallies import Tree, found_commune, found_federation
 from tests.support.harness.step_counter import count_instructions
 

@@ -2,10 +2,10 @@
 
 from pathlib import Path
 
-from node.views.messages.operations import describe_operation
-from node.views.queries.discussion.talk_answers import build_talk_answer, list_talk_lines
-from node.views.queries.operations import find_title, resolve_operation
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.operations import describe_operation
+from folkmoot.views.queries.discussion.talk_answers import build_talk_answer, list_talk_lines
+from folkmoot.views.queries.operations import find_title, resolve_operation
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, World
 from tests.support.nodes.homes import open_service
 

@@ -2,10 +2,10 @@
 
 import pytest
 
-from node.errors import Refused
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.federation.upward_proposals import build_upward_plan, list_upward_proposals
-from protocol.ids import format_operation_id
+from folkmoot.errors import Refused
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.federation.upward_proposals import build_upward_plan, list_upward_proposals
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import wire
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE, DelegateFederation, read_part
 from tests.support.pages.page_client import open_pages

@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.runtime.gateway.client import GatewayClient
-from node.web.council_move import MovingCouncil, format_move_text
-from protocol.ids import format_operation_id
+from folkmoot.runtime.gateway.client import GatewayClient
+from folkmoot.web.council_move import MovingCouncil, format_move_text
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.homes import run_in_thread
 from tests.support.pages.local_browser import Browser

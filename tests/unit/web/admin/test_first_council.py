@@ -13,18 +13,18 @@ from typing import Any
 
 import pytest
 
-from node.engine.serialization.invitation_ticket import Ticket, format_ticket
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.formats.i18n.languages import load_language
-from node.views.messages.motions.charter_sentences import word_charter
-from node.web.admin.founding_choices import create_chosen_charter
-from node.web.auth.local_users import is_administrator
-from protocol.codec import decode
-from protocol.council.charter import SECRET_RULES, parse_charter
-from protocol.council.operations.kinds import Found, parse_body
-from protocol.ids import parse_operation_id
-from protocol.keys import derive_public_key
-from protocol.log.operation import MAX_ENVELOPE, Draft, decode_envelope
+from folkmoot.engine.serialization.invitation_ticket import Ticket, format_ticket
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.views.messages.motions.charter_sentences import word_charter
+from folkmoot.web.admin.founding_choices import create_chosen_charter
+from folkmoot.web.auth.local_users import is_administrator
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.charter import SECRET_RULES, parse_charter
+from folkmoot_protocol.council.operations.kinds import Found, parse_body
+from folkmoot_protocol.ids import parse_operation_id
+from folkmoot_protocol.keys import derive_public_key
+from folkmoot_protocol.log.operation import MAX_ENVELOPE, Draft, decode_envelope
 from tests.support.councils.small_councils import Person, World, attachment, wire
 from tests.support.nodes.homes import RunningNode, run_in_thread
 from tests.support.pages.local_browser import STRANGER, Browser, HttpResponse, sign_founding

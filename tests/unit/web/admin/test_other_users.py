@@ -5,10 +5,10 @@ import pwd
 
 import pytest
 
-from node.engine.p2p.resting_peers import RestingPeers
-from node.runtime.gateway.client import GatewayClient
-from node.web.auth.local_users import is_administrator
-from protocol.ids import format_operation_id
+from folkmoot.engine.p2p.resting_peers import RestingPeers
+from folkmoot.runtime.gateway.client import GatewayClient
+from folkmoot.web.auth.local_users import is_administrator
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.homes import run_in_thread
 from tests.support.pages.local_browser import STRANGER, Browser

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.start_record import RESTORE_FACT
+from folkmoot.engine.home.start_record import RESTORE_FACT
 from tests.support.councils.secret_ballots import SecretCouncil
 from tests.support.councils.small_councils import Person
 from tests.support.pages.page_client import open_pages

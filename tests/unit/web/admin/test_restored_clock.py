@@ -2,13 +2,13 @@
 
 import pytest
 
-from node.engine.home.keystore import NodeKeys
-from node.formats.i18n.languages import load_language
-from node.runtime.maintenance.council_doctor import examine_teller
-from node.views.queries.tellers.paused_teller import describe_resuming
-from node.views.schemas import TellerAnswer
-from node.web.admin.doctor_messages import build_doctor_messages
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.runtime.maintenance.council_doctor import examine_teller
+from folkmoot.views.queries.tellers.paused_teller import describe_resuming
+from folkmoot.views.schemas import TellerAnswer
+from folkmoot.web.admin.doctor_messages import build_doctor_messages
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import found_with_members
 from tests.support.councils.four_tellers import HOUR
 from tests.support.councils.small_councils import seed, wire

@@ -6,10 +6,10 @@ import pwd
 import pytest
 import trio
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.serialization.invitation_ticket import Ticket, format_ticket
-from node.errors import Refused
-from node.web.admin import pages
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.serialization.invitation_ticket import Ticket, format_ticket
+from folkmoot.errors import Refused
+from folkmoot.web.admin import pages
 from tests.support.councils.small_councils import Person, World
 from tests.support.nodes.homes import run_in_thread
 from tests.support.pages.local_browser import STRANGER, Browser
@@ -36,7 +36,7 @@ def shells(monkeypatch):
         return pwd.struct_passwd((f"user{user}", "x", user, user, "", "/", shells[user]))
 
     monkeypatch.setattr(pwd, "getpwuid", find_account)
-    monkeypatch.setattr("node.web.auth.local_users.get_user", lambda: NODE_USER)
+    monkeypatch.setattr("folkmoot.web.auth.local_users.get_user", lambda: NODE_USER)
     return shells
 
 
@@ -72,7 +72,7 @@ def test_a_new_service_waits_for_an_administrator(node, monkeypatch):
     assert_refused(open_browser(node, NEIGHBOUR))
     with monkeypatch.context() as patch:
         patch.setattr(
-            "node.web.auth.local_users._list_groups", lambda user: {"folkmoot"} if user == NEIGHBOUR else set()
+            "folkmoot.web.auth.local_users._list_groups", lambda user: {"folkmoot"} if user == NEIGHBOUR else set()
         )
         assert_refused(open_browser(node, STRANGER))
         assert open_browser(node, NEIGHBOUR).begins(Person("Ben")).status == 200

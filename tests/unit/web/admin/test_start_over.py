@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.config import load_config
-from node.engine.home.start_record import read_node_key
-from node.engine.storage.store import Store
+from folkmoot.engine.home.config import load_config
+from folkmoot.engine.home.start_record import read_node_key
+from folkmoot.engine.storage.store import Store
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.homes import CHEAP, Keystore
 from tests.support.pages.local_browser import STRANGER, run_empty_node

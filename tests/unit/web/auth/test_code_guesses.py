@@ -3,8 +3,8 @@
 import pytest
 import trio
 
-from node.engine.serialization.invitation_ticket import Ticket, TicketNode, format_ticket
-from protocol.ids import format_did_key
+from folkmoot.engine.serialization.invitation_ticket import Ticket, TicketNode, format_ticket
+from folkmoot_protocol.ids import format_did_key
 from tests.support.councils.small_councils import Person, World, small_charter, wire
 from tests.support.pages.phone_requests import ADA, DAY, ask, create_cookie, found_council, get_path, open_hall
 

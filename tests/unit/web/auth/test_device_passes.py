@@ -6,11 +6,11 @@ from typing import Any
 
 import pytest
 
-from node.engine.serialization.key_offers import DevicePass
-from protocol.codec import encode
-from protocol.council.operations.members import revocation_message
-from protocol.ids import format_did_key, format_operation_id
-from protocol.keys import REVOCATION_DOMAIN, SESSION_DOMAIN, derive_public_key, sign
+from folkmoot.engine.serialization.key_offers import DevicePass
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.ids import format_did_key, format_operation_id
+from folkmoot_protocol.keys import REVOCATION_DOMAIN, SESSION_DOMAIN, derive_public_key, sign
 from tests.support.councils.small_councils import Person, World, small_charter, wire
 from tests.support.pages.page_client import PageClient, open_pages
 

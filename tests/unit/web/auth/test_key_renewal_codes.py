@@ -4,9 +4,9 @@ import json
 
 import pytest
 
-from protocol.council.operations.kinds import enrolment_message
-from protocol.ids import format_did_key, format_operation_id
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
+from folkmoot_protocol.council.operations.kinds import enrolment_message
+from folkmoot_protocol.ids import format_did_key, format_operation_id
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, sign
 from tests.support.councils.small_councils import Person, World, wire
 from tests.support.pages.page_client import open_pages
 

@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 
-from node.web.auth import local_users
-from node.web.auth.local_users import find_sender, is_administrator, is_person, save_administrator
+from folkmoot.web.auth import local_users
+from folkmoot.web.auth.local_users import find_sender, is_administrator, is_person, save_administrator
 
 STRANGER = 54_321
 """The id of a Unix user that no one else on this computer has."""

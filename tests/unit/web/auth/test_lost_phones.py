@@ -9,15 +9,15 @@ from pathlib import Path
 import pytest
 from litestar import Request
 
-from node.api.routes.signed_operations import submit_signed
-from node.engine.councils.submission_result import Rejected
-from node.web.auth.new_phones import LostPhone, NewPhone
-from node.web.notifications.email_digests import build_digest
-from node.web.notifications.push_messages import build_push_message
-from node.web.page_stream import PageStream
-from node.web.visits import Visit
-from protocol.council.charter import GROUP_RULES, NEWEST_RULES
-from protocol.ids import Membership, format_operation_id
+from folkmoot.api.routes.signed_operations import submit_signed
+from folkmoot.engine.councils.submission_result import Rejected
+from folkmoot.web.auth.new_phones import LostPhone, NewPhone
+from folkmoot.web.notifications.email_digests import build_digest
+from folkmoot.web.notifications.push_messages import build_push_message
+from folkmoot.web.page_stream import PageStream
+from folkmoot.web.visits import Visit
+from folkmoot_protocol.council.charter import GROUP_RULES, NEWEST_RULES
+from folkmoot_protocol.ids import Membership, format_operation_id
 from tests.attacks.councils import leave, membership, revoke
 from tests.support.councils.small_councils import Person, World, attachment, small_charter, wire
 from tests.support.pages.page_client import PageClient, open_pages

@@ -4,10 +4,10 @@ import json
 
 import pytest
 
-from protocol.codec import encode
-from protocol.council.operations.members import revocation_message
-from protocol.ids import format_did_key
-from protocol.keys import REVOCATION_DOMAIN, SESSION_DOMAIN, sign
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.ids import format_did_key
+from folkmoot_protocol.keys import REVOCATION_DOMAIN, SESSION_DOMAIN, sign
 from tests.attacks.councils import membership
 from tests.support.councils.small_councils import Person
 from tests.support.federations.delegate_federations import read_part

@@ -7,13 +7,13 @@ from types import SimpleNamespace
 
 import pytest
 
-from node.engine.home.start_record import RESTORE_FACT
-from node.web.auth.revoked_access import Revocation, list_reminders, list_revocations, submit_revocations
-from node.web.visits import Visit
-from protocol.council.operations.members import program_message, revocation_message
-from protocol.errors import Malformed
-from protocol.ids import Membership, format_did_key, format_operation_id
-from protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
+from folkmoot.engine.home.start_record import RESTORE_FACT
+from folkmoot.web.auth.revoked_access import Revocation, list_reminders, list_revocations, submit_revocations
+from folkmoot.web.visits import Visit
+from folkmoot_protocol.council.operations.members import program_message, revocation_message
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.ids import Membership, format_did_key, format_operation_id
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
 from tests.attacks.councils import membership
 from tests.support.councils.small_councils import Person, World, wire
 from tests.support.federations.federations import decide

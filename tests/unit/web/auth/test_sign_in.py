@@ -8,21 +8,21 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.engine.serialization.phone_code import format_phone_code
-from node.errors import Refused
-from node.formats.texts.text_diff import diff_texts
-from node.web.auth.code_attempt_limit import AttemptLimit
-from node.web.auth.invitation_codes import InvitationCodes, parse_digits
-from node.web.auth.key_renewals import KeyRenewal, KeyRenewals
-from node.web.auth.new_phones import NewPhone, NewPhones
-from node.web.auth.pending_devices import PendingDevices
-from node.web.auth.sessions import Sessions
-from node.web.formatted_text import render_member_text
-from node.web.json_file import JsonFile
-from protocol.codec import encode
-from protocol.council.operations.members import revocation_message
-from protocol.ids import Membership
-from protocol.keys import OPERATION_DOMAIN, REVOCATION_DOMAIN, SESSION_DOMAIN, sign
+from folkmoot.engine.serialization.phone_code import format_phone_code
+from folkmoot.errors import Refused
+from folkmoot.formats.texts.text_diff import diff_texts
+from folkmoot.web.auth.code_attempt_limit import AttemptLimit
+from folkmoot.web.auth.invitation_codes import InvitationCodes, parse_digits
+from folkmoot.web.auth.key_renewals import KeyRenewal, KeyRenewals
+from folkmoot.web.auth.new_phones import NewPhone, NewPhones
+from folkmoot.web.auth.pending_devices import PendingDevices
+from folkmoot.web.auth.sessions import Sessions
+from folkmoot.web.formatted_text import render_member_text
+from folkmoot.web.json_file import JsonFile
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.ids import Membership
+from folkmoot_protocol.keys import OPERATION_DOMAIN, REVOCATION_DOMAIN, SESSION_DOMAIN, sign
 from tests.support.councils.small_councils import Person, World
 
 ADA, BEN, CLEO = Person("Ada"), Person("Ben"), Person("Cleo")

@@ -8,10 +8,10 @@ from typing import Any
 
 import pytest
 
-from node.engine.home.hosted_room import HostedRoom, HostNotice
-from node.web.notifications.chat_connection import ChatConnector, ChatRequest, ChatResponse
-from node.web.notifications.chat_messages import find_next_chat_time, list_unreachable_chats, post_news
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice
+from folkmoot.web.notifications.chat_connection import ChatConnector, ChatRequest, ChatResponse
+from folkmoot.web.notifications.chat_messages import find_next_chat_time, list_unreachable_chats, post_news
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World, small_charter

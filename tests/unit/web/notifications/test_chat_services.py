@@ -10,11 +10,11 @@ from html.parser import HTMLParser
 
 import pytest
 
-from node.errors import Refused
-from node.web.notifications import chat_connection
-from node.web.notifications.chat_connection import ChatConnector, ChatRequest, ChatResponse, parse_origin
-from node.web.notifications.chat_services import ChatAddress, ChatRefusal, Message, MessageLine, build_request
-from node.web.notifications.feeds import plain_line
+from folkmoot.errors import Refused
+from folkmoot.web.notifications import chat_connection
+from folkmoot.web.notifications.chat_connection import ChatConnector, ChatRequest, ChatResponse, parse_origin
+from folkmoot.web.notifications.chat_services import ChatAddress, ChatRefusal, Message, MessageLine, build_request
+from folkmoot.web.notifications.feeds import plain_line
 
 VOTE_URL = "https://hall.example/c/mill/b/boat"
 ROOMS = {

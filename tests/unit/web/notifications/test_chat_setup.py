@@ -9,13 +9,13 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
-from node.errors import Refused
-from node.web.notifications.chat_connection import ChatResponse
-from node.web.notifications.chat_messages import deliver_message, list_unreachable_chats
-from node.web.notifications.chat_rooms import ChatRooms
-from node.web.notifications.chat_services import ChatAddress, Message
-from node.web.notifications.chat_telegram import parse_updates
-from node.web.notifications.email_delivery import MailServer, build_email
+from folkmoot.errors import Refused
+from folkmoot.web.notifications.chat_connection import ChatResponse
+from folkmoot.web.notifications.chat_messages import deliver_message, list_unreachable_chats
+from folkmoot.web.notifications.chat_rooms import ChatRooms
+from folkmoot.web.notifications.chat_services import ChatAddress, Message
+from folkmoot.web.notifications.chat_telegram import parse_updates
+from folkmoot.web.notifications.email_delivery import MailServer, build_email
 from tests.support.pages.page_client import PageClient
 from tests.support.services.chat_server import (
     GROUP,

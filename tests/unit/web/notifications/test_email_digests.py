@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.web.notifications.email_digests import build_digest
+from folkmoot.web.notifications.email_digests import build_digest
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import open_pages

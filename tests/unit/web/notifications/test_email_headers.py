@@ -4,9 +4,9 @@ from email import message_from_bytes
 
 import pytest
 
-from node.errors import Refused
-from node.web.notifications.email_delivery import Mailboxes
-from node.web.notifications.email_digests import send_emails
+from folkmoot.errors import Refused
+from folkmoot.web.notifications.email_delivery import Mailboxes
+from folkmoot.web.notifications.email_digests import send_emails
 from tests.attacks.councils import membership
 from tests.support.pages.phone_requests import ADA, BEN, DAY, found_council, open_hall
 

@@ -15,10 +15,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.errors import Refused
-from node.web.notifications.email_delivery import Mailboxes, MailServer, UndeliveredMail, build_email
-from node.web.notifications.feeds import FeedEntry, build_atom_feed, build_calendar, plain_line
-from node.web.notifications.hooks import CalendarEvent
+from folkmoot.errors import Refused
+from folkmoot.web.notifications.email_delivery import Mailboxes, MailServer, UndeliveredMail, build_email
+from folkmoot.web.notifications.feeds import FeedEntry, build_atom_feed, build_calendar, plain_line
+from folkmoot.web.notifications.hooks import CalendarEvent
 from tests.support.harness.strategies import letters
 
 NOW = 1_790_000_000_000

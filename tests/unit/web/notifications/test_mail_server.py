@@ -11,11 +11,11 @@ from urllib.parse import quote
 import pytest
 import trio
 
-from node.engine.home.config import load_config
-from node.errors import Refused
-from node.runtime.maintenance.doctor import examine_home
-from node.web.notifications.email_delivery import Mailboxes, MailServer, UndeliveredMail, build_email
-from node.web.notifications.email_digests import send_emails
+from folkmoot.engine.home.config import load_config
+from folkmoot.errors import Refused
+from folkmoot.runtime.maintenance.doctor import examine_home
+from folkmoot.web.notifications.email_delivery import Mailboxes, MailServer, UndeliveredMail, build_email
+from folkmoot.web.notifications.email_digests import send_emails
 from tests.attacks.councils import membership
 from tests.pages.halls import ADA, BEN, SETTINGS, admit_member, run_hall
 from tests.pages.raw_requests import post_json, sign_in_headers

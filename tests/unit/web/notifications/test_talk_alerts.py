@@ -13,13 +13,17 @@ import pytest
 import trio
 import trio.testing
 
-from node.web.notifications import push_messages
-from node.web.notifications.email_delivery import MailServer
-from node.web.notifications.email_digests import send_emails
-from node.web.notifications.push_messages import find_next_message_time, keep_sending_push_messages, send_push_messages
-from node.web.notifications.web_push import PushSender
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id as text_id
+from folkmoot.web.notifications import push_messages
+from folkmoot.web.notifications.email_delivery import MailServer
+from folkmoot.web.notifications.email_digests import send_emails
+from folkmoot.web.notifications.push_messages import (
+    find_next_message_time,
+    keep_sending_push_messages,
+    send_push_messages,
+)
+from folkmoot.web.notifications.web_push import PushSender
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id as text_id
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import open_pages

@@ -15,22 +15,22 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.asymmetric.utils import encode_dss_signature
 
-from node.errors import Refused
-from node.formats.i18n.languages import load_language
-from node.web.notifications.email_delivery import MailServer
-from node.web.notifications.push_messages import (
+from folkmoot.errors import Refused
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.web.notifications.email_delivery import MailServer
+from folkmoot.web.notifications.push_messages import (
     find_next_message_time,
     get_push_contact,
     keep_sending_push_messages,
     send_push_messages,
 )
-from node.web.notifications.push_subscriptions import PushSubscriptions
-from node.web.notifications.web_push import PushSender, encrypt_message
-from node.web.server.address import HallAddress
-from protocol.council.operations.members import revocation_message
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
-from protocol.keys import REVOCATION_DOMAIN, sign
+from folkmoot.web.notifications.push_subscriptions import PushSubscriptions
+from folkmoot.web.notifications.web_push import PushSender, encrypt_message
+from folkmoot.web.server.address import HallAddress
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.keys import REVOCATION_DOMAIN, sign
 from tests.support.councils.farm_councils import ADA, BEN, CYD
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import PageClient, open_pages

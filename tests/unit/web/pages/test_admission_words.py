@@ -5,16 +5,16 @@ from functools import partial
 
 import pytest
 
-from node.engine.councils.seat_applications import ApplicationReport
-from node.engine.federation.parent_councils import list_parent_nodes
-from node.engine.p2p.application_reports import APPLIED_PROTOCOL, ApplicationReports, encode_request
-from node.engine.serialization.key_offers import CouncilAddress
-from node.views.messages.federation.application_status import describe_application
-from node.views.messages.people import PeopleNames
-from node.views.queries.federation.application_report import build_application_report
-from node.views.queries.federation.head_counts import build_head_counts
-from protocol.council.rules import NEWEST_RULES
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.seat_applications import ApplicationReport
+from folkmoot.engine.federation.parent_councils import list_parent_nodes
+from folkmoot.engine.p2p.application_reports import APPLIED_PROTOCOL, ApplicationReports, encode_request
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot.views.messages.federation.application_status import describe_application
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.federation.application_report import build_application_report
+from folkmoot.views.queries.federation.head_counts import build_head_counts
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.ids import format_operation_id
 from tests.network.councils import connect_pairs, run_node_of
 from tests.support.councils.real_charters import DAY
 from tests.support.councils.small_councils import Person

@@ -4,10 +4,10 @@ from base64 import b64decode
 
 import pytest
 
-from node.views.messages.federation.answer_title import ANSWER_TITLE
-from node.views.queries.federation.instructions import own_instruction
-from protocol.codec import decode
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.views.messages.federation.answer_title import ANSWER_TITLE
+from folkmoot.views.queries.federation.instructions import own_instruction
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.support.councils.real_charters import HOUR
 from tests.support.federations.busy_communes import AskedCommunes
 from tests.support.federations.delegate_federations import read_part

@@ -10,16 +10,16 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.cli.actions.federation.asked import show_asked
-from node.engine.p2p.above import ask_teller
-from node.views.messages.people import PeopleNames
-from node.views.queries.discussion.discussion_news import list_discussion_events, summarize_events
-from node.views.queries.federation.asked import fetch_asked, fetch_asked_lines
-from node.web.notifications.chat_connection import ChatConnector
-from node.web.notifications.chat_messages import post_news
-from node.web.notifications.push_messages import send_push_messages
-from node.web.notifications.web_push import PushSender
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.federation.asked import show_asked
+from folkmoot.engine.p2p.above import ask_teller
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.discussion.discussion_news import list_discussion_events, summarize_events
+from folkmoot.views.queries.federation.asked import fetch_asked, fetch_asked_lines
+from folkmoot.web.notifications.chat_connection import ChatConnector
+from folkmoot.web.notifications.chat_messages import post_news
+from folkmoot.web.notifications.push_messages import send_push_messages
+from folkmoot.web.notifications.web_push import PushSender
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.network.councils import all_envelopes, connect_pairs, run_node_of, submit
 from tests.support.councils.small_councils import Person

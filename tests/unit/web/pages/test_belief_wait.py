@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.valleys import Valley
 from tests.support.pages.page_client import open_pages
 from tests.unit.web.pages.test_federation_margin import add_council, read_page

@@ -5,12 +5,12 @@ from html import unescape
 
 import pytest
 
-from node.views.queries.discussion.change_summary import summarize_change
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
-from protocol.log.operation import Content
-from protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
+from folkmoot.views.queries.discussion.change_summary import summarize_change
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Content
+from folkmoot_protocol.tellers.votes_hidden_until_close import compute_commitment, seal_boxes
 from tests.attacks.councils import membership
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import World, small_charter

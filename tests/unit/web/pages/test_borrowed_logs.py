@@ -5,11 +5,11 @@ from html import unescape
 
 import pytest
 
-from node.engine.councils.visitor_view import VisitorView
-from node.engine.home.keystore import NodeKeys
-from node.web.notifications.email_delivery import Mailbox
-from node.web.notifications.email_digests import build_digest
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.web.notifications.email_delivery import Mailbox
+from folkmoot.web.notifications.email_digests import build_digest
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import seed
 from tests.support.federations.reading_passes import sign_pass
 from tests.support.federations.towers import DAY, build_tower

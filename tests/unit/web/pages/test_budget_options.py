@@ -1,7 +1,7 @@
 """Tests of prices that people type after an answer on the page for a new vote."""
 
-from node.formats.i18n.languages import load_language
-from node.web.pages.budget_options import BudgetInput, ParsedBudget, parse_budget
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.web.pages.budget_options import BudgetInput, ParsedBudget, parse_budget
 from tests.support.harness.table_tests import for_each_row
 
 

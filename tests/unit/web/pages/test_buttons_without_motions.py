@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from node.views.messages.federation.applicant_codes import compute_pool_code, find_application_code
-from protocol.council.federation.carried_epochs import CarriedEpochPool
-from protocol.council.federation.seats import find_applicant
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.federation.applicant_codes import compute_pool_code, find_application_code
+from folkmoot_protocol.council.federation.carried_epochs import CarriedEpochPool
+from folkmoot_protocol.council.federation.seats import find_applicant
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.federations.federations import build_mandate
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.signing_scenes import ADA, BEN, CLEO, DAY, Commune

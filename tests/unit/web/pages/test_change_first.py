@@ -5,8 +5,8 @@ from html import unescape
 
 import pytest
 
-from protocol.council.charter import NEWEST_RULES
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.pages.page_client import open_pages

@@ -8,18 +8,18 @@ from typing import Any
 
 import pytest
 
-from node.cli.actions.discussion.proposal_output import ProposalView, show_proposal
-from node.cli.terminal.reader_language import terminal_reader
-from node.formats.i18n.languages import load_language
-from node.views.messages.people import PeopleNames
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.ballots.ballot_drafts import build_ballot_draft
-from node.views.queries.discussion.proposals import build_proposal_answer
-from node.views.queries.motions.committees import list_committees
-from node.views.queries.motions.group_seats import list_seat_warnings
-from node.views.schemas.ballot_drafts import BallotAsked
-from protocol.council.operations.committees import Reform
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.cli.actions.discussion.proposal_output import ProposalView, show_proposal
+from folkmoot.cli.terminal.reader_language import terminal_reader
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.ballots.ballot_drafts import build_ballot_draft
+from folkmoot.views.queries.discussion.proposals import build_proposal_answer
+from folkmoot.views.queries.motions.committees import list_committees
+from folkmoot.views.queries.motions.group_seats import list_seat_warnings
+from folkmoot.views.schemas.ballot_drafts import BallotAsked
+from folkmoot_protocol.council.operations.committees import Reform
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.council_on_node import ADA, BEN, CLEO, HOUR, CouncilOnNode
 from tests.support.nodes.proposals_on_node import hall, membership

@@ -2,16 +2,16 @@
 
 import pytest
 
-from node.engine.councils.continuation import copy_charter, find_predecessor, format_predecessor_fact
-from node.engine.councils.founding_rules import create_founding_charter, is_founding_charter
-from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
-from node.runtime.hosting.counting_duty import CountingDuty
-from node.views.pending.inbox import list_inbox_items
-from protocol.codec import decode
-from protocol.council.charter import GROUP_RULES, NEWEST_RULES
-from protocol.council.council import Council
-from protocol.ids import format_operation_id
-from protocol.log.operation import Draft
+from folkmoot.engine.councils.continuation import copy_charter, find_predecessor, format_predecessor_fact
+from folkmoot.engine.councils.founding_rules import create_founding_charter, is_founding_charter
+from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from folkmoot.runtime.hosting.counting_duty import CountingDuty
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.charter import GROUP_RULES, NEWEST_RULES
+from folkmoot_protocol.council.council import Council
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Draft
 from tests.attacks.councils import leave, membership
 from tests.pages.halls import admit_member
 from tests.support.councils.real_charters import build_adoption
@@ -174,7 +174,7 @@ async def test_hosted_council_keeps_its_pages_if_a_member_moves_a_federation_of_
 
 @pytest.mark.trio
 async def test_a_council_that_becomes_a_group_still_counts_against_the_limit(tmp_path, monkeypatch):
-    monkeypatch.setattr("node.web.pages.found_parent_council._MAX_COUNCILS", 3)
+    monkeypatch.setattr("folkmoot.web.pages.found_parent_council._MAX_COUNCILS", 3)
     world, (_, ben, *_) = found_test_commune("Hill")
     own = World(Person("Eve"), small_charter(rules=[NEWEST_RULES], durations={"notice": 0, "discussion": 0}))
     as_group = {**own.charter.data(), "rules": [NEWEST_RULES, GROUP_RULES]}

@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from protocol.council import lapse_reasons
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council import lapse_reasons
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import default_rules
 from tests.support.federations.delegate_federations import read_part
 from tests.support.federations.endorsing_federations import TieredWorld, found_federation

@@ -2,13 +2,13 @@
 
 import pytest
 
-from node.formats.i18n.english import Language
-from node.formats.parsing.charter_defaults import DEFAULT_PARTS
-from node.views.messages.motions.charter_notes import list_consequences
-from node.views.messages.people import PeopleNames
-from node.views.pending.inbox import list_inbox_items
-from protocol.council.charter import NEWEST_RULES, SECRET_RULES, parse_charter
-from protocol.ids import format_operation_id
+from folkmoot.formats.i18n.english import Language
+from folkmoot.formats.parsing.charter_defaults import DEFAULT_PARTS
+from folkmoot.views.messages.motions.charter_notes import list_consequences
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot_protocol.council.charter import NEWEST_RULES, SECRET_RULES, parse_charter
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.real_charters import DAY, Street, build_setup_charter
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.federations.reviewed_federations import ReviewedFederation

@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.account_entries import write_entry
 from tests.support.pages.signing_scenes import ADA, BEN, CLEO, Commune, press_agree, type_command
 

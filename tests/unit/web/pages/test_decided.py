@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from protocol.council.charter import SECRET_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.charter import SECRET_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World, small_charter

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 from trio.testing import wait_all_tasks_blocked
 
-from node.views.queries.news import list_news
-from protocol.ids import format_operation_id as text_id
+from folkmoot.views.queries.news import list_news
+from folkmoot_protocol.ids import format_operation_id as text_id
 from tests.support.harness.step_counter import count_instructions
 from tests.support.pages.discussions import ADA, BEN, CLEO, DAY, RULES, Phone, Street
 from tests.support.pages.page_client import open_pages

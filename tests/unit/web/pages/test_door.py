@@ -5,14 +5,14 @@ import re
 
 import pytest
 
-from node.cli.actions.ballots.ballot_output import BallotHints, show_ballot
-from node.formats.i18n.languages import TERMINAL_LANGUAGE
-from node.views.messages.reader_context import Reader
-from node.views.queries.ballots.ballots import build_ballot_answer, encode_certificate
-from node.views.queries.ineffective_operations import reason_without_effect
-from protocol.council.assembly.assembly_file import build_assembly_file
-from protocol.council.charter import GROUP_RULES, NEWEST_RULES
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.ballots.ballot_output import BallotHints, show_ballot
+from folkmoot.formats.i18n.languages import TERMINAL_LANGUAGE
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer, encode_certificate
+from folkmoot.views.queries.ineffective_operations import reason_without_effect
+from folkmoot_protocol.council.assembly.assembly_file import build_assembly_file
+from folkmoot_protocol.council.charter import GROUP_RULES, NEWEST_RULES
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import new_tellers
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, MINUTE, AssemblyCouncil
 from tests.support.councils.real_charters import DAY, PLAIN, Street, build_setup_charter

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from node.formats.i18n.languages import Language
-from protocol.ids import format_operation_id
+from folkmoot.formats.i18n.languages import Language
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.vectors.council_histories import cast_in_ballot, open_ballot, run_tellers

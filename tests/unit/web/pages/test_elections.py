@@ -5,14 +5,14 @@ from pathlib import Path
 
 import pytest
 
-from node.errors import Refused
-from node.formats.documents.certificate_file import describe_certificate, read_certificate_file, to_json
-from node.formats.parsing.choice import format_choice, parse_choice
-from node.formats.parsing.elections import NO_ONE, TickedElection
-from node.formats.parsing.opened_ballots import opens_election
-from protocol.council.assembly.elections import build_election_terms
-from protocol.council.voting.certificate import build_certificate
-from protocol.ids import format_operation_id
+from folkmoot.errors import Refused
+from folkmoot.formats.documents.certificate_file import describe_certificate, read_certificate_file, to_json
+from folkmoot.formats.parsing.choice import format_choice, parse_choice
+from folkmoot.formats.parsing.elections import NO_ONE, TickedElection
+from folkmoot.formats.parsing.opened_ballots import opens_election
+from folkmoot_protocol.council.assembly.elections import build_election_terms
+from folkmoot_protocol.council.voting.certificate import build_certificate
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DOV, MINUTE, AssemblyCouncil
 from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.support.pages.proof_checker import check_files

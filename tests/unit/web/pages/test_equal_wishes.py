@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person
 from tests.support.federations.federations import decide, found_test_commune, submit_application
 from tests.support.harness.repetitions import repetitions

@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.engine.storage.store import AttachmentLocation, StoreBatch
-from node.web.log_copies import CopyRequest, build_copy_reply
-from protocol.log.operation import Draft
+from folkmoot.engine.storage.store import AttachmentLocation, StoreBatch
+from folkmoot.web.log_copies import CopyRequest, build_copy_reply
+from folkmoot_protocol.log.operation import Draft
 from tests.support.councils.small_councils import attachment
 from tests.support.pages.group_scenes import ADA, BEN, CYD, open_street, path, text
 from tests.support.pages.page_client import open_pages

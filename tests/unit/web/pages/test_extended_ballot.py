@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.deciding_councils import V3World
 from tests.support.pages.page_client import open_pages
 from tests.vectors.council_histories import PunctualWitness, run_tellers

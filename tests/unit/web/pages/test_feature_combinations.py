@@ -7,14 +7,14 @@ from typing import Any
 
 import pytest
 
-from node.engine.councils.scheduled_returns import find_return_time, schedule_return
-from node.views.messages.people import PeopleNames
-from node.views.messages.reader_context import Reader
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.news import list_news
-from node.web.pages import paper_votes
-from node.web.search_index import SearchIndex
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.scheduled_returns import find_return_time, schedule_return
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.news import list_news
+from folkmoot.web.pages import paper_votes
+from folkmoot.web.search_index import SearchIndex
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave, revoke
 from tests.support.councils import farm_councils
 from tests.support.councils.farm_councils import make_council

@@ -9,15 +9,15 @@ from typing import Any
 import msgspec
 import pytest
 
-from node.formats.parsing.office_elections import build_ticked_question
-from node.views.messages.json_data import effect_data
-from node.views.messages.people import PeopleNames
-from node.views.queries.motions.related_items import list_related_items
-from node.web.components.federation.picture_labels import omit_shared_words
-from protocol.codec import decode
-from protocol.council.operations.seats import Recall
-from protocol.ids import format_did_key, format_operation_id
-from protocol.log.operation import MAX_ENVELOPE
+from folkmoot.formats.parsing.office_elections import build_ticked_question
+from folkmoot.views.messages.json_data import effect_data
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.motions.related_items import list_related_items
+from folkmoot.web.components.federation.picture_labels import omit_shared_words
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.operations.seats import Recall
+from folkmoot_protocol.ids import format_did_key, format_operation_id
+from folkmoot_protocol.log.operation import MAX_ENVELOPE
 from tests.support.councils.small_councils import Person, small_charter, wire
 from tests.support.federations.delegate_federations import DelegateFederation, read_part
 from tests.support.federations.endorsing_federations import TieredWorld, found_federation

@@ -3,9 +3,9 @@
 import msgspec
 import pytest
 
-from node.formats.parsing.choice import normalize_choice, read_choice
-from node.formats.parsing.office_elections import build_ranked_question, build_ticked_question
-from node.formats.parsing.opened_ballots import classify_question
+from folkmoot.formats.parsing.choice import normalize_choice, read_choice
+from folkmoot.formats.parsing.office_elections import build_ranked_question, build_ticked_question
+from folkmoot.formats.parsing.opened_ballots import classify_question
 from tests.life.tiers.region import open_region
 from tests.life.tiers.test_opening_votes import use_api
 from tests.support.federations.tallies import Tree, found_commune, found_federation

@@ -6,17 +6,17 @@ from typing import Any
 
 import pytest
 
-from node.engine.home.keystore import NodeKeys
-from node.engine.p2p.peer_connections import KnownPeer
-from node.runtime.maintenance.federation_doctor import examine_federation
-from node.views.queries.federation.federation_margin import assess_federation
-from node.views.queries.federation.federation_verdict import judge_federation
-from node.views.queries.federation.federation_warnings import build_federation_margins
-from node.views.queries.federation.quiet_seats import list_missing_seats, list_quiet_seats
-from node.views.queries.federation.seat_repair import find_repair
-from protocol.codec import decode
-from protocol.ids import format_operation_id
-from protocol.log.operation import MAX_PARTS
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.p2p.peer_connections import KnownPeer
+from folkmoot.runtime.maintenance.federation_doctor import examine_federation
+from folkmoot.views.queries.federation.federation_margin import assess_federation
+from folkmoot.views.queries.federation.federation_verdict import judge_federation
+from folkmoot.views.queries.federation.federation_warnings import build_federation_margins
+from folkmoot.views.queries.federation.quiet_seats import list_missing_seats, list_quiet_seats
+from folkmoot.views.queries.federation.seat_repair import find_repair
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import MAX_PARTS
 from tests.attacks.councils import new_tellers
 from tests.attacks.valleys import DELEGATE, Valley
 from tests.support.councils.real_charters import DAY, PLAIN

@@ -5,13 +5,13 @@ import shutil
 
 import pytest
 
-from node.cli.actions.proofs.votes import check_votes
-from node.formats.documents.certificate_file import read_certificate_file
-from node.formats.i18n.languages import Language
-from node.views.messages.period_report import word_entry
-from node.views.queries.period_report import build_period_report
-from protocol.council.voting.seal import compute_seal
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.proofs.votes import check_votes
+from folkmoot.formats.documents.certificate_file import read_certificate_file
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.period_report import word_entry
+from folkmoot.views.queries.period_report import build_period_report
+from folkmoot_protocol.council.voting.seal import compute_seal
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.federations.answering_towers import FERRY, AnsweringTower
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.federations import build_mandate

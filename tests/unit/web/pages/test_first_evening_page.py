@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.councils.founding_rules import VOTE_HOURS, build_usual_charter, create_founding_charter
-from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
-from protocol.ids import format_operation_id
+from folkmoot.engine.councils.founding_rules import VOTE_HOURS, build_usual_charter, create_founding_charter
+from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import request_to_join
 from tests.support.councils.small_councils import Person, World
 from tests.support.pages.page_client import open_pages

@@ -8,10 +8,10 @@ from urllib.parse import quote
 
 import pytest
 
-from node.engine.federation.seat_applications import build_application, verify_application
-from node.engine.serialization.key_offers import CouncilAddress
-from node.engine.serialization.seat_application import pack_application
-from protocol.ids import format_operation_id
+from folkmoot.engine.federation.seat_applications import build_application, verify_application
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot.engine.serialization.seat_application import pack_application
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Invitation, Person, World, small_charter, wire
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF, found_commune, found_federation
 from tests.support.federations.federations import (

@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from node.views.queries import cache
-from protocol.ids import format_operation_id
+from folkmoot.views.queries import cache
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import request_to_join
 from tests.support.assemblies.assembly_pages import ROOF, build_assembly_path
 from tests.support.assemblies.small_assemblies import ADA, BEN, CYD, DAY, DOV, AssemblyCouncil

@@ -5,9 +5,9 @@ import re
 
 import pytest
 
-from node.testing import settled
-from protocol.codec import decode, encode
-from protocol.ids import format_operation_id
+from folkmoot.testing import settled
+from folkmoot_protocol.codec import decode, encode
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave
 from tests.support.councils.small_councils import wire
 from tests.support.federations.delegate_federations import read_part

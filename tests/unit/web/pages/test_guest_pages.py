@@ -6,11 +6,11 @@ from xml.etree import ElementTree
 
 import pytest
 
-from node.views.queries.tellers.seals import compute_council_seal
-from protocol.council.voting.certificate import read_certificate, verify_certificate
-from protocol.council.voting.decision_record import read_decision
-from protocol.council.voting.seal import compute_seal
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.views.queries.tellers.seals import compute_council_seal
+from folkmoot_protocol.council.voting.certificate import read_certificate, verify_certificate
+from folkmoot_protocol.council.voting.decision_record import read_decision
+from folkmoot_protocol.council.voting.seal import compute_seal
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import leave, membership, new_tellers
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.halls import admit_member

@@ -4,11 +4,11 @@ from functools import partial
 
 import pytest
 
-from node.engine.councils.visitor_view import VisitorView
-from node.engine.serialization.phone_code import format_phone_code
-from node.formats.i18n.english import Language
-from node.views.queries.cache import share_among_visitors
-from protocol.ids import format_did_key
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.engine.serialization.phone_code import format_phone_code
+from folkmoot.formats.i18n.english import Language
+from folkmoot.views.queries.cache import share_among_visitors
+from folkmoot_protocol.ids import format_did_key
 from tests.support.pages.group_scenes import ADA, BEN, CYD, DOV, EVE, open_street, path, text
 
 pytestmark = pytest.mark.trio

@@ -6,12 +6,12 @@ from itertools import pairwise, product
 
 import pytest
 
-from node.views.queries.federation.mandate_renewal import plan_renewal
-from node.web.app import build_litestar_app
-from node.web.notifications.email_delivery import Mailbox
-from node.web.notifications.email_digests import build_digest
-from protocol.council.operations.seats import HandUp
-from protocol.ids import format_did_key, format_operation_id, parse_operation_id
+from folkmoot.views.queries.federation.mandate_renewal import plan_renewal
+from folkmoot.web.app import build_litestar_app
+from folkmoot.web.notifications.email_delivery import Mailbox
+from folkmoot.web.notifications.email_digests import build_digest
+from folkmoot_protocol.council.operations.seats import HandUp
+from folkmoot_protocol.ids import format_did_key, format_operation_id, parse_operation_id
 from tests.attacks.councils import membership, revoke
 from tests.support.councils.small_councils import World
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.commune import Commune
 from tests.life.page_links import serve_pages
 from tests.life.stories import commune_after

@@ -4,11 +4,11 @@ import re
 
 import pytest
 
-from node.web.components import pending_items
-from node.web.opened_pages import format_opened_pages, get_page_key, parse_opened_pages
-from node.web.pages import home_news
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id as text_id
+from folkmoot.web.components import pending_items
+from folkmoot.web.opened_pages import format_opened_pages, get_page_key, parse_opened_pages
+from folkmoot.web.pages import home_news
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id as text_id
 from tests.support.councils.small_councils import small_charter
 from tests.support.pages.discussions import ADA, BEN, CLEO, DAY, RULES, Phone, Street, list_lines
 from tests.support.pages.page_client import open_pages

@@ -2,10 +2,10 @@
 
 import pytest
 
-from node.views.messages.federation.applicant_codes import find_application_code
-from protocol.council.accounting.closed_periods import compute_balances_digest
-from protocol.ids import format_operation_id
-from protocol.log.operation import Content
+from folkmoot.views.messages.federation.applicant_codes import find_application_code
+from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Content
 from tests.attacks.councils import revoke
 from tests.support.councils.account_entries import confirm_entries, write_entry
 from tests.support.councils.small_councils import Person, Teller, World, small_charter

@@ -6,12 +6,12 @@ from datetime import UTC
 
 import pytest
 
-from node.engine.storage.arrival_times import format_arrival_name
-from node.formats.parsing.dates import today
-from node.web.notifications.email_delivery import MailServer
-from node.web.notifications.email_digests import send_emails
-from node.web.opened_pages import get_page_key
-from node.web.read_marks import get_discussion_key
+from folkmoot.engine.storage.arrival_times import format_arrival_name
+from folkmoot.formats.parsing.dates import today
+from folkmoot.web.notifications.email_delivery import MailServer
+from folkmoot.web.notifications.email_digests import send_emails
+from folkmoot.web.opened_pages import get_page_key
+from folkmoot.web.read_marks import get_discussion_key
 from tests.support.assemblies.small_assemblies import ADA, BEN, DOV
 from tests.support.harness.repetitions import repetitions
 from tests.support.pages.late_arrivals import (

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 import pytest
 
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
 from tests.life.account_entries import _entry
 from tests.life.decision_money import pay_as_decided
 from tests.life.stories import commune_after

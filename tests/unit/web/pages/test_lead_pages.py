@@ -2,15 +2,15 @@
 
 import pytest
 
-from node.cli.actions.federation.answer_totals import format_totals
-from node.engine.councils.passed_questions import TIER_TITLE
-from node.formats.parsing.choice import normalize_choice, read_choice
-from node.views.queries.federation.answer_totals import get_answer_totals
-from node.views.queries.federation.implied_answers import find_answer_in_vote
-from node.views.queries.federation.member_answers import map_member_answers
-from node.views.queries.motions.motion_drafts import build_motion_plan
-from protocol.council.operations.seats import Instruct
-from protocol.ids import format_operation_id, parse_operation_id
+from folkmoot.cli.actions.federation.answer_totals import format_totals
+from folkmoot.engine.councils.passed_questions import TIER_TITLE
+from folkmoot.formats.parsing.choice import normalize_choice, read_choice
+from folkmoot.views.queries.federation.answer_totals import get_answer_totals
+from folkmoot.views.queries.federation.implied_answers import find_answer_in_vote
+from folkmoot.views.queries.federation.member_answers import map_member_answers
+from folkmoot.views.queries.motions.motion_drafts import build_motion_plan
+from folkmoot_protocol.council.operations.seats import Instruct
+from folkmoot_protocol.ids import format_operation_id, parse_operation_id
 from tests.attacks.councils import membership
 from tests.life.busy.phones import sign_motion
 from tests.life.predictions.terminal import read_commands

@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.p2p.peer_connections import KnownPeer
-from protocol.council.charter import KNOWN_RULES as KNOWN
-from protocol.ids import format_operation_id
+from folkmoot.engine.p2p.peer_connections import KnownPeer
+from folkmoot_protocol.council.charter import KNOWN_RULES as KNOWN
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave
 from tests.support.councils.changing_rolls import RULES
 from tests.support.councils.deciding_councils import V3World

@@ -4,13 +4,13 @@ from pathlib import Path
 
 import pytest
 
-from node.views.messages.ballots.ballot_status import describe_vote_status
-from node.views.messages.overview import describe_news
-from node.views.messages.reader_context import Reader
-from node.views.queries.ballots.ballots import build_ballot_answer as shown_vote
-from node.views.queries.ballots.ballots import list_ballots
-from node.views.queries.news import list_news
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.ballots.ballot_status import describe_vote_status
+from folkmoot.views.messages.overview import describe_news
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer as shown_vote
+from folkmoot.views.queries.ballots.ballots import list_ballots
+from folkmoot.views.queries.news import list_news
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import leave, membership
 from tests.life.stories import commune_after
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council

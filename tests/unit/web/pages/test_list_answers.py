@@ -2,7 +2,7 @@
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.pages.page_client import plain_page_text
 from tests.support.pages.tally_pages import ROOFERS, Region, open_region_pages
 from tests.support.pages.tier_pages import get_path, list_forms

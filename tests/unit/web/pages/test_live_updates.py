@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from node.web.pages import proposal
-from protocol.ids import format_operation_id
+from folkmoot.web.pages import proposal
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.pages.page_client import open_pages
 from tests.unit.web.pages.test_proposal_list import ADA, BEN, build_street
 

@@ -5,11 +5,11 @@ import time
 import pytest
 from msgspec.structs import replace
 
-from node.features.assembly.round_queries import get_vote_state
-from node.runtime.maintenance.council_doctor import examine_council
-from node.views.schemas import CouncilLine, Outcome
-from protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION, compute_latest_end
-from protocol.ids import format_operation_id
+from folkmoot.features.assembly.round_queries import get_vote_state
+from folkmoot.runtime.maintenance.council_doctor import examine_council
+from folkmoot.views.schemas import CouncilLine, Outcome
+from folkmoot_protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION, compute_latest_end
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.assemblies.small_assemblies import AssemblyCouncil
 from tests.support.councils.secret_ballots import DAY, SecretCouncil
 from tests.support.nodes.homes import run_in_thread

@@ -2,12 +2,12 @@
 
 import pytest
 
-from node.views.queries.members.own_nodes import list_own_nodes, list_personal_nodes
-from node.views.queries.members.signed_operations import map_old_nodes
-from protocol.council.operations.members import revocation_message
-from protocol.ids import format_did_key, format_node_key
-from protocol.keys import REVOCATION_DOMAIN, sign
-from protocol.time_units import DAY_MS
+from folkmoot.views.queries.members.own_nodes import list_own_nodes, list_personal_nodes
+from folkmoot.views.queries.members.signed_operations import map_old_nodes
+from folkmoot_protocol.council.operations.members import revocation_message
+from folkmoot_protocol.ids import format_did_key, format_node_key
+from folkmoot_protocol.keys import REVOCATION_DOMAIN, sign
+from folkmoot_protocol.time_units import DAY_MS
 from tests.attacks.councils import membership
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import Person, Teller, World

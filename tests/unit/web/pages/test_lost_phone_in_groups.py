@@ -3,15 +3,15 @@
 import pytest
 import trio
 
-from node.api.routes.signed_operations import check_signed
-from node.engine.p2p.join_requests import process_join_request
-from node.engine.p2p.sync_messages import Acknowledgement
-from node.engine.p2p.sync_session import CLOSED_REFUSAL
-from node.web.auth.new_phones import LostPhone, NewPhone
-from protocol.council.operations.kinds import node_message
-from protocol.council.operations.members import program_message, revocation_message
-from protocol.ids import format_did_key
-from protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
+from folkmoot.api.routes.signed_operations import check_signed
+from folkmoot.engine.p2p.join_requests import process_join_request
+from folkmoot.engine.p2p.sync_messages import Acknowledgement
+from folkmoot.engine.p2p.sync_session import CLOSED_REFUSAL
+from folkmoot.web.auth.new_phones import LostPhone, NewPhone
+from folkmoot_protocol.council.operations.kinds import node_message
+from folkmoot_protocol.council.operations.members import program_message, revocation_message
+from folkmoot_protocol.ids import format_did_key
+from folkmoot_protocol.keys import ENROLMENT_DOMAIN, NODE_DOMAIN, POSSESSION_DOMAIN, REVOCATION_DOMAIN, sign
 from tests.support.councils.roll_changes import rekey
 from tests.support.councils.small_councils import Person, World, public_key, wire
 from tests.support.pages.group_scenes import ADA, BEN, CYD, DOV, open_street, path, text

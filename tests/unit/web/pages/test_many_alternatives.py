@@ -5,7 +5,7 @@ from html import unescape
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.pages.garden_pages import BEN, CLEO, JO, Garden, garden
 
 __all__ = ["garden"]

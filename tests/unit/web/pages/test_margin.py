@@ -4,18 +4,18 @@ from pathlib import Path
 
 import pytest
 
-from node.formats.i18n.languages import load_language
-from node.runtime.maintenance.margin_doctor import examine_margin
-from node.views.queries.members.margin import (
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.runtime.maintenance.margin_doctor import examine_margin
+from folkmoot.views.queries.members.margin import (
     find_margin,
     list_outdated_signers,
     list_quiet_members,
     list_revived_motions,
 )
-from node.web.notifications.push_messages import build_push_message
-from protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
-from protocol.council.rules import NEWEST_RULES
-from protocol.ids import format_operation_id
+from folkmoot.web.notifications.push_messages import build_push_message
+from folkmoot_protocol.council.charter import ASSEMBLY_RULES, SHARES_RULES
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import remove
 from tests.support.councils.quiet_councils import PEOPLE, found_cedar, get_membership, write_about_self
 from tests.support.councils.real_charters import DAY

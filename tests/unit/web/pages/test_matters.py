@@ -8,10 +8,10 @@ from typing import Any
 
 import pytest
 
-from node.cli.actions.discussion.version_output import format_for_signing, format_version_changes
-from node.views.queries.discussion.proposals import build_proposal_answer
-from node.views.queries.federation.matters import list_matter_periods
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.discussion.version_output import format_for_signing, format_version_changes
+from folkmoot.views.queries.discussion.proposals import build_proposal_answer
+from folkmoot.views.queries.federation.matters import list_matter_periods
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, wire
 from tests.support.federations.delegate_federations import DelegateFederation, read_part
 from tests.support.federations.federations import VALLEY

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.assemblies.assembly_pages import ROOF
 from tests.support.assemblies.small_assemblies import ADA, BEN, DAY, MINUTE, AssemblyCouncil
 from tests.support.councils.farm_councils import make_council

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from node.views.messages.members.contact_details import find_contact_details
-from node.views.queries.members.member_activity import list_contributions
-from protocol.ids import format_operation_id
+from folkmoot.views.messages.members.contact_details import find_contact_details
+from folkmoot.views.queries.members.member_activity import list_contributions
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import admit_member, request_to_join
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.nodes.council_on_node import ADA, BEN, CLEO, CouncilOnNode

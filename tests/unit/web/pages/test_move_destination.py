@@ -6,13 +6,13 @@ from urllib.parse import unquote
 
 import pytest
 
-from node.engine.home.hosted_room import HostedRoom, HostNotice
-from node.views.queries.group_moves import find_planned_move, get_groups_status
-from node.web.council_move import HomeComputer, MovingCouncil, format_move_text, parse_move_text
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.operations.kinds import node_message
-from protocol.keys import NODE_DOMAIN, sign
-from protocol.time_units import DAY_MS
+from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice
+from folkmoot.views.queries.group_moves import find_planned_move, get_groups_status
+from folkmoot.web.council_move import HomeComputer, MovingCouncil, format_move_text, parse_move_text
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.operations.kinds import node_message
+from folkmoot_protocol.keys import NODE_DOMAIN, sign
+from folkmoot_protocol.time_units import DAY_MS
 from tests.attacks.councils import membership
 from tests.support.councils.small_councils import Teller, World, public_key, seed, small_charter, wire
 from tests.support.pages.page_client import open_pages

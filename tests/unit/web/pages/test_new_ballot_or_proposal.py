@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.pages.page_client import open_pages, plain_page_text
 from tests.unit.web.pages.test_proposal_list import ADA, BEN, build_street
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.views.queries.progress import build_progress
-from protocol.council.teller_tasks.roll_changes import RollChangeTasks
-from protocol.ids import format_operation_id
+from folkmoot.views.queries.progress import build_progress
+from folkmoot_protocol.council.teller_tasks.roll_changes import RollChangeTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members
 from tests.support.councils.four_tellers import HALLS, HOUR
 from tests.support.councils.separate_tellers import SeparateTellers

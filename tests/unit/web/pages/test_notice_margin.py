@@ -4,11 +4,11 @@ import re
 
 import pytest
 
-from node.testing import node_at
-from node.views.queries.ballots.ballot_drafts import build_ballot_draft
-from node.views.schemas.ballot_drafts import SHORT_NOTICE, BallotAsked
-from protocol.codec import decode
-from protocol.ids import format_operation_id
+from folkmoot.testing import node_at
+from folkmoot.views.queries.ballots.ballot_drafts import build_ballot_draft
+from folkmoot.views.schemas.ballot_drafts import SHORT_NOTICE, BallotAsked
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members
 from tests.network.councils import all_envelopes, connect_pairs, keys_of, submit
 from tests.support.assemblies.small_assemblies import AssemblyCouncil

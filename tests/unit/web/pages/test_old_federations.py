@@ -7,7 +7,7 @@ import trio
 from trio.testing import wait_all_tasks_blocked
 
 from bench.old_federation import create_logs, measure_pages, measure_passed, measure_size
-from node.views.queries.motions.decisions import list_decisions
+from folkmoot.views.queries.motions.decisions import list_decisions
 from tests.support.councils.small_councils import World, wire
 from tests.support.federations.passed_histories import play_passed_questions
 from tests.support.harness.step_counter import count_instructions

@@ -7,10 +7,10 @@ from html import unescape
 import pytest
 from msgspec.structs import asdict
 
-from node.formats.documents.certificate_file import read_certificate_file, to_json
-from node.views.queries.ballots.ballot_results import is_decision_in_force
-from protocol.council.voting.certificate import build_certificate
-from protocol.ids import format_operation_id
+from folkmoot.formats.documents.certificate_file import read_certificate_file, to_json
+from folkmoot.views.queries.ballots.ballot_results import is_decision_in_force
+from folkmoot_protocol.council.voting.certificate import build_certificate
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import admit_member
 from tests.support.councils.real_charters import DAY, PLAIN, Street, build_setup_charter
 from tests.support.councils.small_councils import Person

@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from node.views.queries.outcomes.question_outcomes import QuestionOutcomes
-from node.views.queries.period_report import build_period_report
-from protocol.ids import format_operation_id
+from folkmoot.views.queries.outcomes.question_outcomes import QuestionOutcomes
+from folkmoot.views.queries.period_report import build_period_report
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE, DelegateFederation, read_part
 from tests.unit.web.pages.test_asked import DAY, address, open_hall
 from tests.unit.web.pages.test_question import hear, wish

@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from protocol.codec import decode
-from protocol.council.charter import SECRET_RULES
-from protocol.ids import format_operation_id
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.charter import SECRET_RULES
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.federations.delegate_federations import read_part
 from tests.support.pages.garden_pages import ANA, BEN, CLEO, DAN, EVA, FINN, HUGO, INES, JO, garden
 

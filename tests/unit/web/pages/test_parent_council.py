@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.serialization.key_offers import CouncilAddress
-from protocol.ids import format_did_key, format_operation_id
+from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot_protocol.ids import format_did_key, format_operation_id
 from tests.support.councils.small_councils import wire
 from tests.support.federations.endorsing_federations import TieredWorld, found_commune
 from tests.support.federations.federations import VALLEY, build_mandate, decide, found_parent

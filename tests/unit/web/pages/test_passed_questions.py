@@ -2,18 +2,18 @@
 
 import pytest
 
-from node.engine.councils.passed_questions import ANSWER_MARGIN_MS, REPORT_MARGIN_MS, TIER_RULE, TIER_TITLE
-from node.engine.councils.visitor_view import VisitorView
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.federation.answer_totals import get_answer_totals
-from node.views.queries.federation.asked import build_report, fetch_asked, fetch_asked_lines
-from node.views.queries.federation.federation_warnings import build_federation_margins
-from node.views.queries.federation.home_votes import find_end_above
-from node.views.queries.federation.report_exchange import ReportExchange, write_report
-from protocol.council.operations.ballots import OpenBallot
-from protocol.council.rules import NEWEST_RULES
-from protocol.ids import format_operation_id
-from protocol.tellers.ballot_question import BallotQuestion
+from folkmoot.engine.councils.passed_questions import ANSWER_MARGIN_MS, REPORT_MARGIN_MS, TIER_RULE, TIER_TITLE
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.federation.answer_totals import get_answer_totals
+from folkmoot.views.queries.federation.asked import build_report, fetch_asked, fetch_asked_lines
+from folkmoot.views.queries.federation.federation_warnings import build_federation_margins
+from folkmoot.views.queries.federation.home_votes import find_end_above
+from folkmoot.views.queries.federation.report_exchange import ReportExchange, write_report
+from folkmoot_protocol.council.operations.ballots import OpenBallot
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion
 from tests.support.councils.small_councils import attachment
 from tests.support.federations.answering_towers import FERRY, TEXT, AnsweringTower
 from tests.support.federations.delegate_federations import read_part

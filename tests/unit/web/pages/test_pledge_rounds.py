@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 from msgspec import to_builtins
 
-from node.formats.parsing.pledges import build_pledge_question
-from protocol.ids import format_operation_id
-from protocol.time_units import DAY_MS
+from folkmoot.formats.parsing.pledges import build_pledge_question
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.time_units import DAY_MS
 from tests.attacks.councils import leave, membership
 from tests.pages.secret_councils import UMA, VIC, WIM, found_birch_close
 from tests.support.councils.farm_councils import ADA, BEN, CYD, QUESTION, build_classes, hold_pledge_round, make_council

@@ -5,15 +5,15 @@ from contextlib import closing
 
 import pytest
 
-from node.engine.councils.council_service import CouncilService
-from node.engine.councils.visitor_view import VisitorView
-from node.engine.storage.store import Store
-from node.formats.parsing.post_marks import PostCandidate, PostElection, encode_post_mark
-from node.views.messages.people import PeopleNames
-from node.views.queries.federation.asked import build_report, fetch_reported_lists
-from node.views.queries.impersonal_items import is_impersonal_ballot
-from protocol.ids import format_operation_id
-from protocol.time_units import DAY_MS
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.engine.storage.store import Store
+from folkmoot.formats.parsing.post_marks import PostCandidate, PostElection, encode_post_mark
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.federation.asked import build_report, fetch_reported_lists
+from folkmoot.views.queries.impersonal_items import is_impersonal_ballot
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.time_units import DAY_MS
 from tests.life.tiers.region import open_region
 from tests.life.tiers.test_opening_votes import use_api
 from tests.support.federations.tallies import DELEGATE

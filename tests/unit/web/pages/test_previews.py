@@ -9,13 +9,13 @@ import trio
 from litestar import Request
 from trio.testing import wait_all_tasks_blocked
 
-from node.features.assembly.stream_pages import serve_assembly_events
-from node.features.meeting import room_pages
-from node.web import page_stream, previews
-from node.web.operations import serve_events
-from node.web.pages.ballot import serve_ballot_events
-from node.web.visits import Visit
-from protocol.ids import format_operation_id
+from folkmoot.features.assembly.stream_pages import serve_assembly_events
+from folkmoot.features.meeting import room_pages
+from folkmoot.web import page_stream, previews
+from folkmoot.web.operations import serve_events
+from folkmoot.web.pages.ballot import serve_ballot_events
+from folkmoot.web.visits import Visit
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.pages.halls import admit_member
 from tests.support.assemblies.assembly_pages import ROOF, appoint_proxy, build_assembly_path

@@ -6,8 +6,8 @@ from html import unescape
 
 import pytest
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.pages.garden_pages import ANA, BEN, CLEO, DAN, EVA, FIRST, HUGO, JO, Garden, garden, of
 from tests.vectors.council_histories import PunctualWitness, open_ballot
 
@@ -86,7 +86,7 @@ async def test_no_one_agrees_to_a_text_that_is_too_long_to_show(
     garden: Garden, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert await garden.signs(JO)
-    monkeypatch.setattr("node.web.components.discussion.change.MAX_TEXT_LENGTH", len(FIRST) - 1)
+    monkeypatch.setattr("folkmoot.web.components.discussion.change.MAX_TEXT_LENGTH", len(FIRST) - 1)
     assert 'data-act="agree' not in await garden.html(JO) + await read_now(garden, JO)
 
 

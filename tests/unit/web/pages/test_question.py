@@ -4,12 +4,12 @@ import re
 
 import pytest
 
-from node.cli.actions.federation.delegate_assents import show_delegate_assents
-from node.views.messages.people import PeopleNames
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.federation.delegate_assents import list_delegate_assents
-from node.views.queries.federation.federation_questions import list_federation_questions
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.federation.delegate_assents import show_delegate_assents
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.federation.delegate_assents import list_delegate_assents
+from folkmoot.views.queries.federation.federation_questions import list_federation_questions
+from folkmoot_protocol.ids import format_operation_id
 from tests.network.councils import all_envelopes, submit
 from tests.support.federations.delegate_federations import DELEGATE_DEVICE, DelegateFederation, read_part
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune

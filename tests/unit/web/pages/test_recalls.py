@@ -6,16 +6,16 @@ from typing import Any
 
 import pytest
 
-from node.engine.councils.visitor_view import VisitorView
-from node.views.messages.json_data import effect_data
-from node.views.messages.people import PeopleNames
-from node.views.queries.federation.recall_drafts import plan_recall
-from node.views.queries.motions.related_items import list_related_items
-from node.views.schemas.ballot_drafts import RecallPlan
-from protocol.codec import decode
-from protocol.council.operations.seats import Recall
-from protocol.ids import format_did_key, format_operation_id
-from protocol.log.operation import MAX_ENVELOPE
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.views.messages.json_data import effect_data
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.federation.recall_drafts import plan_recall
+from folkmoot.views.queries.motions.related_items import list_related_items
+from folkmoot.views.schemas.ballot_drafts import RecallPlan
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.operations.seats import Recall
+from folkmoot_protocol.ids import format_did_key, format_operation_id
+from folkmoot_protocol.log.operation import MAX_ENVELOPE
 from tests.support.councils.small_councils import Person, small_charter, wire
 from tests.support.federations.delegate_federations import DelegateFederation, read_part
 from tests.support.federations.endorsing_federations import found_federation

@@ -5,19 +5,19 @@ from contextlib import asynccontextmanager
 
 import pytest
 
-from node.cli.actions.federation.asked import show_asked
-from node.engine.councils.passed_questions import REPORT_MARGIN_MS
-from node.engine.councils.visitor_view import VisitorView
-from node.runtime.maintenance.federation_doctor import examine_federation
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.federation.asked import build_report, fetch_asked
-from node.views.queries.federation.councils_above import list_paths
-from node.views.queries.federation.endorsements import build_endorsements
-from node.views.queries.federation.federation_warnings import build_federation_margins
-from node.web.notifications.email_delivery import Mailbox
-from node.web.notifications.email_digests import build_digest
-from protocol.council.operations.seats import Instruct
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.federation.asked import show_asked
+from folkmoot.engine.councils.passed_questions import REPORT_MARGIN_MS
+from folkmoot.engine.councils.visitor_view import VisitorView
+from folkmoot.runtime.maintenance.federation_doctor import examine_federation
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.federation.asked import build_report, fetch_asked
+from folkmoot.views.queries.federation.councils_above import list_paths
+from folkmoot.views.queries.federation.endorsements import build_endorsements
+from folkmoot.views.queries.federation.federation_warnings import build_federation_margins
+from folkmoot.web.notifications.email_delivery import Mailbox
+from folkmoot.web.notifications.email_digests import build_digest
+from folkmoot_protocol.council.operations.seats import Instruct
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.support.federations.delegate_federations import read_part
 from tests.support.federations.relaying_towers import OLD_TITLE, TEXT, TITLE, AskingTower

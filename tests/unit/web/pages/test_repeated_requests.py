@@ -4,10 +4,10 @@ import json
 
 import pytest
 
-from node.views.queries.councils import list_join_requests
-from node.views.queries.members.repeated_requests import find_shown_request
-from node.views.queries.motions.obsolete_motions import find_superseded_reason
-from protocol.ids import format_operation_id
+from folkmoot.views.queries.councils import list_join_requests
+from folkmoot.views.queries.members.repeated_requests import find_shown_request
+from folkmoot.views.queries.motions.obsolete_motions import find_superseded_reason
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, wire
 from tests.support.pages.page_client import open_pages
 from tests.support.pages.signing_scenes import ADA, BEN, CLEO, Commune, press_agree, type_command

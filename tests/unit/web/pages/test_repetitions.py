@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.page_links import serve_pages
 from tests.life.stories import commune_after
 from tests.support.councils.farm_councils import ADA, BEN, hold_pledge_round, make_council

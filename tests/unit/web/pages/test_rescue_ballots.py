@@ -5,14 +5,14 @@ from tempfile import mkdtemp
 
 import pytest
 
-from node.views.messages.federation.referrals import ballot_needs_endorsement
-from node.views.pending.inbox import list_inbox_items
-from node.views.queries.federation.federation_warnings import build_federation_margins
-from node.views.queries.federation.seats import build_seats
-from protocol.council.epoch.signatures import sign_replacement
-from protocol.council.operations.ballot_effects import read_effect
-from protocol.council.rules import NEWEST_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot.views.messages.federation.referrals import ballot_needs_endorsement
+from folkmoot.views.pending.inbox import list_inbox_items
+from folkmoot.views.queries.federation.federation_warnings import build_federation_margins
+from folkmoot.views.queries.federation.seats import build_seats
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.operations.ballot_effects import read_effect
+from folkmoot_protocol.council.rules import NEWEST_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from tests.attacks.councils import new_tellers
 from tests.attacks.valleys import DELEGATE, Valley
 from tests.support.councils.real_charters import DAY, HOUR, PLAIN, EarlyWitness

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.halls import ADA, BEN, CLEO, admit_member
 from tests.support.councils.small_councils import World, small_charter

@@ -7,21 +7,28 @@ from urllib.parse import parse_qsl, urlencode
 
 import pytest
 
-from node.cli.actions.motions.charter import describe_charter_terms
-from node.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
-from node.formats.i18n.english import Language
-from node.formats.parsing.charter_defaults import DEFAULT_PARTS
-from node.views.messages.federation.majorities import count_majorities
-from node.views.messages.motions.charter_history import list_revisions
-from node.views.messages.motions.charter_notes import count_needed
-from node.views.messages.motions.charter_sentences import find_changed_rules
-from node.views.messages.motions.motion_details import preview_assent_count
-from node.views.messages.people import PeopleNames
-from node.views.queries.motions.decision_status import find_end_reason
-from node.web.components.motions.rule_edits import set_rule
-from protocol.council.charter import ASSEMBLY_RULES, NEWEST_RULES, SECRET_RULES, SHARES_RULES, VERSIONS, parse_charter
-from protocol.council.operations.kinds import CharterChange, Office, Remove
-from protocol.ids import format_operation_id
+from folkmoot.cli.actions.motions.charter import describe_charter_terms
+from folkmoot.features.assembly.charter_messages import SUGGESTED_RULES, build_assembly_rules
+from folkmoot.formats.i18n.english import Language
+from folkmoot.formats.parsing.charter_defaults import DEFAULT_PARTS
+from folkmoot.views.messages.federation.majorities import count_majorities
+from folkmoot.views.messages.motions.charter_history import list_revisions
+from folkmoot.views.messages.motions.charter_notes import count_needed
+from folkmoot.views.messages.motions.charter_sentences import find_changed_rules
+from folkmoot.views.messages.motions.motion_details import preview_assent_count
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.motions.decision_status import find_end_reason
+from folkmoot.web.components.motions.rule_edits import set_rule
+from folkmoot_protocol.council.charter import (
+    ASSEMBLY_RULES,
+    NEWEST_RULES,
+    SECRET_RULES,
+    SHARES_RULES,
+    VERSIONS,
+    parse_charter,
+)
+from folkmoot_protocol.council.operations.kinds import CharterChange, Office, Remove
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.real_charters import DAY, Street, build_setup_charter
 from tests.support.federations.delegate_federations import DelegateFederation
 from tests.support.pages.page_client import open_pages

@@ -4,14 +4,14 @@ from pathlib import Path
 
 import pytest
 
-from node.client.charters import build_new_charter
-from node.engine.councils.continuation import copy_charter, is_charter_copied
-from node.engine.p2p.peer_connections import KnownPeer
-from protocol import NEWEST_RULES
-from protocol.codec import decode
-from protocol.council.charter import GROUP_RULES, KNOWN_RULES, SECRET_RULES, parse_charter
-from protocol.ids import format_operation_id
-from protocol.time_units import DAY_MS
+from folkmoot.client.charters import build_new_charter
+from folkmoot.engine.councils.continuation import copy_charter, is_charter_copied
+from folkmoot.engine.p2p.peer_connections import KnownPeer
+from folkmoot_protocol import NEWEST_RULES
+from folkmoot_protocol.codec import decode
+from folkmoot_protocol.council.charter import GROUP_RULES, KNOWN_RULES, SECRET_RULES, parse_charter
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.time_units import DAY_MS
 from tests.support.councils.deciding_councils import V3World
 from tests.support.councils.small_councils import wire
 from tests.support.federations.delegate_federations import VALLEY, DelegateFederation

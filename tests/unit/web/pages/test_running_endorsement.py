@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from node.views.queries.federation.endorsements import get_endorsement
-from protocol.ids import format_operation_id
+from folkmoot.views.queries.federation.endorsements import get_endorsement
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import wire
 from tests.support.federations.endorsing_federations import found_federation, found_named_commune
 from tests.support.federations.reviewed_federations import ReviewedFederation

@@ -6,12 +6,12 @@ from html import unescape
 import pytest
 from trio.testing import wait_all_tasks_blocked
 
-from node.views.messages.people import PeopleNames
-from node.web.search_index import MAX_RESULTS
-from protocol.council.charter import SECRET_RULES, parse_charter
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
-from protocol.log.operation import Envelope
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.web.search_index import MAX_RESULTS
+from folkmoot_protocol.council.charter import SECRET_RULES, parse_charter
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Envelope
 from tests.pages.counted_ballots import hold_vote
 from tests.pages.halls import admit_member, request_to_join
 from tests.support.councils.small_councils import Person, World, small_charter, wire

@@ -5,7 +5,7 @@ from html import unescape
 
 import pytest
 
-from protocol.ids import format_did_key
+from folkmoot_protocol.ids import format_did_key
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World
 from tests.support.nodes.council_on_node import ADA, BEN, CLEO

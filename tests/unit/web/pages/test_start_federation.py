@@ -12,13 +12,13 @@ from typing import Any
 
 import pytest
 
-from node.engine.federation.seat_applications import build_application, verify_application
-from node.engine.federation.teller_offers import sign_offer
-from node.engine.home.keystore import NodeKeys
-from node.engine.serialization.seat_application import pack_application
-from node.views.queries.federation.applicant_codes import find_own_code
-from protocol.codec import encode
-from protocol.ids import format_operation_id
+from folkmoot.engine.federation.seat_applications import build_application, verify_application
+from folkmoot.engine.federation.teller_offers import sign_offer
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.engine.serialization.seat_application import pack_application
+from folkmoot.views.queries.federation.applicant_codes import find_own_code
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, Teller, World, seed, small_charter, template_charter, wire
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF
 from tests.support.federations.federations import build_mandate, decide, submit_application
@@ -232,7 +232,7 @@ def test_the_phone_signs_only_the_start_that_was_shown(tmp_path: Path) -> None:
         "other rules": [{**charter, "charter": {**lowered, "purpose": "to rule"}}, belief, tellers, hill, dock],
         "a text": [belief, tellers, {"kind": "adopt"}, hill, dock],
     }
-    scripts = shutil.copytree(ROOT / "node/web/static", tmp_path / "static")
+    scripts = shutil.copytree(ROOT / "node/folkmoot/web/static", tmp_path / "static")
     (scripts / "package.json").write_text('{"type": "module"}')
     data = encode([[wire(one) for one in valley.said], rules, shown, [list(item) for item in batches.items()]])
     output = subprocess.check_output(["node", "--input-type=module", "--eval", LIST_ACCEPTED], cwd=scripts, input=data)

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from protocol.ids import format_operation_id
+from folkmoot_protocol.ids import format_operation_id
 from tests.pages.halls import admit_member
 from tests.support.councils.small_councils import Person, World, small_charter
 from tests.support.pages.page_client import open_pages, plain_page_text

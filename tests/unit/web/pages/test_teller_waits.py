@@ -4,20 +4,20 @@ from html import unescape
 
 import pytest
 
-from node.engine.p2p.peer_connections import KnownPeer
-from node.formats.i18n.languages import Language
-from node.views.messages.ballots.ballot_events import describe_ballot_operation
-from node.views.messages.federation.binding_decisions import describe_binding_decision
-from node.views.messages.people import PeopleNames
-from node.views.messages.reader_context import Reader
-from node.views.queries.ballots.ballots import build_ballot_answer
-from node.views.queries.tellers.teller_waits import list_teller_waits
-from node.views.schemas.endorsements import BindingAnswer
-from protocol.council.operations.kinds import parse_body
-from protocol.council.teller_tasks.ballots import MAX_MEMBER_BALLOTS
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
-from protocol.log.operation import Content
+from folkmoot.engine.p2p.peer_connections import KnownPeer
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.views.messages.ballots.ballot_events import describe_ballot_operation
+from folkmoot.views.messages.federation.binding_decisions import describe_binding_decision
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.messages.reader_context import Reader
+from folkmoot.views.queries.ballots.ballots import build_ballot_answer
+from folkmoot.views.queries.tellers.teller_waits import list_teller_waits
+from folkmoot.views.schemas.endorsements import BindingAnswer
+from folkmoot_protocol.council.operations.kinds import parse_body
+from folkmoot_protocol.council.teller_tasks.ballots import MAX_MEMBER_BALLOTS
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Content
 from tests.attacks.councils import found_with_members
 from tests.support.councils.four_tellers import DAY, HALLS, HOUR
 from tests.support.councils.small_councils import Teller, wire

@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import small_charter
 from tests.support.pages.discussions import ADA, BEN, CLEO, RULES, Phone, Street
 from tests.support.pages.page_client import open_pages

@@ -4,18 +4,18 @@ from pathlib import Path
 
 import pytest
 
-from node.engine.home.keystore import NodeKeys
-from node.views.messages.json_data import is_same_effect
-from node.views.messages.motions.effect_wording import word_effect
-from node.views.messages.motions.motion_status import SHARES_NOTE
-from node.views.messages.people import PeopleNames
-from node.views.pending.registry import list_pending_items
-from node.views.queries.federation.instructions import list_proposed_instructions
-from node.views.queries.motions.assent_operations import build_assent_plan
-from node.views.queries.motions.motions import list_motions
-from node.views.queries.motions.twins import group_twins
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.views.messages.json_data import is_same_effect
+from folkmoot.views.messages.motions.effect_wording import word_effect
+from folkmoot.views.messages.motions.motion_status import SHARES_NOTE
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.pending.registry import list_pending_items
+from folkmoot.views.queries.federation.instructions import list_proposed_instructions
+from folkmoot.views.queries.motions.assent_operations import build_assent_plan
+from folkmoot.views.queries.motions.motions import list_motions
+from folkmoot.views.queries.motions.twins import group_twins
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.support.councils.small_councils import Person, seed
 from tests.support.federations.delegate_federations import read_part
 from tests.support.federations.federations import decide, found_test_commune, submit_application
@@ -82,7 +82,7 @@ async def test_a_motion_that_cannot_be_shown_leaves_the_others_listed(
 
     async with open_pages(tmp_path, cases) as hall:
         service = hall.hall.service
-        monkeypatch.setattr("node.views.queries.motions.motions.word_effect", word_or_fail)
+        monkeypatch.setattr("folkmoot.views.queries.motions.motions.word_effect", word_or_fail)
         listed = list_motions(service, service.councils[cases.council.id])
         assert [one.motion for one in listed if one.state == "open"] == [format_operation_id(sound)]
         assert service.faults.counts.pop("features") == 1

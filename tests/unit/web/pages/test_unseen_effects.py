@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id as name
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id as name
 from tests.support.assemblies import small_assemblies
 from tests.support.councils.small_councils import small_charter
 from tests.support.federations.delegate_federations import DelegateFederation

@@ -7,12 +7,12 @@ from urllib.parse import urlencode
 
 import pytest
 
-from node.engine.serialization.key_offers import CouncilAddress, parse_seat_invitation
-from node.formats.i18n.english import Language
-from node.views.messages.federation.waiting_details import describe_asked_effect
-from node.views.messages.federation.waiting_effects import find_asked_effect
-from node.web.components.federation.start_overview import is_joining
-from protocol.ids import format_operation_id
+from folkmoot.engine.serialization.key_offers import CouncilAddress, parse_seat_invitation
+from folkmoot.formats.i18n.english import Language
+from folkmoot.views.messages.federation.waiting_details import describe_asked_effect
+from folkmoot.views.messages.federation.waiting_effects import find_asked_effect
+from folkmoot.web.components.federation.start_overview import is_joining
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.busy.phones import list_links, sign, sign_motion, vote
 from tests.life.page_elements import parse_page
 from tests.life.tiers.councils import Tier

@@ -2,13 +2,13 @@
 
 import pytest
 
-from node.formats.i18n.languages import TERMINAL_LANGUAGE
-from node.views.messages.ballots.ballot_outcomes import describe_result
-from node.views.messages.motions.charter_sentences import word_charter
-from node.views.messages.motions.vote_shares import describe_effect_shares
-from node.views.messages.people import PeopleNames
-from node.views.queries.ballots.ballot_results import build_result_line
-from protocol.ids import format_operation_id
+from folkmoot.formats.i18n.languages import TERMINAL_LANGUAGE
+from folkmoot.views.messages.ballots.ballot_outcomes import describe_result
+from folkmoot.views.messages.motions.charter_sentences import word_charter
+from folkmoot.views.messages.motions.vote_shares import describe_effect_shares
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.ballots.ballot_results import build_result_line
+from folkmoot_protocol.ids import format_operation_id
 from tests.life.commune import MemoryService
 from tests.support.councils.real_charters import DAY, PLAIN, Street, build_adoption, build_setup_charter
 from tests.support.councils.small_councils import Person

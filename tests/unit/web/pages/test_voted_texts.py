@@ -6,11 +6,11 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from node.formats.texts.text_diff import MAX_TEXT_LENGTH
-from protocol.council.charter import NEWEST_RULES
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
-from protocol.log.operation import Envelope
+from folkmoot.formats.texts.text_diff import MAX_TEXT_LENGTH
+from folkmoot_protocol.council.charter import NEWEST_RULES
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.log.operation import Envelope
 from tests.attacks.councils import membership
 from tests.life.page_elements import parse_page
 from tests.pages.halls import admit_member

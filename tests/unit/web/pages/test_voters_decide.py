@@ -4,12 +4,12 @@ import re
 
 import pytest
 
-from node.client.charters import DEFAULT_PARTS
-from node.engine.councils.voters_decide import build_voters_terms, let_voters_decide
-from node.formats.i18n.english import TERMINAL_LANGUAGE
-from node.views.messages.motions.charter_prices import describe_prices, list_charter_warnings
-from protocol.council.teller_tasks.next_action import TellerTasks
-from protocol.ids import format_operation_id
+from folkmoot.client.charters import DEFAULT_PARTS
+from folkmoot.engine.councils.voters_decide import build_voters_terms, let_voters_decide
+from folkmoot.formats.i18n.english import TERMINAL_LANGUAGE
+from folkmoot.views.messages.motions.charter_prices import describe_prices, list_charter_warnings
+from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import found_with_members, membership, remove
 from tests.support.councils.real_charters import EarlyWitness
 from tests.support.councils.small_councils import default_rules, small_charter

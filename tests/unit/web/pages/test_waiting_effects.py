@@ -4,20 +4,20 @@ from typing import get_args
 
 import pytest
 
-from node.engine.tellers.relayed_questions import check_relay
-from node.formats.i18n.languages import Language
-from node.formats.parsing.effect_sheet import format_sheet, read_sheet
-from node.views.messages.federation.waiting_details import describe_asked_effect, word_question
-from node.views.messages.federation.waiting_effects import AskedEffect, build_sheet, format_effect_title
-from node.views.messages.people import PeopleNames
-from node.views.queries.ballots.ballot_results import build_ballot_result
-from node.views.queries.federation.endorsements import get_endorsement
-from node.views.queries.impersonal_items import is_impersonal_item
-from node.views.queries.motions.motions import build_motion_answer
-from protocol.codec import encode
-from protocol.council.federation.waiting_effects import has_to_wait
-from protocol.council.operations.kinds import Effect
-from protocol.ids import digest, format_operation_id
+from folkmoot.engine.tellers.relayed_questions import check_relay
+from folkmoot.formats.i18n.languages import Language
+from folkmoot.formats.parsing.effect_sheet import format_sheet, read_sheet
+from folkmoot.views.messages.federation.waiting_details import describe_asked_effect, word_question
+from folkmoot.views.messages.federation.waiting_effects import AskedEffect, build_sheet, format_effect_title
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.ballots.ballot_results import build_ballot_result
+from folkmoot.views.queries.federation.endorsements import get_endorsement
+from folkmoot.views.queries.impersonal_items import is_impersonal_item
+from folkmoot.views.queries.motions.motions import build_motion_answer
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.council.federation.waiting_effects import has_to_wait
+from folkmoot_protocol.council.operations.kinds import Effect
+from folkmoot_protocol.ids import digest, format_operation_id
 from tests.pages.halls import request_to_join
 from tests.support.councils.small_councils import Person, attachment, wire
 from tests.support.federations.endorsing_federations import MORE_THAN_HALF, found_federation, found_named_commune

@@ -5,11 +5,11 @@ from pathlib import Path
 import pytest
 from msgspec.structs import replace
 
-from node.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
-from node.runtime.demo.certificates import write_domain_certificate
-from node.testing import LOOPBACK
-from node.views.queries.councils import build_charter_answer
-from protocol.ids import format_operation_id
+from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from folkmoot.runtime.demo.certificates import write_domain_certificate
+from folkmoot.testing import LOOPBACK
+from folkmoot.views.queries.councils import build_charter_answer
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import new_tellers
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import Person, Teller, World, small_charter

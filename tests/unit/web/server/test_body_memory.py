@@ -9,12 +9,12 @@ import pytest
 import trio
 from trio.testing import wait_all_tasks_blocked
 
-from node.web.server.address import HallAddress
-from node.web.server.body_memory import LargeBodies
-from node.web.server.request_guard import RequestGuard
-from node.web.upload_limits import check_value_count
-from protocol.codec import encode
-from protocol.errors import Malformed
+from folkmoot.web.server.address import HallAddress
+from folkmoot.web.server.body_memory import LargeBodies
+from folkmoot.web.server.request_guard import RequestGuard
+from folkmoot.web.upload_limits import check_value_count
+from folkmoot_protocol.codec import encode
+from folkmoot_protocol.errors import Malformed
 from tests.support.pages.phone_requests import ADA, BEN, CYD, ask, create_cookie, found_council, get_path, open_hall
 
 pytestmark = pytest.mark.trio

@@ -6,8 +6,8 @@ import pytest
 import trio
 from trio.testing import MockClock
 
-from node.web.search_index import SearchIndex
-from node.web.server.cache_warmup import keep_caches_warm
+from folkmoot.web.search_index import SearchIndex
+from folkmoot.web.server.cache_warmup import keep_caches_warm
 from tests.support.nodes.council_on_node import ADA, BEN, CouncilOnNode
 from tests.support.nodes.proposals_on_node import hall
 

@@ -14,11 +14,11 @@ from urllib.parse import urlsplit
 import pytest
 from msgspec.structs import replace
 
-from node.runtime.demo.village import free_ports
-from node.testing import LOOPBACK
-from node.views.schemas.hall import HallAnswer
-from node.web.app import build_litestar_app
-from node.web.auth.local_pass import LocalPass
+from folkmoot.runtime.demo.village import free_ports
+from folkmoot.testing import LOOPBACK
+from folkmoot.views.schemas.hall import HallAnswer
+from folkmoot.web.app import build_litestar_app
+from folkmoot.web.auth.local_pass import LocalPass
 from tests.support.councils.small_councils import Person
 from tests.support.nodes.homes import run_in_thread
 from tests.support.pages.local_browser import STRANGER, Browser

@@ -7,13 +7,13 @@ import trio
 from litestar import Request
 from trio.testing import wait_all_tasks_blocked
 
-from node.features.meeting import room_pages
-from node.features.meeting.gestures import Gesture
-from node.features.meeting.room_registry import get_rooms
-from node.web import operations
-from node.web.server.reload_turns import ReloadTurns
-from node.web.visits import Visit
-from protocol.ids import format_operation_id
+from folkmoot.features.meeting import room_pages
+from folkmoot.features.meeting.gestures import Gesture
+from folkmoot.features.meeting.room_registry import get_rooms
+from folkmoot.web import operations
+from folkmoot.web.server.reload_turns import ReloadTurns
+from folkmoot.web.visits import Visit
+from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import membership
 from tests.support.councils.farm_councils import ADA, BEN, CYD, make_council
 from tests.support.pages.page_client import open_pages

@@ -9,11 +9,11 @@ import pytest
 import trio
 import trio.testing
 
-from node.formats.i18n.languages import load_language
-from node.web.error_messages import describe_refusal, get_refusal_messages
-from node.web.server.address import HallAddress
-from node.web.server.https_redirect import build_https_notice, build_https_redirect
-from node.web.server.request_guard import RequestGuard
+from folkmoot.formats.i18n.languages import load_language
+from folkmoot.web.error_messages import describe_refusal, get_refusal_messages
+from folkmoot.web.server.address import HallAddress
+from folkmoot.web.server.https_redirect import build_https_notice, build_https_redirect
+from folkmoot.web.server.request_guard import RequestGuard
 
 ROOT = Path(__file__).resolve().parents[4]
 

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from jinja2 import Environment, FileSystemLoader
 
-from node.web.server.template_cache import TemplateCache
+from folkmoot.web.server.template_cache import TemplateCache
 
 
 class CountingEnvironment(Environment):

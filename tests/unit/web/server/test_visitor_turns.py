@@ -5,10 +5,10 @@ from functools import partial
 import pytest
 import trio
 
-from node.web.server.visitor_turns import VisitorTurns
-from node.web.static_files import get_static_path
-from protocol.ids import format_operation_id
-from protocol.time_units import DAY_MS
+from folkmoot.web.server.visitor_turns import VisitorTurns
+from folkmoot.web.static_files import get_static_path
+from folkmoot_protocol.ids import format_operation_id
+from folkmoot_protocol.time_units import DAY_MS
 from tests.attacks.councils import found_with_members
 from tests.support.councils.roll_changes import enrol
 from tests.support.councils.small_councils import wire

@@ -5,13 +5,13 @@ import math
 import pytest
 import trio
 
-from node.engine.councils.stored_council import AttachmentCursor
-from node.engine.transport.connection_limits import ConnectionAdmission
+from folkmoot.engine.councils.stored_council import AttachmentCursor
+from folkmoot.engine.transport.connection_limits import ConnectionAdmission
 from tests.support.replication.log_writing import ADA, BEN, CLEO, HALL, add_lost_files, comment, council_of
 from tests.support.replication.memory_network import MINUTE, play
 from tests.support.replication.small_caps import lower_caps
 
-P2P = "node.engine.p2p."
+P2P = "folkmoot.engine.p2p."
 
 
 @pytest.mark.parametrize(

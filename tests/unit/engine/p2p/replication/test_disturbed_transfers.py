@@ -5,10 +5,10 @@ from contextlib import suppress
 import pytest
 import trio
 
-from node.engine.p2p.join_requests import send_join_request
-from node.engine.p2p.sync_messages import Hello, Operations
-from node.engine.p2p.sync_session import SYNC_PROTOCOL
-from node.engine.transport.errors import HostError
+from folkmoot.engine.p2p.join_requests import send_join_request
+from folkmoot.engine.p2p.sync_messages import Hello, Operations
+from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL
+from folkmoot.engine.transport.errors import HostError
 from tests.support.councils.small_councils import wire
 from tests.support.replication.log_writing import (
     ADA,
@@ -129,7 +129,7 @@ def test_long_chains_arrive_from_a_moved_hall_on_a_slow_line(tmp_path, was):
         await trio.sleep(30 * MINUTE)
         assert cleo.count(id) == len(world.said)
 
-    with lower_caps({LIMBO: MAX_LIMBO, "node.engine.p2p.sync_messages.BATCH_BYTES": 16_000}):
+    with lower_caps({LIMBO: MAX_LIMBO, "folkmoot.engine.p2p.sync_messages.BATCH_BYTES": 16_000}):
         play(tmp_path, story)
 
 

@@ -4,10 +4,10 @@ from functools import partial
 
 import trio
 
-from node.engine.federation.parent_councils import ParentFollower
-from node.engine.p2p.sync_messages import MAX_FRAME, EndOfOperations, Hello, OperationsRequest, encode_frame
-from node.engine.p2p.sync_session import SYNC_PROTOCOL
-from node.engine.serialization.key_offers import CouncilAddress
+from folkmoot.engine.federation.parent_councils import ParentFollower
+from folkmoot.engine.p2p.sync_messages import MAX_FRAME, EndOfOperations, Hello, OperationsRequest, encode_frame
+from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL
+from folkmoot.engine.serialization.key_offers import CouncilAddress
 from tests.support.councils.small_councils import Person
 from tests.support.federations.federations import found_parent, found_test_commune, seat_council
 from tests.support.replication.log_writing import comment

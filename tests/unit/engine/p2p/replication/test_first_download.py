@@ -4,9 +4,9 @@ from contextlib import suppress
 
 import trio
 
-from node.engine.p2p.sync_messages import Hello
-from node.engine.p2p.sync_session import SYNC_PROTOCOL
-from node.engine.transport.errors import HostError
+from folkmoot.engine.p2p.sync_messages import Hello
+from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL
+from folkmoot.engine.transport.errors import HostError
 from tests.support.councils.small_councils import wire
 from tests.support.replication.log_writing import ADA, BARN, BEN, CLEO, HALL, comment, council_of, replace_teller
 from tests.support.replication.memory_network import MINUTE, play

@@ -3,7 +3,7 @@
 import pytest
 import trio
 
-from node.engine.p2p.join_requests import send_join_request
+from folkmoot.engine.p2p.join_requests import send_join_request
 from tests.support.councils.small_councils import wire
 from tests.support.replication.log_writing import (
     ADA,

@@ -4,12 +4,12 @@ from contextlib import suppress
 
 import trio
 
-from node.engine.p2p.gossip import format_topic
-from node.engine.p2p.join_requests import JOIN_PROTOCOL
-from node.engine.p2p.sync_messages import MAX_FRAME, Comparison, Hello, Operations, encode_frame
-from node.engine.p2p.sync_session import SYNC_PROTOCOL
-from node.engine.transport.errors import HostError
-from protocol.log.sorted_items import encode_varint
+from folkmoot.engine.p2p.gossip import format_topic
+from folkmoot.engine.p2p.join_requests import JOIN_PROTOCOL
+from folkmoot.engine.p2p.sync_messages import MAX_FRAME, Comparison, Hello, Operations, encode_frame
+from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL
+from folkmoot.engine.transport.errors import HostError
+from folkmoot_protocol.log.sorted_items import encode_varint
 from tests.support.councils.small_councils import Person, wire
 from tests.support.replication.log_writing import ADA, BEN, CLEO, HALL, LARGE_FILE, comment, council_of
 from tests.support.replication.memory_network import MINUTE, play

@@ -2,7 +2,7 @@
 
 import trio
 
-from protocol.council.epoch.signatures import sign_replacement
+from folkmoot_protocol.council.epoch.signatures import sign_replacement
 from tests.attacks.councils import new_tellers
 from tests.support.councils.small_councils import Teller, World, build_epoch_operation, wire
 from tests.support.replication.log_writing import ADA, BEN, CLEO, DAN, EVE, add_epochs, council_of, decide

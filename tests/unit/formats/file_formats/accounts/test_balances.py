@@ -4,9 +4,9 @@ from itertools import accumulate, permutations
 
 import pytest
 
-from node.formats.file_formats.accounts.bank_file import read_bank_file
-from node.formats.file_formats.accounts.bank_statement import Balance
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.accounts.bank_file import read_bank_file
+from folkmoot.formats.file_formats.accounts.bank_statement import Balance
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 from tests.unit.formats.file_formats.accounts.test_zip_archive import build_zip
 

@@ -6,9 +6,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.formats.file_formats.accounts.bank_file import mark_payments, read_bank_file
-from node.formats.file_formats.accounts.bank_statement import Balance, Payment
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.accounts.bank_file import mark_payments, read_bank_file
+from folkmoot.formats.file_formats.accounts.bank_statement import Balance, Payment
+from folkmoot_protocol.errors import Malformed
 from tests.support.files.workbooks import build_xlsx, xlsx_sheet
 from tests.support.harness.table_tests import for_each_row
 

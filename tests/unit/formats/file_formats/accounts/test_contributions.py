@@ -1,7 +1,7 @@
 import pytest
 
-from node.formats.file_formats.accounts.contributions import read_contributions
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.accounts.contributions import read_contributions
+from folkmoot_protocol.errors import Malformed
 
 
 @pytest.mark.parametrize(

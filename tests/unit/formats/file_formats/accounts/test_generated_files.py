@@ -6,11 +6,11 @@ from random import Random
 
 import pytest
 
-from node.formats.file_formats.accounts.bank_file import read_bank_file
-from node.formats.file_formats.accounts.bank_statement import Statement
-from node.formats.file_formats.accounts.expense_app_file import read_expense_file
-from node.support.text_files import LineError
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.accounts.bank_file import read_bank_file
+from folkmoot.formats.file_formats.accounts.bank_statement import Statement
+from folkmoot.formats.file_formats.accounts.expense_app_file import read_expense_file
+from folkmoot.support.text_files import LineError
+from folkmoot_protocol.errors import Malformed
 from tests.support.accounts.bank_files import Line, format_cents, write_statement
 from tests.support.files.workbooks import build_ods, build_xlsx, ods_sheet, xlsx_sheet
 from tests.support.harness.repetitions import repetitions

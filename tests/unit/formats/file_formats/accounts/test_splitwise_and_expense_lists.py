@@ -6,11 +6,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.features.accounts.exports import export_entries
-from node.features.accounts.table_headings_messages import list_all_headings
-from node.formats.file_formats.accounts.expense_app_file import read_expense_file
-from node.formats.i18n.languages import list_languages
-from protocol.errors import Malformed
+from folkmoot.features.accounts.exports import export_entries
+from folkmoot.features.accounts.table_headings_messages import list_all_headings
+from folkmoot.formats.file_formats.accounts.expense_app_file import read_expense_file
+from folkmoot.formats.i18n.languages import list_languages
+from folkmoot_protocol.errors import Malformed
 from tests.support.files.workbooks import build_ods, build_xlsx, ods_sheet, xlsx_sheet
 from tests.support.harness.table_tests import for_each_row
 from tests.unit.accounting.sample_book import ALL, TILL, make_entry, member_account

@@ -7,9 +7,9 @@ from datetime import date
 
 import pytest
 
-from node.formats.file_formats.accounts.bank_file import read_bank_file
-from node.formats.file_formats.accounts.bank_statement import Balance, Statement
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.accounts.bank_file import read_bank_file
+from folkmoot.formats.file_formats.accounts.bank_statement import Balance, Statement
+from folkmoot_protocol.errors import Malformed
 
 RENT, POWER = ("2027-04-03", 27550), ("2027-04-22", -8890)
 

@@ -5,8 +5,8 @@ from zipfile import ZipFile, ZipInfo
 
 import pytest
 
-from node.formats.file_formats.accounts.bank_file import read_bank_file
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.accounts.bank_file import read_bank_file
+from folkmoot_protocol.errors import Malformed
 
 
 def build_zip(**files: str) -> bytes:

@@ -7,11 +7,11 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.formats.file_formats.archives.document_dates import find_day
-from node.formats.file_formats.archives.pdf_text import split_aligned
-from node.formats.file_formats.archives.reader import read_source
-from node.formats.file_formats.archives.source import Source
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.archives.document_dates import find_day
+from folkmoot.formats.file_formats.archives.pdf_text import split_aligned
+from folkmoot.formats.file_formats.archives.reader import read_source
+from folkmoot.formats.file_formats.archives.source import Source
+from folkmoot_protocol.errors import Malformed
 from tests.support.files.office_documents import build_pdf
 from tests.support.files.workbooks import build_ods, build_xlsx, build_zip, ods_sheet, xlsx_sheet
 from tests.support.harness.table_tests import for_each_row

@@ -1,6 +1,6 @@
 """Tests of converting HTML and Markdown to plain text for an archive."""
 
-from node.formats.file_formats.archives.html_text import convert_html, convert_markdown
+from folkmoot.formats.file_formats.archives.html_text import convert_html, convert_markdown
 from tests.support.harness.table_tests import for_each_row
 
 

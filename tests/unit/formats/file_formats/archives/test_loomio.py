@@ -10,10 +10,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.formats.file_formats.archives.entry import MAX_PAGE_BYTES, ArchiveEntry, parse_page, split_pages
-from node.formats.file_formats.archives.reader import read_source
-from node.formats.file_formats.archives.source import Source
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.archives.entry import MAX_PAGE_BYTES, ArchiveEntry, parse_page, split_pages
+from folkmoot.formats.file_formats.archives.reader import read_source
+from folkmoot.formats.file_formats.archives.source import Source
+from folkmoot_protocol.errors import Malformed
 from tests.support.files.loomio_exports import VERSIONS, Version, write_export
 from tests.support.files.workbooks import build_xlsx, xlsx_sheet
 from tests.support.harness.strategies import letters
@@ -334,7 +334,7 @@ def test_arbitrary_records_give_entries_or_are_refused(records: list[tuple[str, 
 
 @given(st.lists(st.text(letters, max_size=40).map(lambda text: text * 900), min_size=1, max_size=4))
 def test_pages_contain_every_character_once(written: list[str]) -> None:
-    from node.formats.file_formats.archives.entry import ArchivedPost
+    from folkmoot.formats.file_formats.archives.entry import ArchivedPost
 
     pages = split_pages(ArchiveEntry("Long", "x", [ArchivedPost(one, by="Ana") for one in written]))
     assert all(len(page.encode()) <= MAX_PAGE_BYTES for page in pages)

@@ -7,10 +7,10 @@ from zipfile import ZipFile
 
 import pytest
 
-from node.formats.file_formats.archives.documents import read_document
-from node.formats.file_formats.archives.hidden_content import has_hidden_content
-from node.formats.file_formats.archives.reader import read_source
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.archives.documents import read_document
+from folkmoot.formats.file_formats.archives.hidden_content import has_hidden_content
+from folkmoot.formats.file_formats.archives.reader import read_source
+from folkmoot_protocol.errors import Malformed
 from tests.support.files.office_documents import (
     DOCX_LIST,
     DOCX_NUMBERING,

@@ -7,8 +7,8 @@ from random import Random
 
 import pytest
 
-from node.formats.file_formats.archives.people import MAX_ROWS, is_plain_list, list_names, read_member_tables
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.archives.people import MAX_ROWS, is_plain_list, list_names, read_member_tables
+from folkmoot_protocol.errors import Malformed
 from tests.support.files.loomio_exports import write_export
 from tests.support.files.workbooks import build_ods, ods_sheet
 from tests.support.harness.table_tests import for_each_row

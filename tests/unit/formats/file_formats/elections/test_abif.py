@@ -2,11 +2,11 @@ from typing import Any
 
 import pytest
 
-from node.engine.serialization.votes_export import FORMATS
-from node.formats.file_formats.elections.abif import is_abif, read_abif
-from protocol.counting.elections import ApprovalElection, RankedElection, ScoreElection
-from protocol.errors import Malformed
-from protocol.tellers.ballot_question import BallotQuestion
+from folkmoot.engine.serialization.votes_export import FORMATS
+from folkmoot.formats.file_formats.elections.abif import is_abif, read_abif
+from folkmoot_protocol.counting.elections import ApprovalElection, RankedElection, ScoreElection
+from folkmoot_protocol.errors import Malformed
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion
 from tests.support.harness.table_tests import for_each_row
 
 HEAD = '{"title": "Who \\"leads\\"?"}\n=a:[Ann]\n=b:[Bo, the elder]\n'

@@ -2,10 +2,10 @@ from fractions import Fraction
 
 import pytest
 
-from node.formats.file_formats.elections.blt import read_blt
-from node.formats.file_formats.elections.election_file import ElectionFile
-from protocol.counting.elections import RankedElection
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.elections.blt import read_blt
+from folkmoot.formats.file_formats.elections.election_file import ElectionFile
+from folkmoot_protocol.counting.elections import RankedElection
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 GARDENING = """\

@@ -1,9 +1,9 @@
 import pytest
 
-from node.formats.file_formats.elections.condorcet_format import read_cvotes
-from node.formats.file_formats.elections.election_file import ElectionFile
-from protocol.counting.elections import RankedElection
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.elections.condorcet_format import read_cvotes
+from folkmoot.formats.file_formats.elections.election_file import ElectionFile
+from folkmoot_protocol.counting.elections import RankedElection
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 HEAD = "#/Candidates: Ann ; Bo;Cyd\n"

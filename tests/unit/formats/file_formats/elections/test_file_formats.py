@@ -2,9 +2,9 @@ from pathlib import Path
 
 import pytest
 
-from node.formats.file_formats.elections import SUFFIXES, read_election
-from protocol.counting.elections import BudgetElection, RankedElection
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.elections import SUFFIXES, read_election
+from folkmoot_protocol.counting.elections import BudgetElection, RankedElection
+from folkmoot_protocol.errors import Malformed
 from tests.support.files.workbooks import build_ods, build_xlsx, ods_sheet, xlsx_sheet
 
 RANKED: list[list[str | float]] = [["First choice", "Second choice"], ["Ann", "Bo"], ["Bo", ""]]

@@ -2,10 +2,16 @@ from fractions import Fraction
 
 import pytest
 
-from node.formats.file_formats.elections.election_file import ElectionFile
-from node.formats.file_formats.elections.pabulib import read_pabulib
-from protocol.counting.elections import ApprovalElection, BudgetElection, Project, RankedElection, ScoreElection
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.elections.election_file import ElectionFile
+from folkmoot.formats.file_formats.elections.pabulib import read_pabulib
+from folkmoot_protocol.counting.elections import (
+    ApprovalElection,
+    BudgetElection,
+    Project,
+    RankedElection,
+    ScoreElection,
+)
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 META = "META\nkey;value\ndescription;Old Town\nnum_projects;3\nnum_votes;3\nbudget;1 000,50\nvote_type;approval\n"

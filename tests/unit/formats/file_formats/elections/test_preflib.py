@@ -1,8 +1,8 @@
 import pytest
 
-from node.formats.file_formats.elections.preflib import read_preflib
-from protocol.counting.elections import ApprovalElection, RankedElection, ScoreElection
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.elections.preflib import read_preflib
+from folkmoot_protocol.counting.elections import ApprovalElection, RankedElection, ScoreElection
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 NEW = """\

@@ -2,8 +2,8 @@ from fractions import Fraction
 
 import pytest
 
-from node.formats.file_formats.spreadsheets.amounts import AmountReader
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.spreadsheets.amounts import AmountReader
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 

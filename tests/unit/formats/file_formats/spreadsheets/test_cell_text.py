@@ -1,10 +1,10 @@
 import csv
 
-from node.engine.serialization.votes_export import format_votes
-from node.formats.file_formats.spreadsheets.text_tables import parse_rows
-from node.support.csv_files import escape_cell, write_csv
-from node.support.text_files import split_lines
-from protocol.tellers.ballot_question import BallotQuestion
+from folkmoot.engine.serialization.votes_export import format_votes
+from folkmoot.formats.file_formats.spreadsheets.text_tables import parse_rows
+from folkmoot.support.csv_files import escape_cell, write_csv
+from folkmoot.support.text_files import split_lines
+from folkmoot_protocol.tellers.ballot_question import BallotQuestion
 from tests.support.harness.table_tests import for_each_row
 
 

@@ -2,8 +2,8 @@ from datetime import date
 
 import pytest
 
-from node.formats.file_formats.spreadsheets.dates import DateReader
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.spreadsheets.dates import DateReader
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 

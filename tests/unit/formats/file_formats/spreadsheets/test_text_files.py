@@ -3,10 +3,10 @@ from pathlib import Path
 
 import pytest
 
-from node.formats.parsing.typed_amounts import parse_money
-from node.support import text_files
-from node.support.text_files import load_bytes, parse_number, parse_whole_number, shorten_text, split_lines
-from protocol.errors import Malformed
+from folkmoot.formats.parsing.typed_amounts import parse_money
+from folkmoot.support import text_files
+from folkmoot.support.text_files import load_bytes, parse_number, parse_whole_number, shorten_text, split_lines
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 

@@ -3,9 +3,9 @@ from zipfile import ZIP_DEFLATED, ZipFile
 
 import pytest
 
-from node.formats.file_formats.spreadsheets import workbook
-from node.formats.file_formats.spreadsheets.workbook import read_sheets
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.spreadsheets import workbook
+from folkmoot.formats.file_formats.spreadsheets.workbook import read_sheets
+from folkmoot_protocol.errors import Malformed
 from tests.support.files.workbooks import build_ods, build_xlsx, build_zip, ods_sheet, xlsx_sheet
 from tests.support.harness.table_tests import for_each_row
 

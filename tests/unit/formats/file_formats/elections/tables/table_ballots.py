@@ -1,11 +1,11 @@
 """Helpers that read a table of ballots from text, and format its ballots for comparison."""
 
-from node.formats.file_formats.elections.election_file import ElectionFile
-from node.formats.file_formats.elections.tables.cell_marks import BallotKind
-from node.formats.file_formats.elections.tables.comma_lists import Separator
-from node.formats.file_formats.elections.tables.election import read_table
-from node.formats.file_formats.spreadsheets.text_tables import parse_rows
-from protocol.counting.elections import ApprovalElection, RankedElection, ScoreElection
+from folkmoot.formats.file_formats.elections.election_file import ElectionFile
+from folkmoot.formats.file_formats.elections.tables.cell_marks import BallotKind
+from folkmoot.formats.file_formats.elections.tables.comma_lists import Separator
+from folkmoot.formats.file_formats.elections.tables.election import read_table
+from folkmoot.formats.file_formats.spreadsheets.text_tables import parse_rows
+from folkmoot_protocol.counting.elections import ApprovalElection, RankedElection, ScoreElection
 
 
 def read_text_table(

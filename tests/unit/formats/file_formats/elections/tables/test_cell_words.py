@@ -2,11 +2,11 @@
 
 import pytest
 
-from node.errors import Refused
-from node.features.count.counting import count_file
-from node.formats.parsing.counting_rules import find_rule
-from protocol.counting.elections import ScoreElection
-from protocol.errors import Malformed
+from folkmoot.errors import Refused
+from folkmoot.features.count.counting import count_file
+from folkmoot.formats.parsing.counting_rules import find_rule
+from folkmoot_protocol.counting.elections import ScoreElection
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 from .table_ballots import describe_ballots, read_text_table

@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from protocol.counting.elections import ApprovalElection, RankedElection
-from protocol.errors import Malformed
+from folkmoot_protocol.counting.elections import ApprovalElection, RankedElection
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 from .table_ballots import describe_ballots, read_text_table

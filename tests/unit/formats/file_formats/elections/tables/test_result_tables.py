@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.formats.file_formats.elections.tables.election import read_table
-from node.formats.file_formats.spreadsheets.text_tables import parse_rows
-from protocol.errors import Malformed
+from folkmoot.formats.file_formats.elections.tables.election import read_table
+from folkmoot.formats.file_formats.spreadsheets.text_tables import parse_rows
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from node.features.count.counting import count_file
-from node.formats.parsing.counting_rules import find_rule
-from protocol.errors import Malformed
+from folkmoot.features.count.counting import count_file
+from folkmoot.formats.parsing.counting_rules import find_rule
+from folkmoot_protocol.errors import Malformed
 
 from .table_ballots import describe_ballots, read_text_table
 

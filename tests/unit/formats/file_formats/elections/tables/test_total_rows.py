@@ -4,7 +4,7 @@ import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
-from protocol.errors import Malformed
+from folkmoot_protocol.errors import Malformed
 from tests.support.harness.table_tests import for_each_row
 
 from .table_ballots import describe_ballots, read_text_table

@@ -1,7 +1,0 @@
-"""How the node treats the operations of the rota."""
-
-from typing import Final
-
-from node import kind_hooks
-
-KIND_RULES: Final = kind_hooks.kind_rules.provide(kind_hooks.KindRules(repeatable_groups=("rota",)))

@@ -1,0 +1,11 @@
+"""How the node treats the operations of quick questions."""
+
+from typing import Final
+
+from folkmoot import kind_hooks
+
+KIND_RULES: Final = kind_hooks.kind_rules.provide(
+    kind_hooks.KindRules(
+        repeatable_groups=("quick",), always_accepted=("quick.say",), program_work={"ask": ("quick.ask", "quick.end")}
+    )
+)

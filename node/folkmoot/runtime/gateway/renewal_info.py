@@ -1,0 +1,165 @@
+"""Ask a certificate authority when it wants a TLS certificate to be renewed (RFC 9773).
+
+That can be earlier than usual, if it revokes certificates after a mistake of its own. Browsers then reject the
+certificate, and no one is notified by mail. This module is slow to import and its calls block, so use it in a thread.
+"""
+
+import base64
+import json
+import logging
+import sys
+import time
+import urllib.error
+import urllib.request
+from datetime import datetime
+from http.client import HTTPException
+from pathlib import Path
+from random import uniform
+from typing import Any, Final
+
+import msgspec
+from cryptography import x509
+
+from folkmoot.support import private_files
+from folkmoot.support.http_times import parse_retry_after
+from folkmoot.support.tls import create_verifying_context
+from folkmoot_protocol.time_units import DAY_SECONDS, HOUR_SECONDS
+
+log: Final = logging.getLogger("folkmoot.gate")
+_RENEWAL_FILE: Final = "renewal.json"
+_MIN_PAUSE_SECONDS: Final = 60.0
+_DEFAULT_PAUSE_SECONDS: Final = 6.0 * HOUR_SECONDS
+"""The time between two requests after an error, or if the authority names none (RFC 9773, 4.3.3)."""
+_TIMEOUT_SECONDS: Final = 30.0
+
+
+class _RenewalInfo(msgspec.Struct):
+    """A certificate authority's latest answer about when to renew a certificate, as it is stored on disk.
+
+    certificate: the certificate's id.
+    asked: when the authority was last asked (s since 1970).
+    at: when to renew (s since 1970), or 0 if the authority requests no time.
+    pause: the seconds after `asked` at which the authority is asked again.
+    """
+
+    certificate: str
+    asked: float
+    at: float = 0.0
+    pause: float = _DEFAULT_PAUSE_SECONDS
+
+
+def get_requested_renewal(folder: Path, certificate: x509.Certificate) -> float:
+    """Return when the certificate authority wants `certificate` to be renewed (s since 1970).
+
+    The time is from the authority's latest answer, which is stored in `folder`. 0 if it requests no time.
+    """
+    info = _load_renewal_info(folder)
+    return info.at if info is not None and info.certificate == get_certificate_id(certificate) else 0.0
+
+
+def update_renewal_time(folder: Path, directory: str, now: float | None = None) -> None:
+    """Ask the certificate authority when to renew the TLS certificate in `folder`, and store the answer there.
+
+    The authority is asked again after the time in its `Retry-After`, from a minute to a day, and never about a
+    certificate that has expired (RFC 9773, 4.3).
+
+    directory: the URL of its ACME directory.
+    """
+    now = time.time() if now is None else now
+    if (certificate := load_certificate(folder)) is None:
+        return
+    certificate_id = get_certificate_id(certificate)
+    if not certificate_id or certificate.not_valid_after_utc.timestamp() < now:
+        return
+    info = _RenewalInfo(certificate_id, now)
+    previous = _load_renewal_info(folder)
+    if previous is not None and previous.certificate == certificate_id:
+        if abs(now - previous.asked) < previous.pause:
+            return
+        info.at = previous.at
+    try:
+        url = _fetch_json(directory)[0].get("renewalInfo")
+        if isinstance(url, str):
+            answer, retry_after = _fetch_json(f"{url.rstrip('/')}/{certificate_id}")
+            start, end = (
+                datetime.fromisoformat(answer["suggestedWindow"][key]).timestamp() for key in ("start", "end")
+            )
+            if end <= start:
+                raise ValueError("the authority sent an empty window")
+            if not start <= info.at <= end:
+                info.at = uniform(start, end)  # This spreads the halls' renewals over the window.
+            info.pause = _choose_pause(retry_after, now)
+    except (OSError, HTTPException, ValueError, KeyError, TypeError) as error:
+        log.info("The authority could not be asked whether its certificate is still valid: %s", error)
+        if isinstance(error, urllib.error.HTTPError):
+            info.pause = _choose_pause(error.headers.get("Retry-After", ""), now)
+            error.close()
+    private_files.write(folder / _RENEWAL_FILE, msgspec.json.encode(info))
+
+
+def _choose_pause(retry_after: str, now: float) -> float:
+    """Return the seconds until the next request, given the header `Retry-After` of the last response."""
+    seconds = parse_retry_after(retry_after, now) or _DEFAULT_PAUSE_SECONDS
+    return min(max(seconds, _MIN_PAUSE_SECONDS), DAY_SECONDS)
+
+
+def _load_renewal_info(folder: Path) -> _RenewalInfo | None:
+    try:
+        return msgspec.json.decode((folder / _RENEWAL_FILE).read_bytes(), type=_RenewalInfo)
+    except (OSError, msgspec.MsgspecError):
+        return None
+
+
+def get_certificate_id(certificate: x509.Certificate) -> str:
+    """Return the id by which the issuing authority knows a certificate (RFC 9773, 4.1).
+
+    Empty if it is self-signed, or does not name the authority's key.
+    """
+    try:
+        key_id = certificate.extensions.get_extension_for_class(x509.AuthorityKeyIdentifier).value.key_identifier
+    except (x509.ExtensionNotFound, ValueError):
+        return ""
+    if not key_id or certificate.issuer == certificate.subject:
+        return ""
+    serial = certificate.serial_number
+    return ".".join(
+        base64.urlsafe_b64encode(part).rstrip(b"=").decode()
+        for part in (key_id, serial.to_bytes(serial.bit_length() // 8 + 1))
+    )
+
+
+def _fetch_json(url: str) -> tuple[dict[str, Any], str]:
+    """Return the JSON object at `url`, and the header `Retry-After` of the response."""
+    request = urllib.request.Request(url, headers={"User-Agent": "folkmoot"})
+    with urllib.request.urlopen(request, timeout=_TIMEOUT_SECONDS, context=create_verifying_context()) as response:
+        value = json.loads(response.read())
+    if not isinstance(value, dict):
+        raise ValueError("the authority sent an invalid answer")
+    return value, response.headers.get("Retry-After", "")
+
+
+def is_renewal_requested(folder: Path, directory: str) -> bool:
+    """Return whether the authority wants the certificate in `folder` to be renewed now. False if there is none.
+
+    directory: the URL of its ACME directory.
+    """
+    update_renewal_time(folder, directory)
+    certificate = load_certificate(folder)
+    return certificate is not None and 0 < get_requested_renewal(folder, certificate) <= time.time()
+
+
+def load_certificate(folder: Path) -> x509.Certificate | None:
+    """Return the certificate in `folder`, or None if there is no valid file."""
+    try:
+        return x509.load_pem_x509_certificate((folder / "certificate.pem").read_bytes())
+    except (OSError, ValueError):
+        return None
+
+
+def main() -> None:
+    """Exit with 0 if the authority wants an early renewal. The arguments are the folder and the directory's URL."""
+    sys.exit(0 if is_renewal_requested(Path(sys.argv[1]), sys.argv[2]) else 1)
+
+
+if __name__ == "__main__":  # The systemd units that versions 0.2.0 to 0.6.0 installed run this module.
+    main()

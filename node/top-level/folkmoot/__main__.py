@@ -1,6 +1,0 @@
-"""`python -m folkmoot` is the command `moot`. Installed systemd units name this module, so it must not move."""
-
-from _folkmoot_names import main
-
-if __name__ == "__main__":
-    main()

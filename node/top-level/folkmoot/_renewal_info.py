@@ -1,6 +1,0 @@
-"""Ask whether a certificate should be renewed early. Installed systemd units name this module, so it must not move."""
-
-from node.runtime.gateway.renewal_info import main
-
-if __name__ == "__main__":
-    main()
