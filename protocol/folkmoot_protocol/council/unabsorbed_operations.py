@@ -21,13 +21,13 @@ from .epoch.transition import compose_epoch
 from .epoch_entry import EpochEntry
 from .membership.write_access import Standings
 
-__all__ = ["EpochMethod", "Outlook", "UnabsorbedOperations"]
+__all__ = ["EpochMethod", "EpochPreview", "UnabsorbedOperations"]
 
 _Ending = tuple[Literal["decided", "voted"], bytes]
 
 
 @dataclass(frozen=True, slots=True)
-class Outlook:
+class EpochPreview:
     """The cached result of applying all kept operations, with the numbers that tell whether it is still up to date.
 
     rows: the number of operations in the log when it was computed.
@@ -161,7 +161,7 @@ class UnabsorbedOperations:
         facts = (self._facts.get(self._dag.rows.get(id, -1)) for id in operations)
         return max((fact.time for fact in facts if fact is not None), default=0)
 
-    def outlook(self) -> Outlook:
+    def preview_epoch(self) -> EpochPreview:
         """Return a preview of the next epoch in which decisions take effect one by one.
 
         It is cached until an operation arrives that can change the council, or any other whose depth in the log is at
@@ -170,10 +170,10 @@ class UnabsorbedOperations:
         preview = self._update_preview()
         if preview.pending is None:
             preview.pending = replace(self.absorbed(self._dag.heads()), motions=preview.sequence.motions())
-        return Outlook(preview.rows, preview.order.settled, preview.sequence, preview.pending)
+        return EpochPreview(preview.rows, preview.order.settled, preview.sequence, preview.pending)
 
     def preview(self) -> DecisionSequence:
-        """Return the `course` of `outlook` alone. Later calls may extend the same object."""
+        """Return the `course` of `preview_epoch` alone. Later calls may extend the same object."""
         return self._update_preview().sequence
 
     def course(self, basis: Iterable[bytes]) -> DecisionSequence:
@@ -279,7 +279,7 @@ class _InSequence:
         return self.operations.may_decide() and self.operations.preview().is_due
 
     def pending(self) -> EpochState:
-        return self.operations.outlook().pending
+        return self.operations.preview_epoch().pending
 
     def coming(self) -> EpochState:
         return self.operations.preview().state()

@@ -84,11 +84,11 @@ class Agreement:
 
     The state is the same in whichever topological order their messages are added.
 
-    outlook: the tellers, and how many of them have to agree.
+    context: the tellers, and how many of them have to agree.
     valid: the messages that count, by id.
     """
 
-    outlook: AgreementContext
+    context: AgreementContext
     valid: dict[bytes, AgreementMessage] = field(default_factory=dict)
     said: dict[bytes, list[AgreementMessage]] = field(default_factory=dict)
     """Teller -> its valid messages, in order of arrival."""
@@ -106,11 +106,11 @@ class Agreement:
 
     def proposer(self, round: int) -> bytes:
         """Return the teller that may propose a value in this round."""
-        return self.outlook.tellers[(self.outlook.first + round) % len(self.outlook.tellers)]
+        return self.context.tellers[(self.context.first + round) % len(self.context.tellers)]
 
     def count_turns_before(self, teller: bytes, round: int) -> int:
         """Return how many tellers come before `teller` if all take turns, beginning with this round's proposer."""
-        order = self.outlook.tellers
+        order = self.context.tellers
         return (order.index(teller) - order.index(self.proposer(round))) % len(order)
 
     def judge(self, message: AgreementMessage) -> Refusal | None:
@@ -118,10 +118,10 @@ class Agreement:
 
         An example is a proposal out of turn. The answer only depends on the messages on which this one builds.
         """
-        outlook = self.outlook
-        if message.author not in outlook.tellers:
+        context = self.context
+        if message.author not in context.tellers:
             return Refusal("teller", "it is not signed by a teller that takes part in this attempt.")
-        if message.round > 0 and len(self._list_named_tellers(message, "precommit", message.round - 1)) < outlook.q:
+        if message.round > 0 and len(self._list_named_tellers(message, "precommit", message.round - 1)) < context.q:
             return Refusal("V1", "it does not name a quorum of precommits of the previous round.")
         if message.sort == "propose":
             return self._judge_proposal(message)
@@ -131,9 +131,9 @@ class Agreement:
             if not self._list_named_tellers(message, "propose", message.round, message.value):
                 return Refusal("V3", "the prevote does not name a proposal of its value in its round.")
             return None
-        if len(self._list_named_tellers(message, "prevote", message.round, message.value)) < outlook.q:
+        if len(self._list_named_tellers(message, "prevote", message.round, message.value)) < context.q:
             return Refusal("V4", "the precommit does not name a quorum of prevotes for its value.")
-        if not outlook.sealed(message.author, message.round, message.value, message.signature):
+        if not context.sealed(message.author, message.round, message.value, message.signature):
             return Refusal("V4", "the precommit's signature does not match its value and round.")
         return None
 
@@ -144,7 +144,7 @@ class Agreement:
             return Refusal("V2", "the proposal says that it repeats a value, but not from an earlier round.")
         if message.valid_round >= 0:
             polka = self._list_named_tellers(message, "prevote", message.valid_round, message.value)
-            if len(polka) < self.outlook.q:
+            if len(polka) < self.context.q:
                 return Refusal("V2", "the proposal does not name a quorum of prevotes for its value.")
         return None
 
@@ -176,7 +176,7 @@ class Agreement:
         tables = {"propose": self.proposals, "prevote": self.prevotes, "precommit": self.precommits}
         votes = tables[message.sort].setdefault(message.round, {}).setdefault(message.value, {})
         votes.setdefault(message.author, []).append(message.id)
-        if message.value == NIL_VALUE or len(votes) < self.outlook.q:
+        if message.value == NIL_VALUE or len(votes) < self.context.q:
             return None
         result = (message.round, message.value)
         if message.sort == "prevote" and (self.polka is None or result > self.polka):
@@ -190,7 +190,7 @@ class Agreement:
 
         message: its id. No other message may build on it.
         """
-        copy = Agreement(self.outlook)
+        copy = Agreement(self.context)
         for other in self.valid.values():
             if other.id != message:
                 copy.add(other)
@@ -208,7 +208,7 @@ class Agreement:
 
         A round qualifies once more than `f` tellers have sent messages in it, since at most `f` are dishonest.
         """
-        f = self.outlook.f
+        f = self.context.f
         return max([r for r, senders in self._spoken.items() if r > above and len(senders) > f], default=above)
 
     def silent(self, round: int) -> bool:
@@ -245,7 +245,7 @@ class Agreement:
             if value is None or voted_value == value:
                 for teller, ids in sorted(voters.items()):
                     vote_by_teller.setdefault(teller, min(ids))
-        return tuple(list(vote_by_teller.values())[: self.outlook.q])
+        return tuple(list(vote_by_teller.values())[: self.context.q])
 
     def precommitted(self, value: bytes, deps: Collection[bytes]) -> bool:
         """Return whether some operations prove that the tellers decided on `value`.
@@ -255,14 +255,14 @@ class Agreement:
         deps: the ids of the operations.
         """
         by_round = [votes.get(value, {}).values() for votes in self.precommits.values()]
-        return any(sum(1 for ids in voters if not set(ids).isdisjoint(deps)) >= self.outlook.q for voters in by_round)
+        return any(sum(1 for ids in voters if not set(ids).isdisjoint(deps)) >= self.context.q for voters in by_round)
 
     def quorum_for(self, value: bytes) -> tuple[bytes, ...]:
         """Return the ids of the final votes (precommits) that prove that the tellers' consensus decided on `value`.
 
         They are from the first round in which enough tellers precommitted it. There must be such a round.
         """
-        rounds = [round for round, votes in self.precommits.items() if len(votes.get(value, {})) >= self.outlook.q]
+        rounds = [round for round, votes in self.precommits.items() if len(votes.get(value, {})) >= self.context.q]
         return self.quorum(self.precommits, min(rounds), value)
 
     def signatures(self, round: int, value: bytes) -> list[tuple[bytes, bytes]]:

@@ -149,7 +149,7 @@ class AgreementProgress:
         now: ms.
         """
         agreement = self.agreement
-        if len(agreement.tellers_in(agreement.precommits, self.round)) < agreement.outlook.q:
+        if len(agreement.tellers_in(agreement.precommits, self.round)) < agreement.context.q:
             return False
         # Wait even after q precommits for nothing. Another teller may have locked a value, and if the next proposer
         # does not hear of that, a liar can make every round fail.
@@ -217,11 +217,11 @@ class AgreementProgress:
         agreement = self.agreement
         round = self.round
         for value, voters in sorted(agreement.prevotes.get(round, {}).items()):
-            if value != NIL_VALUE and len(voters) >= agreement.outlook.q:
+            if value != NIL_VALUE and len(voters) >= agreement.context.q:
                 return self._build_message("precommit", value, agreement.quorum(agreement.prevotes, round, value))
         prevoters = agreement.tellers_in(agreement.prevotes, round)
-        if len(prevoters) >= agreement.outlook.q:
+        if len(prevoters) >= agreement.context.q:
             nil = agreement.prevotes.get(round, {}).get(NIL_VALUE, {})
-            if len(nil) >= agreement.outlook.q or self._is_timed_out(PREVOTE, now):
+            if len(nil) >= agreement.context.q or self._is_timed_out(PREVOTE, now):
                 return self._build_message("precommit", NIL_VALUE, ())
         return None

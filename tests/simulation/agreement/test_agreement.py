@@ -29,7 +29,7 @@ FAULTS = {
     "the lock never moves": (lambda: edit_steps(" or message.round > self.lock[0]", ""), 3, TWO),
     "a restart forgets the step": (lambda: edit_steps("step = step\n", "step = PROPOSE\n"), 1, "contradicts itself"),
     "proposals are not examined": (lambda: edit_steps("self.accepts(value, now) and ", ""), 1, UNACCEPTABLE),
-    "a repeated value needs no polka": (lambda: edit_rules("len(polka) < self.outlook.q", "False"), 2, UNACCEPTABLE),
+    "a repeated value needs no polka": (lambda: edit_rules("len(polka) < self.context.q", "False"), 2, UNACCEPTABLE),
     "two precommits decide": (
         lambda: edit_rules("len(votes) <", "len(votes) + (message.sort == 'precommit') <"),
         2,

@@ -227,7 +227,7 @@ class AdversarialBallot:
         agreement, liars = self.ballot.instances[0].agreement, {node.key for node in self.liars}
         for round, votes in sorted(agreement.precommits.items()):
             for value, voters in sorted(votes.items()):
-                if value != NIL_VALUE and len(voters.keys() | liars) >= agreement.outlook.q:
+                if value != NIL_VALUE and len(voters.keys() | liars) >= agreement.context.q:
                     for node in self.liars:
                         self._precommit(node, round, value)
 
@@ -257,7 +257,7 @@ class AdversarialBallot:
             (r, value)
             for r, votes in sorted(agreement.prevotes.items())
             for value, voters in sorted(votes.items())
-            if r < round and value != NIL_VALUE and len(voters) >= agreement.outlook.q
+            if r < round and value != NIL_VALUE and len(voters) >= agreement.context.q
         ]
         if polkas and self.chance.random() < 0.2:
             valid_round, value = self.chance.choice(polkas)

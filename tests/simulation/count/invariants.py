@@ -190,7 +190,7 @@ def decided_values(agreement: Agreement) -> set[bytes]:
         value
         for votes in agreement.precommits.values()
         for value, voters in votes.items()
-        if value != NIL_VALUE and len(voters) >= agreement.outlook.q
+        if value != NIL_VALUE and len(voters) >= agreement.context.q
     }
 
 

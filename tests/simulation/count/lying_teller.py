@@ -73,7 +73,7 @@ class LyingTeller:
             return action
         instance = node.council.box.ballots[action.body["of"]].instances[action.body["instance"]]
         closes = sorted(action.body["closes"], key=lambda close: (len(instance.closes[close].casts), close))
-        fewest = sorted(closes[: instance.agreement.outlook.q])
+        fewest = sorted(closes[: instance.agreement.context.q])
         needs = tuple(need for need in action.needs if need not in closes)
         return TellerAction(action.kind, {**action.body, "closes": fewest}, (*fewest, *needs))
 
@@ -169,9 +169,9 @@ class LyingTeller:
                 closes = list(instance.values[polka[1]])
                 prevotes = agreement.quorum(agreement.prevotes, *polka)
                 return {"valid_round": polka[0], "closes": closes}, (*closes, *prevotes), ()
-            if len(best) < agreement.outlook.q:
+            if len(best) < agreement.context.q:
                 return None
-            minimum = len(best) if self.lie == "forking" else agreement.outlook.q
+            minimum = len(best) if self.lie == "forking" else agreement.context.q
             tellers = self.chance.sample(sorted(best), self.chance.randint(minimum, len(best)))
             closes = sorted(self.chance.choice(closes_by_teller[teller]) for teller in tellers)
             if polka is not None and compute_close_value(closes) == polka[1]:
@@ -212,7 +212,7 @@ class LyingTeller:
         last_round = max((message.round for message in agreement.valid.values()), default=0)
         for round in sorted({max(0, last_round - 1), last_round, last_round + 1}):
             before = agreement.quorum(agreement.precommits, round - 1) if round else ()
-            if round and len(before) < agreement.outlook.q:
+            if round and len(before) < agreement.context.q:
                 continue
             if agreement.proposer(round) == self.node.key and self._once("propose", *of.values(), round):
                 all_nodes, half = frozenset(self.simulation.nodes), self._draw_half()
@@ -248,7 +248,7 @@ class LyingTeller:
             if self._once("prevote", *of.values(), round, value):
                 self._send("teller.prevote", body, (*anchor, *named, *before), half=all_nodes)
             polka = agreement.prevotes.get(round, {}).get(value, {})
-            if value != NIL_VALUE and len(polka) < agreement.outlook.q:
+            if value != NIL_VALUE and len(polka) < agreement.context.q:
                 continue
             if self._once("precommit", *of.values(), round, value):
                 quorum = agreement.quorum(agreement.prevotes, round, value) if value else ()

@@ -86,7 +86,7 @@ def plant_minimal_proposal() -> Iterator[None]:
 
     def few(instance: Any) -> dict[bytes, bytes]:
         closes = select_closes(instance)
-        return {teller: closes[teller] for teller in sorted(closes)[: instance.agreement.outlook.q]}
+        return {teller: closes[teller] for teller in sorted(closes)[: instance.agreement.context.q]}
 
     with patch.object(close_agreements, "select_closes", few):
         yield

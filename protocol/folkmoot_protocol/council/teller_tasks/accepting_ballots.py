@@ -151,7 +151,7 @@ class AcceptanceTasks:
         if agreed is None:
             return False
         agreement = agreed.agreement
-        q = agreed.agreement.outlook.q
+        q = agreed.agreement.context.q
         values = {
             message.value
             for message in agreement.said.get(self.key, ())

@@ -22,7 +22,7 @@ def wait_for_slow_proposal(progress: AgreementProgress, surroundings: TellerEnvi
     It is 0 in the teller's first round, and while it reaches a quorum.
     """
     own = progress.agreement.said.get(progress.key)
-    if not own or surroundings.in_contact() >= progress.agreement.outlook.q - 1:
+    if not own or surroundings.in_contact() >= progress.agreement.context.q - 1:
         return 0
     since = surroundings.received(own[-1].id)
     if since is None or not since <= now < since + _PATIENCE:

@@ -100,7 +100,7 @@ class CloseAttempt:
         value: the hash of a set of closes, which are the tellers' lists of votes.
         """
         if value not in self._outcomes:
-            f = self.agreement.outlook.f
+            f = self.agreement.context.f
             max_extensions = self.durations.extensions
             closes = self.closes_of(value)
             extension = self._get_extension(closes, f)
@@ -139,7 +139,7 @@ class CloseAttempt:
         tellers = {close.teller for close in closes if close is not None}
         if not set(body.closes) <= set(deps) or body.closes != sorted(set(body.closes)):
             return NO_CLOSE
-        if len(tellers) != len(closes) or len(tellers) < self.agreement.outlook.q:
+        if len(tellers) != len(closes) or len(tellers) < self.agreement.context.q:
             return Refusal(
                 "propose-closes", "the proposal does not name one list of votes from each teller of a quorum."
             )
@@ -202,6 +202,6 @@ class CloseAttempt:
         for votes in self.agreement.precommits.values():
             for value, voters in votes.items():
                 is_counted = (deps is None or not deps.isdisjoint(ids) for ids in voters.values())
-                if value != NIL_VALUE and sum(is_counted) >= self.agreement.outlook.q:
+                if value != NIL_VALUE and sum(is_counted) >= self.agreement.context.q:
                     outcomes.append(self.outcome(value))
         return min((outcome.deadline for outcome in outcomes if isinstance(outcome, ExtendedBallot)), default=None)

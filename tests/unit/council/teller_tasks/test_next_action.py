@@ -382,7 +382,7 @@ def test_tellers_publish_the_certificate_one_after_the_other(hall: BallotCouncil
     while agreement.decided is None:
         hall.note()
         next(pair for pair in hall.tellers if hall._act(*pair))
-    order = list(agreement.outlook.tellers)
+    order = list(agreement.context.tellers)
     first = order.index(agreement.proposer(agreement.decided[0]))
     for rank in (2, 1):
         tasks = hall.tellers[number_of(hall, order[(first + rank) % 4])][1]
@@ -549,7 +549,7 @@ def test_a_record_that_had_a_quorum_of_prevotes_is_proposed_again_and_entered(ha
     while agreement.decided is None:
         next(pair for pair in hall.tellers if hall._act(*pair))
     # A teller whose turn comes later waits for the others to publish it.
-    order = list(agreement.outlook.tellers)
+    order = list(agreement.context.tellers)
     later = hall.tellers[number_of(hall, order[(order.index(agreement.proposer(agreement.decided[0])) + 2) % 4])][1]
     assert later.poll(hall.now) is None
     assert later.poll(hall.now + 2_999) is None

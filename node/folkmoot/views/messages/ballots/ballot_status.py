@@ -272,8 +272,8 @@ def _add_stop(text: str, ballot: BallotAnswer | BallotLine, language: Language) 
     if not ballot.may_continue:
         return " ".join((language.gettext("Voting is over."), text))
     paused = language.gettext("No answers are taken now.")
-    outlook = language.gettext("Voting may then continue.")
-    return f"{paused} {text} {outlook}"
+    next_step = language.gettext("Voting may then continue.")
+    return f"{paused} {text} {next_step}"
 
 
 def _describe_drawing(ballot: BallotAnswer | BallotLine, reader: Reader, tellers_offline: bool) -> StatusText:
