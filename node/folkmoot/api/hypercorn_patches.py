@@ -241,7 +241,7 @@ class Connection(TCPServer):
         state: dict[str, Any],
     ) -> None:
         # Any kind of stream works, despite the annotation.
-        super().__init__(app, config, context, ConnectionState(state), cast("trio.SSLStream", _SafeStream(stream)))
+        super().__init__(app, config, context, ConnectionState(state), cast("trio.SSLStream[Any]", _SafeStream(stream)))
         self._quiet = _IdleTimeout()
         self.idle_task = cast("TrioSingleTask", self._quiet)
 

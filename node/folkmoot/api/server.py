@@ -20,7 +20,6 @@ if TYPE_CHECKING:
     import ssl
 
     from hypercorn.typing import Framework
-    from trio_typing import TaskStatus
 
 HOST = "127.0.0.1"
 LOCAL_HOSTS: Final = (HOST, "::1")
@@ -103,7 +102,7 @@ async def serve(
     certificate: "ssl.SSLContext | None" = None,
     unprotected: Callable[[bytes], bytes] = lambda _: b"",
     limits: ConnectionLimits | None = None,
-    task_status: "TaskStatus[int]" = trio.TASK_STATUS_IGNORED,
+    task_status: trio.TaskStatus[int] = trio.TASK_STATUS_IGNORED,
 ) -> None:
     """Serve the ASGI application `app` on `listener` until cancelled.
 

@@ -63,8 +63,6 @@ from folkmoot.support.system import accept_stop_requests, list_stop_signals, rai
 from folkmoot.support.systemd_notify import READ_PROGRESS, extend_start_timeout, is_system_service, notify_systemd
 
 if TYPE_CHECKING:
-    from trio_typing import TaskStatus
-
     from folkmoot.runtime.gateway.server import HostedPages
 
 __all__ = ["Node", "lock_home", "open_node", "read_clock", "run", "serve"]
@@ -254,7 +252,7 @@ async def serve(
     opens: Callable[[], None] = lambda: None,
     open_rooms: "Callable[[Node], HostedPages] | None" = None,
     may_map_port: bool = False,
-    task_status: "TaskStatus[tuple[Node, int]]" = trio.TASK_STATUS_IGNORED,
+    task_status: trio.TaskStatus[tuple[Node, int]] = trio.TASK_STATUS_IGNORED,
 ) -> None:
     """Run a node with its API until cancelled. Once it has started, pass the node and the API's port to `task_status`.
 

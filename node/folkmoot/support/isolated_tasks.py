@@ -9,15 +9,12 @@ from collections import Counter
 from collections.abc import Awaitable, Callable, Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import Any, Final, TypeVar
 
 import trio
 
 from folkmoot.errors import StoreFailed
 from folkmoot.support.white_space import collapse_spaces
-
-if TYPE_CHECKING:
-    from trio_typing import TaskStatus
 
 log = logging.getLogger("folkmoot")
 
@@ -190,7 +187,7 @@ class IsolatedNursery:
                 await trio.sleep(delay)
                 delay = min(self.MAX_DELAY, 2 * delay)
 
-    async def _start(self, task: _Task, args: tuple[Any, ...], task_status: "TaskStatus[Any]") -> None:
+    async def _start(self, task: _Task, args: tuple[Any, ...], task_status: trio.TaskStatus[Any]) -> None:
         status = _TrackedStatus(task_status)
         try:
             await task(*args, task_status=status)
@@ -204,7 +201,7 @@ class IsolatedNursery:
 class _TrackedStatus:
     """A `TaskStatus` of trio that also stores, in `begun`, whether the task has started."""
 
-    def __init__(self, status: "TaskStatus[Any]") -> None:
+    def __init__(self, status: trio.TaskStatus[Any]) -> None:
         self._status = status
         self.begun = False
 

@@ -33,8 +33,6 @@ from folkmoot.web.server.default_port import build_redirect_app, list_default_so
 from folkmoot.web.server.local_certificates import CertificateSelector
 
 if TYPE_CHECKING:
-    from trio_typing import TaskStatus
-
     from folkmoot.web.visits import Hall
 
 __all__ = ["GatewayAccess", "load_certificate", "serve_hall_pages"]
@@ -162,7 +160,7 @@ async def serve_hall_pages(
     tls_context: "ssl.SSLContext | None",
     gateways: GatewayAccess | None = None,
     *,
-    task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED,
+    task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED,
 ) -> None:
     """Serve the web pages until cancelled.
 

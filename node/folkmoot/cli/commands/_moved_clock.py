@@ -48,8 +48,8 @@ class _IdleReporter(trio.abc.Instrument):
 
     async def _wait_until_idle(self) -> IdleReport:
         await trio.testing.wait_all_tasks_blocked()
-        while trio.testing.active_thread_count():  # type: ignore[attr-defined]  # missing in trio-typing
-            await trio.testing.wait_all_threads_completed()  # type: ignore[attr-defined]  # as above
+        while trio.testing.active_thread_count():
+            await trio.testing.wait_all_threads_completed()
             await trio.testing.wait_all_tasks_blocked()
         node = self._node
         operations = sum(len(council.dag) for council in node.service.councils.values())

@@ -28,7 +28,7 @@ class BackgroundWorker:
             return
         self._finished_event = trio.Event()
         try:
-            result = await trio.to_thread.run_sync(work.find, abandon_on_cancel=True)  # type: ignore[call-arg]  # newer than the stubs
+            result = await trio.to_thread.run_sync(work.find, abandon_on_cancel=True)
             work.note(result)
         finally:
             self._finished_event.set()

@@ -12,9 +12,8 @@ import os
 import sys
 from collections import deque
 from collections.abc import Sequence
-from pathlib import Path
 from subprocess import PIPE
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import trio
 
@@ -26,9 +25,6 @@ from folkmoot.support.system import enlarge_pipe
 from folkmoot_protocol import ed25519
 from folkmoot_protocol.keys import OPERATION_DOMAIN
 from folkmoot_protocol.log.operation import Operation, verify_signatures
-
-if TYPE_CHECKING:
-    from trio_typing import TaskStatus
 
 log = logging.getLogger("folkmoot.examining")
 
@@ -123,7 +119,7 @@ class SignaturePool:
         """Whether there are worker processes that verify signatures while this process does something else."""
         return bool(self.worker_pids or self._starting)
 
-    async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
+    async def run(self, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
         """Start processes that verify signatures whenever they are needed, until cancelled."""
         try:
             async with trio.open_nursery() as nursery:
@@ -305,5 +301,4 @@ def _enlarge_pipe(pipe: object) -> None:
 
 
 def _build_worker_command() -> list[str]:
-    root = str(Path(__file__).resolve().parents[3])
-    return [sys.executable, "-I", "-c", _WORKER_PROGRAM, *filter(None, sys.path), root]
+    return [sys.executable, "-I", "-c", _WORKER_PROGRAM, *filter(None, sys.path)]

@@ -12,7 +12,7 @@ import math
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import trio
 
@@ -36,9 +36,6 @@ from folkmoot.support.isolated_tasks import FaultCounter, IsolatedNursery
 from folkmoot_protocol.council.operation_outcomes import EpochEntered
 from folkmoot_protocol.errors import Malformed
 from folkmoot_protocol.ids import format_node_key
-
-if TYPE_CHECKING:
-    from trio_typing import TaskStatus
 
 log = logging.getLogger("folkmoot.peers")
 
@@ -94,7 +91,7 @@ class AddressExchange:
         self._is_stopped = False
         self._tasks: IsolatedNursery
 
-    async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
+    async def run(self, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
         """Exchange records with all peers until cancelled."""
         async with trio.open_nursery() as nursery:
             self._tasks = tasks = IsolatedNursery(nursery, "peers", self._faults)

@@ -41,8 +41,6 @@ from folkmoot_protocol.errors import Malformed
 from folkmoot_protocol.ids import OperationId, format_operation_id
 
 if TYPE_CHECKING:
-    from trio_typing import TaskStatus
-
     from folkmoot.engine.transport.gossipsub import Subscription
 
 _MAX_STREAMS_PER_PEER: Final = 2  # A peer needs only one.
@@ -82,7 +80,7 @@ class Gossip:
         self._topic_queues: dict[bytes, _TopicQueue] = {}
         self._nursery: IsolatedNursery
 
-    async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
+    async def run(self, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
         """Send and receive operations until cancelled. Raise `StoreFailed` if the disk fails."""
         async with trio.open_nursery() as nursery:
             self._nursery = tasks = IsolatedNursery(nursery, "push", self._faults)

@@ -12,7 +12,7 @@ from folkmoot.support.hook_registry import function_hook
 from folkmoot_protocol.errors import Malformed
 
 if TYPE_CHECKING:
-    from trio_typing import TaskStatus
+    from trio import TaskStatus
 
     from folkmoot.engine.councils.council_service import CouncilService
     from folkmoot.engine.transport.host import Host

@@ -7,7 +7,7 @@ import logging
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import trio
 
@@ -31,9 +31,6 @@ from folkmoot.support.peer_addresses import Address, name_hosts
 from folkmoot_protocol.council.operation_outcomes import EpochEntered
 from folkmoot_protocol.errors import Malformed
 from folkmoot_protocol.ids import format_node_key
-
-if TYPE_CHECKING:
-    from trio_typing import TaskStatus
 
 __all__ = ["BlockedPeer", "KnownPeer", "PeerConnections"]
 
@@ -101,7 +98,7 @@ class PeerConnections:
         )
         self._nursery: IsolatedNursery
 
-    async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
+    async def run(self, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
         """Keep this node connected to the peers that it needs, until cancelled."""
         self._host.reserve_places(self._routes.is_known)
         self._blocked_peers.restore()

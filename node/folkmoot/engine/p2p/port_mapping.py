@@ -226,7 +226,7 @@ class PortMapper:
 
 async def _run_in_thread(call: Callable[[], _T]) -> _T:
     """Run a blocking call. If this is cancelled, the thread continues alone, since a router may never answer."""
-    return await trio.to_thread.run_sync(call, abandon_on_cancel=True)  # type: ignore[call-arg]  # the stubs are older
+    return await trio.to_thread.run_sync(call, abandon_on_cancel=True)
 
 
 def _find_obstacle() -> str | None:

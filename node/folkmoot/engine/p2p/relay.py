@@ -16,7 +16,7 @@ import logging
 import socket
 from collections.abc import Awaitable, Callable
 from math import inf
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import trio
 
@@ -29,9 +29,6 @@ from folkmoot.support.isolated_tasks import FaultCounter, IsolatedNursery
 from folkmoot_protocol.codec import decode, encode
 from folkmoot_protocol.errors import Malformed
 from folkmoot_protocol.ids import format_node_key
-
-if TYPE_CHECKING:
-    from trio_typing import TaskStatus
 
 log = logging.getLogger("folkmoot.relay")
 
@@ -69,7 +66,7 @@ class Relay:
         """Connected peer -> the peers that it could relay to when it was last asked. None: it cannot relay."""
         self._nursery: IsolatedNursery
 
-    async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
+    async def run(self, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
         """Relay connections for other nodes until cancelled."""
         async with trio.open_nursery() as nursery:
             self._nursery = IsolatedNursery(nursery, "relay", self._faults)

@@ -25,7 +25,7 @@ import random
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from math import inf
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import Final, Protocol
 
 import trio
 
@@ -53,9 +53,6 @@ from folkmoot_protocol.council.council import Council
 from folkmoot_protocol.council.operation_outcomes import EpochEntered
 from folkmoot_protocol.errors import Malformed
 from folkmoot_protocol.ids import format_node_key, format_operation_id
-
-if TYPE_CHECKING:
-    from trio_typing import TaskStatus
 
 log = logging.getLogger("folkmoot.sync")
 
@@ -216,7 +213,7 @@ class Syncer:
         self._nursery: IsolatedNursery
         self._downloads: CouncilDownloads
 
-    async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
+    async def run(self, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
         """Exchange missing operations with peers, on connecting and periodically, and answer their sync requests.
 
         This runs until cancelled. Raise `StoreFailed` if the disk fails.

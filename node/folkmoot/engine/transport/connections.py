@@ -6,7 +6,6 @@ from collections import defaultdict
 from collections.abc import Callable, Sequence
 from functools import partial
 from ipaddress import ip_address
-from typing import TYPE_CHECKING
 
 import trio
 from libp2p.exceptions import BaseLibp2pError
@@ -28,9 +27,6 @@ from .settings import HostSettings
 from .stream import Stream
 from .swarm import Libp2pNetwork, RejectedByPeer, UnexpectedKey, decode_peer_id
 from .yamux import Muxer
-
-if TYPE_CHECKING:
-    from trio_typing import TaskStatus
 
 log = logging.getLogger("folkmoot.host")
 
@@ -294,7 +290,7 @@ class Connections:
         is_gated: bool = False,
         token: str | None = None,
         *,
-        task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED,
+        task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED,
     ) -> None:
         """Perform the handshake on a new connection, register it, and wait until it is closed.
 

@@ -9,7 +9,7 @@ import math
 import time
 from collections import Counter
 from collections.abc import Awaitable, Callable, Iterable
-from typing import TYPE_CHECKING, ClassVar
+from typing import ClassVar
 
 import libp2p.pubsub.pubsub
 import trio
@@ -32,9 +32,6 @@ from folkmoot.support.peer_addresses import PeerKey
 
 from .errors import MessageTooLarge
 from .swarm import GuardedManager, Libp2pNetwork, decode_peer_id, encode_peer_id
-
-if TYPE_CHECKING:
-    from trio_typing import TaskStatus
 
 log = logging.getLogger("folkmoot.host")
 
@@ -96,7 +93,7 @@ class TopicGossip:
         self._router = _Router()
         self._pubsub = _Pubsub(network.host, self._router, self._deliver)
 
-    async def run(self, *, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
+    async def run(self, *, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
         """Run GossipSub until cancelled, also with the peers that are connected already."""
         pubsub_manager = GuardedManager(self._pubsub)
         router_manager = GuardedManager(self._router)

@@ -126,7 +126,7 @@ async def _ask(zeroconf: Zeroconf, name: str, on_found: Callable[[PeerKey, tuple
 async def _run_in_thread(function: Callable[..., T], *args: object) -> T:
     """Run a slow function of zeroconf in a thread. A cancelled caller does not wait for it."""
     # libp2p installs outdated type stubs for Trio, which lack this argument.
-    call = partial(trio.to_thread.run_sync, abandon_on_cancel=True)  # type: ignore[call-arg]
+    call = partial(trio.to_thread.run_sync, abandon_on_cancel=True)
     return cast(T, await call(function, *args))
 
 

@@ -4,7 +4,7 @@ import logging
 from collections import OrderedDict
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from weakref import WeakSet
 
 import trio
@@ -37,9 +37,6 @@ from folkmoot.support.peer_addresses import PeerKey
 from .libp2p_patches import apply_patches
 from .tcp_socket import BufferedSocket
 from .yamux import Muxer, YamuxTimeouts
-
-if TYPE_CHECKING:
-    from trio_typing import TaskStatus
 
 log = logging.getLogger("folkmoot.host")
 
@@ -169,7 +166,7 @@ class Libp2pNetwork:
         self.host.set_stream_handler(PING, handle_ping)  # `PingService` never forgets a peer.
         self.peer: PeerKey = decode_peer_id(own_id)
 
-    async def run(self, *, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
+    async def run(self, *, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
         """Run libp2p's service for peer connections (the swarm) and its background tasks, until cancelled.
 
         task_status: notified once the service has started.

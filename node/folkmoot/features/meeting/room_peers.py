@@ -8,7 +8,7 @@ ago they last had the page open. None of this is stored.
 import logging
 from collections.abc import Callable, Iterator
 from math import inf
-from typing import TYPE_CHECKING, Annotated, Any, Final, Literal
+from typing import Annotated, Any, Final, Literal
 
 import msgspec
 import trio
@@ -28,9 +28,6 @@ from folkmoot_protocol.council.operations.base import Bytes32
 from folkmoot_protocol.errors import Malformed
 from folkmoot_protocol.ids import Membership, format_node_key
 from folkmoot_protocol.time_units import DAY_MS
-
-if TYPE_CHECKING:
-    from trio_typing import TaskStatus
 
 log = logging.getLogger("folkmoot.room")
 
@@ -66,7 +63,7 @@ async def exchange_with_peers(
     service: CouncilService,
     on_violation: Callable[[bytes, Malformed], None],
     faults: FaultCounter,
-    task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED,
+    task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED,
 ) -> None:
     """Exchange gestures in live meetings, such as raised hands, with other nodes, until cancelled.
 

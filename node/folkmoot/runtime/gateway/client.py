@@ -9,7 +9,7 @@ import shutil
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 import msgspec
 import trio
@@ -39,9 +39,6 @@ from folkmoot.support.isolated_tasks import FaultCounter, IsolatedNursery
 from folkmoot_protocol.codec import decode
 from folkmoot_protocol.errors import Malformed
 from folkmoot_protocol.ids import format_node_key
-
-if TYPE_CHECKING:
-    from trio_typing import TaskStatus
 
 _MAX_FETCHES: Final = 64  # at a time, for a gateway that a peer has named; an honest one asks for 32
 _MAX_NAMES: Final = 2
@@ -97,7 +94,7 @@ class GatewayClient:
             host, service, metadata, self._list_own, self._is_reached_at, self._announce, keeps=config.settings.relay
         )
 
-    async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
+    async def run(self, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
         """Accept the connections that gateways relay from phones, and renew the TLS certificates, until cancelled."""
         async with trio.open_nursery() as nursery:
             self._tasks = IsolatedNursery(nursery, "gate", self._faults)

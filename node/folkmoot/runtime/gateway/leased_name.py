@@ -228,6 +228,5 @@ class LeasedName:
 
 async def _run_in_thread(work: Callable[[], T]) -> T:
     """Run a slow function in a thread, and return its result. The thread is abandoned if the node stops."""
-    # trio-typing only knows the older name of `abandon_on_cancel`.
-    result: T = await trio.to_thread.run_sync(work, abandon_on_cancel=True)  # type: ignore[call-arg]
+    result: T = await trio.to_thread.run_sync(work, abandon_on_cancel=True)
     return result

@@ -34,7 +34,7 @@ class PhoneConnection(trio.abc.HalfCloseableStream):
         self._buffered = self._buffered[len(chunk) :]
         return chunk
 
-    async def send_all(self, data: bytes | memoryview) -> None:
+    async def send_all(self, data: bytes | bytearray | memoryview) -> None:
         """Send all of `data` to the phone through the gateway, waiting while the send buffer is full."""
         await self._line.send_all(data)
 

@@ -22,7 +22,7 @@ from collections.abc import Awaitable, Callable, Collection, Iterator
 from dataclasses import dataclass, field
 from functools import partial
 from secrets import token_bytes
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import Final, Protocol
 
 import trio
 
@@ -53,9 +53,6 @@ from folkmoot.support.peer_addresses import parse_address
 from folkmoot_protocol.codec import decode, encode
 from folkmoot_protocol.errors import Malformed
 from folkmoot_protocol.ids import format_node_key
-
-if TYPE_CHECKING:
-    from trio_typing import TaskStatus
 
 log: Final = logging.getLogger("folkmoot.gate")
 
@@ -130,7 +127,7 @@ class HostedPages(Protocol):
     def administration(self) -> HostInterface:
         """The interface through which this server's administrator manages hosted councils, for example to close one."""
 
-    async def run(self, *, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
+    async def run(self, *, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
         """Serve the pages of the hosted councils until cancelled."""
 
     def has_name(self, name: str) -> bool:
@@ -194,7 +191,7 @@ class GatewayServer:
         if rooms is not None:
             rooms.on_move = names.settle_move
 
-    async def run(self, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
+    async def run(self, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
         """Serve halls (web servers of groups) and phones until cancelled.
 
         If another program is using the port, phones can connect once it is free.

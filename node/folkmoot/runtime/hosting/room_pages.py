@@ -7,7 +7,7 @@ import ssl
 import time
 from contextlib import suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import msgspec
 import trio
@@ -29,9 +29,6 @@ from folkmoot.web.notifications.push_messages import keep_sending_push_messages
 from folkmoot.web.server.address import HallAddress
 from folkmoot.web.server.cache_warmup import keep_caches_warm
 from folkmoot.web.visits import Hall
-
-if TYPE_CHECKING:
-    from trio_typing import TaskStatus
 
 _MAX_CONNECTIONS: Final = 256
 """The maximum number of connections at a time.
@@ -79,7 +76,7 @@ class RoomPages:
         phones: trio.abc.Listener[PhoneConnection],
         certificate: ssl.SSLContext | None,
         *,
-        task_status: "TaskStatus[int]" = trio.TASK_STATUS_IGNORED,
+        task_status: trio.TaskStatus[int] = trio.TASK_STATUS_IGNORED,
     ) -> None:
         """Serve the council's web pages on the connections from `phones`, until cancelled.
 

@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import Final, TypeVar
 
 import msgspec
 import trio
@@ -50,9 +50,6 @@ from folkmoot.runtime.hosting.wake_schedule import WakeSchedule
 from folkmoot.support.disk_space import measure_disk_use
 from folkmoot.support.isolated_tasks import FaultCounter, IsolatedNursery
 from folkmoot.support.peer_addresses import is_public_ip
-
-if TYPE_CHECKING:
-    from trio_typing import TaskStatus
 
 log: Final = logging.getLogger("folkmoot.hosting")
 _MAX_LONELY: Final = 50
@@ -228,7 +225,7 @@ class Rooms:
         """Return whether the council with this host name waits for a restore."""
         return self._find_label(name) in self.list_lost()
 
-    async def run(self, *, task_status: "TaskStatus[None]" = trio.TASK_STATUS_IGNORED) -> None:
+    async def run(self, *, task_status: trio.TaskStatus[None] = trio.TASK_STATUS_IGNORED) -> None:
         """Start each hosted council when it has something to do, until cancelled. Then end all of them."""
         async with trio.open_nursery() as nursery:
             self._tasks = IsolatedNursery(nursery, "gate", self._faults)

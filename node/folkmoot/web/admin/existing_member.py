@@ -71,7 +71,7 @@ async def relay_request(hall: HallDependency, request: BrowserRequest, data: JSO
     _get_owner(hall, request)
     try:
         origin = parse_hall_origin(data.origin)
-        reply = await trio.to_thread.run_sync(post_to_hall, origin, data.path, data.body, abandon_on_cancel=True)  # type: ignore[call-arg]  # newer than the stubs
+        reply = await trio.to_thread.run_sync(post_to_hall, origin, data.path, data.body, abandon_on_cancel=True)
     except Refused as refusal:
         return Response({"rule": refusal.rule})
     return Response({"reply": reply})

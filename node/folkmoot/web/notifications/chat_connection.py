@@ -136,7 +136,7 @@ class ChatConnector:
         connection = self._open(request.origin)
         response: ChatResponse | None = None
         with trio.move_on_after(_TOTAL_TIMEOUT):
-            response = await trio.to_thread.run_sync(_send_request, connection, request, abandon_on_cancel=True)  # type: ignore[call-arg]  # trio-typing only knows the argument's old name
+            response = await trio.to_thread.run_sync(_send_request, connection, request, abandon_on_cancel=True)
         if response is None:
             with suppress(OSError, AttributeError):
                 connection.sock.shutdown(socket.SHUT_RDWR)  # This ends the blocked thread.

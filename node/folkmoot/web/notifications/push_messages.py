@@ -281,7 +281,7 @@ async def send_push_messages(hall: Hall, sender: "PushSender", connect: Connect)
         send = partial(_send_message, hall, sender, connect, subscription, message)
         try:
             # A node that stops does not wait for push services.
-            status, pause = await trio.to_thread.run_sync(send, abandon_on_cancel=True)  # type: ignore[call-arg]  # trio-typing only knows the argument's old name
+            status, pause = await trio.to_thread.run_sync(send, abandon_on_cancel=True)
         except (OSError, http.client.HTTPException) as error:
             log.info("%s could not be reached, so phones are notified later: %s", service, error)
             unreachable.add(service)  # Other services may still be reachable.
