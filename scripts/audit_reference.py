@@ -23,7 +23,7 @@ CHECKS = {
 _PRINT_FILES = """
 import sys
 for name, module in list(sys.modules.items()):
-    if name.partition(".")[0] in ("node", "protocol"):
+    if name.partition(".")[0] in ("folkmoot", "folkmoot_protocol"):
         print(module.__file__)
 """
 _COUNTED_ROW = re.compile(r"(?m)^\| (.+?) \|(.*)\| [\d,]+ \|$")

@@ -15,6 +15,8 @@ from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
 __all__ = ["CommitHook"]
 
+_PACKAGE = "node/folkmoot"
+
 
 class CommitHook(BuildHookInterface):  # type: ignore[type-arg]  # Its parameters differ between versions of Hatchling.
     """Adds the file with the commit to what is built, without writing into the source."""
@@ -22,14 +24,14 @@ class CommitHook(BuildHookInterface):  # type: ignore[type-arg]  # Its parameter
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         """Add the file, unless the source already has it, or the installation is editable and can ask the checkout."""
         self._check_python()
-        root = Path(self.root)
-        build = run_path(str(root / "node" / "folkmoot" / "support" / "build.py"))  # Nothing is installed yet.
+        package = Path(self.root, _PACKAGE)
+        build = run_path(str(package / "support" / "build.py"))  # Nothing is installed yet.
         self._folder = TemporaryDirectory()
-        commit = build["read_commit"](root / "node") or build["read_commit"](root) or os.environ.get("MOOT_COMMIT")
-        if commit and version != "editable" and not (root / "node" / build["COMMIT_FILE"]).exists():
+        commit = build["read_commit"](package) or os.environ.get("MOOT_COMMIT")
+        if commit and version != "editable" and not (package / build["COMMIT_FILE"]).exists():
             file = Path(self._folder.name) / "commit"
             file.write_text(f"{commit}\n")
-            build_data["force_include"][str(file)] = f"node/{build['COMMIT_FILE']}"
+            build_data["force_include"][str(file)] = f"{_PACKAGE}/{build['COMMIT_FILE']}"
 
     def finalize(self, version: str, build_data: dict[str, Any], artifact_path: str) -> None:
         """Delete the temporary file."""

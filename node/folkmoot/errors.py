@@ -1,4 +1,4 @@
-"""The errors that any package of `node/` may raise: a refusal, for the person who made a request, and a failed disk."""
+"""The errors that any part of the node may raise: a refusal, for the person who made a request, and a failed disk."""
 
 from folkmoot_protocol.errors import FolkmootError, Refusal
 

@@ -8,6 +8,7 @@ import subprocess
 import sys
 import sysconfig
 import venv
+import zipfile
 from pathlib import Path
 
 import pytest
@@ -28,7 +29,7 @@ print(Home("Ana", Path("home")).moot_text("--version"), end="")
 """
 MYPY_SETTINGS = """
 [mypy]
-[mypy-node.embedding,folkmoot.runtime.*,folkmoot.engine.p2p.*,libp2p.*,litestar.*]
+[mypy-folkmoot.embedding,folkmoot.runtime.*,folkmoot.engine.p2p.*,libp2p.*,litestar.*]
 follow_imports = skip
 """
 """The examples use no types of a running node, which are most of what mypy would read."""
@@ -64,6 +65,14 @@ def python(repository: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     return install(tmp_path_factory.mktemp("wheel"), f"git+{repository.as_uri()}", "--no-compile", "--no-cache-dir")
 
 
+def write_project(folder: Path) -> Path:
+    """Create a user's project whose modules have the names of this repository's top level, and fail when loaded."""
+    for file in ("cli.py", "node/__init__.py", "protocol/__init__.py"):
+        (folder / file).parent.mkdir(parents=True, exist_ok=True)
+        (folder / file).write_text("raise SystemExit('another program')")
+    return folder
+
+
 def check_version(python: Path, repository: Path) -> None:
     environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
     shown = subprocess.check_output([python.with_name("moot"), "--version"], env=environment, text=True)
@@ -75,9 +84,7 @@ def test_installation_from_a_git_url_names_its_commit(python: Path, repository: 
 
 
 def test_installed_commands_ignore_modules_in_the_current_folder(python: Path, tmp_path: Path) -> None:
-    folder = tmp_path / "some where"
-    folder.mkdir()
-    (folder / "cli.py").write_text("raise SystemExit('another program')")
+    folder = write_project(tmp_path / "some where")
     for command in ([python.with_name("moot"), "--version"], [python, "-P", "-c", DEMO_COMMAND]):
         result = run_program(*command, folder=folder, home=tmp_path / "home")
         assert result.stdout.startswith("moot "), result.stderr
@@ -86,16 +93,17 @@ def test_installed_commands_ignore_modules_in_the_current_folder(python: Path, t
 def test_demo_runs_from_the_installed_wheel(repository: Path, tmp_path: Path) -> None:
     """It runs from any folder, whatever files are in it."""
     subprocess.run([*PIP, "wheel", *OFFLINE, "-w", tmp_path, repository], check=True)
-    python = install(tmp_path / "clean", next(tmp_path.glob("*.whl")))
-    folder = tmp_path / "some where"
+    (wheel,) = tmp_path.glob("*.whl")
+    with zipfile.ZipFile(wheel) as archive:
+        names = {name.partition("/")[0] for name in archive.namelist() if ".dist-info/" not in name}
+    assert names == {"folkmoot", "folkmoot_protocol"}
+    python = install(tmp_path / "clean", wheel)
     check_version(python, repository)
-    folder.mkdir()
-    (folder / "cli.py").write_text("raise SystemExit('this is somebody else\\'s')")
-    environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
+    folder = write_project(tmp_path / "some where")
     result = subprocess.run(
         [python.with_name("moot"), "demo", "--street", "--json"],
         cwd=folder,
-        env={**environment, "MOOT_HOME": str(tmp_path / "home")},
+        env={**os.environ, "MOOT_HOME": str(tmp_path / "home"), "PYTHONPATH": str(folder)},
         capture_output=True,
         text=True,
         check=False,

@@ -138,18 +138,19 @@ def test_a_build_refuses_a_python_that_is_too_new(tmp_path: Path, monkeypatch: p
 def test_commit_is_read_from_every_kind_of_checkout(tmp_path: Path) -> None:
     main, linked = tmp_path / "main", tmp_path / "linked"
     git(tmp_path, "init", "main")
-    assert read_commit(main) is read_commit(tmp_path) is None
+    package = Path("node", "folkmoot")
+    assert read_commit(main / package) is read_commit(tmp_path / package) is None
     git(main, "commit", "--allow-empty", "-m", "first")
     git(main, "worktree", "add", linked)
     git(linked, "commit", "--allow-empty", "-m", "second")
     commits = [git(folder, "rev-parse", "HEAD") for folder in (main, linked)]
     for change in (["status"], ["pack-refs", "--all"], ["checkout", "--detach"]):
         git(main, *change)
-        assert [read_commit(main), read_commit(linked)] == commits
-    (main / COMMIT_FILE).parent.mkdir()
+        assert [read_commit(main / package), read_commit(linked / package)] == commits
+    (main / package).mkdir(parents=True)
     for text, commit in ((f"{commits[1]}\n", commits[1]), ("no commit", None)):
-        (main / COMMIT_FILE).write_text(text)
-        assert read_commit(main) == commit
+        (main / package / COMMIT_FILE).write_text(text)
+        assert read_commit(main / package) == commit
 
 
 @pytest.mark.slow

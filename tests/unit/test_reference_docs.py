@@ -67,7 +67,7 @@ def test_every_answer_is_described() -> None:
 
 
 def test_every_key_of_councils_votes_answers_seats_and_totals_is_described() -> None:
-    main = re.compile(r"node\.views\.schemas\.(council|committee|margin)")
+    main = re.compile(r"folkmoot\.views\.schemas\.(council|committee|margin)")
     answers = [
         answer
         for name, answer in api._list_answer_types()
@@ -96,7 +96,7 @@ def test_no_type_refers_to_a_source_file() -> None:
     [
         ("/v1/councils/{council}/motions/new", "folkmoot.api.routes.councils", "Motions"),
         ("/v1/councils/{council}/new", "folkmoot.api.routes.ballots", "Ballots"),
-        ("/v1/councils/{council}/tools", "node.features.tool_shed.routes", "Tool shed"),
+        ("/v1/councils/{council}/tools", "folkmoot.features.tool_shed.routes", "Tool shed"),
         ("/v1/weather", "folkmoot.api.routes.weather", "Weather"),
     ],
 )

@@ -10,8 +10,8 @@ from importlib.metadata import PackageNotFoundError, version
 from pathlib import Path
 from typing import Final
 
-COMMIT_FILE: Final = "folkmoot/commit.txt"
-"""The file in which a wheel or a source archive names its commit."""
+COMMIT_FILE: Final = "commit.txt"
+"""The file in the package `folkmoot` in which a wheel or a source archive names its commit."""
 _SHOWN_DIGITS: Final = 10
 
 
@@ -24,15 +24,15 @@ def get_version() -> str:
         return "unknown"
 
 
-def read_commit(root: Path) -> str | None:
-    """Return the full id of the commit whose code is in the folder `root`, or None if it is not known.
+def read_commit(package: Path) -> str | None:
+    """Return the full id of the commit of the package `folkmoot` in this folder, or None if it is not known.
 
-    This reads git's files itself: a service may have no `git`, and git refuses a checkout that another user owns.
-    Changes that are not committed make no difference.
+    In a checkout, this reads git's files itself: a service may have no `git`, and git refuses a checkout that another
+    user owns. Changes that are not committed make no difference.
     """
     with suppress(OSError, ValueError):
-        file = root / COMMIT_FILE
-        commit = file.read_text().strip() if file.exists() else _read_head(root / ".git")
+        file = package / COMMIT_FILE
+        commit = file.read_text().strip() if file.exists() else _read_head(package.parent.parent / ".git")
         if re.fullmatch(r"[0-9a-f]{40,64}", commit):
             return commit
     return None
@@ -53,7 +53,7 @@ def _read_head(git_dir: Path) -> str:
     return next((commit for commit, _, name in rows if name == branch), "")
 
 
-COMMIT: Final = read_commit(Path(__file__).parents[2]) or read_commit(Path(__file__).parents[3])
+COMMIT: Final = read_commit(Path(__file__).parents[1])
 """The commit of the running program. It is read at the start, since the files can be updated while a node runs."""
 
 

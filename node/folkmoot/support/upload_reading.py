@@ -9,7 +9,6 @@ import pickle
 import sys
 from collections.abc import Callable
 from functools import partial
-from pathlib import Path
 from typing import Final, ParamSpec, TypeVar, cast
 
 import trio
@@ -31,7 +30,6 @@ _READERS: Final = trio.lowlevel.RunVar[trio.CapacityLimiter | None]("upload_read
 _WORKER_PROGRAM: Final = (
     "import sys; sys.path[:] = sys.argv[1:]; from folkmoot.support.upload_worker import main; main({}, {})"
 )
-_ROOT: Final = str(Path(__file__).resolve().parents[2])
 
 
 async def read_upload(read: Callable[_P, _T], *args: _P.args, **kwargs: _P.kwargs) -> _T:
@@ -52,7 +50,7 @@ async def _run_reader(call: Callable[[], _T]) -> _T:
     if not sys.executable or has_program_changed():
         return await trio.to_thread.run_sync(call)
     program = _WORKER_PROGRAM.format(_MAX_SECONDS, _MAX_BYTES)
-    command = [sys.executable, "-I", "-c", program, *filter(None, sys.path), _ROOT]
+    command = [sys.executable, "-I", "-c", program, *filter(None, sys.path)]
     try:
         process = await trio.run_process(
             command, stdin=pickle.dumps(call), capture_stdout=True, capture_stderr=True, check=False

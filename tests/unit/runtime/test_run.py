@@ -20,6 +20,7 @@ from folkmoot.errors import Refused, StoreFailed
 from folkmoot.runtime.demo.village import free_ports
 from folkmoot.runtime.maintenance.repair import repair_database
 from folkmoot.runtime.run import Node, lock_home, open_node, serve
+from folkmoot.support.build import get_version
 from folkmoot.support.isolated_tasks import flatten_exceptions
 from folkmoot.testing import LOOPBACK, node_at
 from tests.network.councils import keys_of
@@ -34,6 +35,19 @@ async def test_second_node_in_one_home_is_refused(tmp_path: Path) -> None:
             async with node_at(tmp_path):
                 pass
     async with node_at(tmp_path):
+        pass
+
+
+async def test_node_refuses_a_protocol_library_of_another_version(tmp_path, monkeypatch):
+    metadata = tmp_path / "site" / "folkmoot_protocol-0.dist-info" / "METADATA"
+    metadata.parent.mkdir(parents=True)
+    monkeypatch.syspath_prepend(tmp_path / "site")
+    metadata.write_text("Name: folkmoot_protocol\nVersion: 0.6.0\n")
+    with pytest.raises(Refused, match=r"together with folkmoot_protocol 0\.6\.0"):
+        async with node_at(tmp_path / "home"):
+            pass
+    metadata.write_text(f"Name: folkmoot_protocol\nVersion: {get_version()}\n")
+    async with node_at(tmp_path / "home"):
         pass
 
 

@@ -130,8 +130,7 @@ def logging_to(config: Config, *, crashes: bool = False) -> Iterator[None]:
     logging.getLogger("libp2p").setLevel(logging.CRITICAL)
     # Peer discovery on the local network logs each address that this computer no longer has.
     logging.getLogger("zeroconf").setLevel(logging.ERROR)
-    for name in ("folkmoot", "node"):
-        logging.getLogger(name).setLevel(settings.log_level.upper())
+    logging.getLogger("folkmoot").setLevel(settings.log_level.upper())
     try:
         yield
     finally:

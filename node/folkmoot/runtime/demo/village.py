@@ -29,7 +29,6 @@ from folkmoot.errors import Refused
 from folkmoot.support.system import DETACHED, IS_WINDOWS, list_stop_signals, request_stop
 from folkmoot.views.schemas import Accepted, AwayAsked, CouncilAnswer, NodeAnswer, PeerAnswer
 
-_SOURCE = Path(__file__).resolve().parents[3]
 PASSPHRASE = "a passphrase for the demonstration"
 """The passphrase of all people in the demonstrations."""
 _HASHING_COST = HashingCost(1, 8192)
@@ -145,17 +144,11 @@ class Home:
         return [keystore.create(person, PASSPHRASE.encode()) for person in people]
 
     def _build_environment(self) -> Mapping[str, str]:
-        paths = [str(_SOURCE), *filter(None, [os.environ.get("PYTHONPATH")])]
-        return {
-            **os.environ,
-            "MOOT_HOME": str(self.folder),
-            "MOOT_NO_ROUTER": "1",
-            "PYTHONPATH": os.pathsep.join(paths),
-        }
+        return {**os.environ, "MOOT_HOME": str(self.folder), "MOOT_NO_ROUTER": "1"}
 
     def _build_command(self, *args: str) -> list[str]:
         module = "folkmoot.cli.commands._moved_clock" if self._has_moved_clock() else "folkmoot"
-        return [sys.executable, "-P", "-m", module, *args]  # -P ignores a `cli` module in the current folder.
+        return [sys.executable, "-P", "-m", module, *args]  # -P ignores modules in the current folder.
 
     def _build_node_command(self) -> list[str]:
         if self.wifi_ip:

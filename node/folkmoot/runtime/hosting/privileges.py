@@ -81,7 +81,7 @@ def find_separation_problem(home: Path) -> str:
         case 0:
             return ""
         case 2 | 3:
-            return f"other users cannot read the program in {Path(os.__file__).parent} and {Path(__file__).parents[3]}"
+            return f"other users cannot read the program in {Path(os.__file__).parent} and {Path(__file__).parents[2]}"
         case 4:
             return f"other users cannot pass through the folders above {home}"
         case _:

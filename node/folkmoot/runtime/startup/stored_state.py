@@ -36,7 +36,7 @@ from folkmoot.engine.tellers.teller import Teller
 from folkmoot.errors import NeedsWriting, Refused, StoreFailed
 from folkmoot.runtime.startup.home_lock import lock_home
 from folkmoot.support.isolated_tasks import flatten_exceptions
-from folkmoot.support.library_check import check_libsodium
+from folkmoot.support.library_check import check_libsodium, check_protocol_version
 from folkmoot.support.system import read_steady_clock, read_wall_clock
 from folkmoot_protocol.keys import derive_public_key
 
@@ -70,9 +70,10 @@ def open_stored_state(
 
     After a clean stop, the councils' states are cached too.
 
-    Raise `Refused` if the folder is in use, or its database or libsodium is unusable. `folkmoot.runtime.run.open_node`
+    Raise `Refused` if the folder is in use, or its database or a library is unusable. `folkmoot.runtime.run.open_node`
     explains the arguments, and `passive_node.py` what `passive` means.
     """
+    check_protocol_version()
     check_libsodium()
     config.prepare()
     with lock_home(config) as killed_pid, contextlib.ExitStack() as after_shutdown:
@@ -140,6 +141,7 @@ def open_snapshot_state(
 
     Raise `NeedsWriting` if only a copy can be loaded, and `Refused` if the database or libsodium is unusable.
     """
+    check_protocol_version()
     check_libsodium()
     if not config.node_key_path.exists():
         raise NeedsWriting("node-key-lost", f"{config.node_key_path} is missing.")

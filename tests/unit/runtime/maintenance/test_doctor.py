@@ -121,7 +121,7 @@ def test_doctor_advises_a_restart_after_an_update(here: RunningNode, tmp_path: P
     for part in ("node/folkmoot", "protocol/folkmoot_protocol"):
         shutil.copytree(ROOT / part, tmp_path / "new" / Path(part).name)
     shutil.copy(ROOT / "cli.py", tmp_path / "new")
-    (tmp_path / "new" / COMMIT_FILE).write_text(COMMIT or "")
+    (tmp_path / "new" / "folkmoot" / COMMIT_FILE).write_text(COMMIT or "")
     done = subprocess.run(
         [sys.executable, "-P", "-c", "import cli; cli.main(['doctor'])"],
         env={**os.environ, "MOOT_HOME": str(here.home.path), "PYTHONPATH": str(tmp_path / "new")},
