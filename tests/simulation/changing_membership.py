@@ -54,7 +54,7 @@ class _Liar(RollChangeTasks):
     def people(self, ballot: Ballot, end: int, *, late: bool) -> list[bytes]:
         assert ballot.comings is not None
         roll = self.council.head.members
-        candidates = ballot.comings.gone(roll) | ballot.comings.came(roll)
+        candidates = ballot.comings.gone(roll) | ballot.comings.joined(roll)
         return sorted(who for who in candidates if self.chance.random() < 0.7)
 
 

@@ -33,7 +33,7 @@ def find_agreed_value(precommits: Mapping[tuple[int, bytes], AbstractSet[bytes]]
 
 def find_next_turn(
     quorums: Sequence[Sequence[bytes]],
-    came: Mapping[TurnPosition, int],
+    arrival_times: Mapping[TurnPosition, int],
     begun: int,
     now: int,
     grace: int,
@@ -47,20 +47,20 @@ def find_next_turn(
     out of the next quorum. When no quorum is left, all are asked again, with more time.
 
     quorums: the tellers of each quorum, in the order of their turns.
-    came: when each valid turn arrived here, ms.
+    arrival_times: when each valid turn arrived here, ms.
     begun: when the first turn can begin, which is `grace` after the tellers agreed on the value, ms.
     now: ms.
     grace: how long to wait for each turn, ms.
     away: the tellers that did not close the ballot.
     liars: those whose turn was not valid. They are not asked again.
     """
-    turn = find_turn_and_deadline(quorums, came, begun, now, grace, away, liars)
+    turn = find_turn_and_deadline(quorums, arrival_times, begun, now, grace, away, liars)
     return None if turn is None else turn[0]
 
 
 def find_turn_and_deadline(
     quorums: Sequence[Sequence[bytes]],
-    came: Mapping[TurnPosition, int],
+    arrival_times: Mapping[TurnPosition, int],
     begun: int,
     now: int,
     grace: int,
@@ -72,11 +72,11 @@ def find_turn_and_deadline(
     The result is `((index in quorums, teller's position in that quorum), deadline in ms)`. It is None once all tellers
     of a quorum have taken their turns, or if no quorum can do so any more. `find_next_turn` describes the arguments.
     """
-    if any((number, len(quorum) - 1) in came for number, quorum in enumerate(quorums)):
+    if any((number, len(quorum) - 1) in arrival_times for number, quorum in enumerate(quorums)):
         return None
     candidates: list[tuple[int, int, Sequence[bytes]]] = []
     for number, quorum in enumerate(quorums):
-        done = sum((number, position) in came for position in range(len(quorum)))
+        done = sum((number, position) in arrival_times for position in range(len(quorum)))
         if liars.isdisjoint(quorum[done:]):
             candidates.append((number, done, quorum[done:]))
     if not candidates:
@@ -90,7 +90,7 @@ def find_turn_and_deadline(
             grace = 2 * grace
             continue
         number, done, remaining = candidate
-        since = max([since, *(came[number, position] for position in range(done))])
+        since = max([since, *(arrival_times[number, position] for position in range(done))])
         if now < since + grace:
             return (number, done), since + grace
         silent.add(remaining[0])

@@ -15,7 +15,7 @@ from folkmoot.api.routes.strict_errors import PreferHeader, prefers_strict
 from folkmoot.api.streaming import build_stream, stream_in_chunks
 from folkmoot.engine.councils.council_service import CouncilService
 from folkmoot.engine.councils.submission_result import Accepted, AlreadyStored, WaitingForDependencies
-from folkmoot.engine.councils.submission_result import Outcome as Came
+from folkmoot.engine.councils.submission_result import Outcome as SubmissionOutcome
 from folkmoot.engine.serialization import bundle_packing, bundles
 from folkmoot.errors import Refused
 from folkmoot.views.queries.ineffective_operations import reason_without_effect
@@ -154,7 +154,7 @@ async def take(
     )
 
 
-def _build_strict_refusal(service: CouncilService, outcomes: Sequence[Came]) -> Refused:
+def _build_strict_refusal(service: CouncilService, outcomes: Sequence[SubmissionOutcome]) -> Refused:
     """Build the error that says why some operations were not accepted, for clients with `Prefer: handling=strict`."""
     failures = [
         build_outcome(service, outcome) for outcome in outcomes if not isinstance(outcome, Accepted | AlreadyStored)
@@ -166,7 +166,7 @@ def _build_strict_refusal(service: CouncilService, outcomes: Sequence[Came]) -> 
     )
 
 
-def _list_ineffective(service: CouncilService, outcomes: Sequence[Came]) -> Iterator[Outcome]:
+def _list_ineffective(service: CouncilService, outcomes: Sequence[SubmissionOutcome]) -> Iterator[Outcome]:
     """Yield the outcomes of submitted operations that were stored, but have no effect.
 
     Only the last few are checked, because those are the ones that the sender is waiting for.

@@ -18,7 +18,7 @@ from folkmoot.engine.councils.council_service import CouncilService
 from folkmoot.engine.councils.cursors import parse_cursor
 from folkmoot.engine.councils.submission_result import Accepted as Taken
 from folkmoot.engine.councils.submission_result import AlreadyStored, OnOtherBranch, Rejected, WaitingForDependencies
-from folkmoot.engine.councils.submission_result import Outcome as Came
+from folkmoot.engine.councils.submission_result import Outcome as SubmissionOutcome
 from folkmoot.engine.councils.visitor_view import CouncilSource
 from folkmoot.engine.serialization.council_export import pack_council
 from folkmoot.errors import Refused
@@ -104,7 +104,7 @@ def _predict_outcome(service: CouncilService, envelope: bytes) -> Outcome:
     )
 
 
-def build_outcome(service: CouncilSource, result: Came) -> Outcome:
+def build_outcome(service: CouncilSource, result: SubmissionOutcome) -> Outcome:
     """Build the API's answer to a client that handed in a signed operation.
 
     result: what the node did with it: accepted it, had it already, lets it wait, refused it, or set it aside because it

@@ -231,9 +231,9 @@ function fitElection({ target }) {
 
 // Appoint a proxy for the current member, or withdraw the appointment.
 export async function giveProxy(context, { assembly, replaces, needs }, formData) {
-  const { came } = await appoint(context.device, context.council, assembly, formData.get("to"), { replaces, needs: needs ? needs.split(" ") : [] });
-  if (came.state === "refused" || came.without_effect) throw new Error(came.message ?? came.without_effect);
-  if (came.state === "waiting") return { stay: true };  // the page lists it as not sent
+  const { outcome } = await appoint(context.device, context.council, assembly, formData.get("to"), { replaces, needs: needs ? needs.split(" ") : [] });
+  if (outcome.state === "refused" || outcome.without_effect) throw new Error(outcome.message ?? outcome.without_effect);
+  if (outcome.state === "waiting") return { stay: true };  // the page lists it as not sent
   return { go: `${context.path}/assembly/${assembly}` };
 }
 

@@ -76,8 +76,8 @@ function followHall({ detail: latest }) {
 async function castPart({ device, council }, part, choice, words) {
   const owner = ownerOf(part);
   await Promise.all(ballotsOf(part).map(async (ballot) => {
-    const { came } = await cast(device, await (owner ? readyAsProxy : ready)(device, council, ballot, owner), choice, words);
-    if (came.state === "refused" || came.without_effect) throw new Error(came.message ?? came.without_effect);
+    const { outcome } = await cast(device, await (owner ? readyAsProxy : ready)(device, council, ballot, owner), choice, words);
+    if (outcome.state === "refused" || outcome.without_effect) throw new Error(outcome.message ?? outcome.without_effect);
   }));
 }
 

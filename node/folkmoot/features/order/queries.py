@@ -128,7 +128,7 @@ def _compute_parts(council: Council, order: Order) -> OrderShares:
     first to get less.
     """
     shares = order.parts()
-    if order.came is None or order.wants.keys() <= council.head.members.keys():
+    if order.delivery is None or order.wants.keys() <= council.head.members.keys():
         return shares
     settled = _find_bill(council, order, shares.whole).parts.keys() | council.head.members.keys() | {order.by}
     return order.parts(frozenset(order.wants.keys() - settled))
@@ -187,7 +187,7 @@ def _build_order(service: CouncilSource, council: Council, names: PeopleNames, o
         whole=shares.whole,
         besides=order.besides,
         sent=order.sent is not None,
-        came=order.came is not None,
+        came=order.delivery is not None,
         left=[
             GivenAnswer(
                 who=format_operation_id(order.by), whom=format_operation_id(who), unit=terms.money, amount=amount
@@ -211,8 +211,8 @@ def _build_order(service: CouncilSource, council: Council, names: PeopleNames, o
 def _build_articles(order: Order, packs: Sequence[int], pieces: Sequence[int]) -> list[ArticleAnswer]:
     rows = [row for request in order.wants.values() if isinstance(request.body, Wants) for row in request.body.wants]
     costs = (
-        {index: cost for index, _, cost in order.came.body.came}
-        if order.came and isinstance(order.came.body, Came)
+        {index: cost for index, _, cost in order.delivery.body.came}
+        if order.delivery and isinstance(order.delivery.body, Came)
         else {}
     )
     articles = []

@@ -102,13 +102,13 @@ class _PhoneCall:
     """A phone's connection to the gateway, waiting for a connection from its group's web server or relayed over it.
 
     stays: cancel this scope to disconnect the phone.
-    came: set once the web server has opened its connection, `line`.
+    connected: set once the web server has opened its connection, `line`.
     over: set when the phone's connection ends.
     keeper: the node that was asked for, unless that is the name's holder.
     """
 
     stays: trio.CancelScope = field(default_factory=trio.CancelScope)
-    came: trio.Event = field(default_factory=trio.Event)
+    connected: trio.Event = field(default_factory=trio.Event)
     over: trio.Event = field(default_factory=trio.Event)
     line: trio.SocketStream | None = None
     keeper: bytes | None = None
@@ -559,7 +559,7 @@ class GatewayServer:
                     await stream.finish()
                     # Wait for the end, or the hall logs a broken stream.
                     await stream.receive(_MAX_REQUEST_BYTES)
-                await call.came.wait()
+                await call.connected.wait()
             except HostError as error:
                 log.debug("A hall was not told of a phone: %s", error)
 
@@ -572,7 +572,7 @@ class GatewayServer:
         if call is not None:
             enable_keepalive(stream, 20)
             call.line = stream
-            call.came.set()
+            call.connected.set()
             await call.over.wait()
 
     def _build_byte_counter(self, label: str) -> Callable[[int], Awaitable[None]]:

@@ -96,7 +96,20 @@ _DEFAULT_DAYS: Final = 7
 _DIGEST: Final = re.compile("[0-9a-f]{64}")
 _OPTIONAL: Final = (
     *("question", "stage", "steps", "text", "marks", "consequences", "setback", "assent", "earlier_vote", "changed"),
-    *("item", "it", "quick", "open", "came", "quiet", "way", "scope", "turn", "card", "asking", "repetition"),
+    *(
+        "item",
+        "it",
+        "quick",
+        "open",
+        "outcome_sentence",
+        "quiet",
+        "way",
+        "scope",
+        "turn",
+        "card",
+        "asking",
+        "repetition",
+    ),
     *("upward", "source", "commune_page", "is_own", "tier", "top", "effect", "result", "asks_us"),
     *("is_brief", "has_no_vote", "passed", "original", "standing", "counts", "has_own_seat", "successor"),
     *("option_totals", "tier_parts", "late_end", "lists"),
@@ -277,7 +290,9 @@ async def _describe_above(visit: Visit, id: bytes) -> dict[str, Any] | None:
         values |= await _describe_from_log(visit, *found)
     # A proposal's result is that of its present version, and the page may be about another one.
     if above is not None and above.result is not None and not (above.version and found):
-        values |= _describe_result(visit, above.result, is_told=bool(values.get("came") or values.get("text")))
+        values |= _describe_result(
+            visit, above.result, is_told=bool(values.get("outcome_sentence") or values.get("text"))
+        )
         if (late_end := get_late_end(above.result)) is not None:
             values["late_end"] = describe_late_end(late_end, visit.names.language)
     return {**values, "home_name": visit.names.council(home.id)} if values else None
@@ -365,7 +380,7 @@ def _describe_result(visit: Visit, result: DecidedAnswer, *, is_told: bool) -> d
     if result.reported_by is None:
         return {} if is_told else {"result": row}
     # The logs here end before the outcome, so their stages would contradict it.
-    return {"result": row, "stage": result.council_name, "top": None, "steps": None, "came": None}
+    return {"result": row, "stage": result.council_name, "top": None, "steps": None, "outcome_sentence": None}
 
 
 async def _describe_from_log(visit: Visit, parent: Council, question: FederationQuestion) -> dict[str, Any]:

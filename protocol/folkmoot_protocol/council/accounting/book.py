@@ -91,7 +91,7 @@ class Book:
         references = _list_references(written.body)
         for target in references:
             self._referrers[target].add(written.id)
-        self._changed.came(written.id, references)
+        self._changed.record_change(written.id, references)
         for key in list_attachment_keys(written):
             self._holders.setdefault(key, set()).add(written.id)
         if _has_body_type(written, Entry):
@@ -136,7 +136,7 @@ class Book:
         references = _list_references(removed.body)
         for target in references:
             self._referrers[target].discard(operation)
-        self._changed.came(operation, references)
+        self._changed.record_change(operation, references)
         for key in list_attachment_keys(removed):
             self._holders[key].discard(operation)
         if self._entries.pop(operation, None) is not None:

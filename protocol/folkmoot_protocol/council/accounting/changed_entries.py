@@ -22,7 +22,7 @@ class ChangedEntries:
         self._unabsorbed = set[bytes]()  # The operations that no epoch has absorbed yet.
         self._epoch = 0
 
-    def came(self, word: bytes, about: Iterable[bytes]) -> None:
+    def record_change(self, word: bytes, about: Iterable[bytes]) -> None:
         """Record that the accounting operation with the id `word` was added or removed.
 
         about: the ids of the operations to which it refers, whose state may change with it.

@@ -51,15 +51,15 @@ def compute_order_shares(
     articles: Sequence[Article],
     wishes: Mapping[bytes, Mapping[int, tuple[int, int]]],
     besides: int = 0,
-    came: Mapping[int, tuple[int, int]] = MappingProxyType({}),
+    delivered: Mapping[int, tuple[int, int]] = MappingProxyType({}),
     gone: Collection[bytes] = (),
 ) -> OrderShares:
     """Return who gets what and pays what. Every node computes the same.
 
     wishes: person -> the position of an article -> (the wanted number of pieces, the maximum that they would take).
     besides: the costs on the invoice in addition to the articles.
-    came: the position of an article -> (how many pieces arrived, what they cost together). Articles that it leaves out
-        arrived as ordered.
+    delivered: the position of an article -> (how many pieces arrived, what they cost together). Articles that it
+        leaves out arrived as ordered.
     gone: people who have left, whose shares are reduced first if fewer pieces arrived.
     """
     people = sorted(wishes)
@@ -73,7 +73,7 @@ def compute_order_shares(
         row = {person: wishes[person][index] for person in people if index in wishes[person]}
         allotted = _fill_packs(row, pack_size, minimum, Fraction(price, pack_size), extra_costs)
         packs[index] = sum(allotted.values()) // pack_size
-        pieces, costs = came.get(index, (sum(allotted.values()), packs[index] * price))
+        pieces, costs = delivered.get(index, (sum(allotted.values()), packs[index] * price))
         _reduce_shares(allotted, sum(allotted.values()) - pieces, gone)
         for person, number in allotted.items():
             gets[person][index] = number

@@ -36,7 +36,7 @@ class Order:
     until: its deadline, ms.
     wants: member -> the operation that says how much they order.
     sent: the operation that says that the order was placed with the supplier, or None.
-    came: the operation that reports articles that did not arrive as ordered, or None.
+    delivery: the operation that reports articles that did not arrive as ordered, or None.
     late: member -> their last request, if it does not count because the order was already placed or had the maximum
         number of people.
     """
@@ -48,14 +48,14 @@ class Order:
     until: int
     wants: dict[Membership, OrderOperation]
     sent: OrderOperation | None
-    came: OrderOperation | None = None
+    delivery: OrderOperation | None = None
     late: dict[Membership, OrderOperation] = field(default_factory=dict)
     _parts: dict[frozenset[bytes], OrderShares] = field(default_factory=dict, init=False, repr=False, compare=False)
 
     @property
     def besides(self) -> int:
         """The extra costs on the order's invoice, such as delivery, in the smallest unit of the currency."""
-        last = self.came or self.sent
+        last = self.delivery or self.sent
         return last.body.besides if last is not None and isinstance(last.body, Came | Send) else 0
 
     def parts(self, gone: frozenset[bytes] = frozenset()) -> OrderShares:
@@ -74,8 +74,8 @@ class Order:
             member: {index: (wanted, maximum) for index, wanted, maximum in _get_wants(request)}
             for member, request in self.wants.items()
         }
-        came = self.came.body.came if self.came is not None and isinstance(self.came.body, Came) else ()
-        delivered = {index: (pieces, cost) for index, pieces, cost in came}
+        rows = self.delivery.body.came if self.delivery is not None and isinstance(self.delivery.body, Came) else ()
+        delivered = {index: (pieces, cost) for index, pieces, cost in rows}
         return compute_order_shares(self.terms.articles, wishes, self.besides, delivered, gone)
 
 
@@ -149,7 +149,7 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
         until = first.body.until
         requests = dict[Membership, OrderOperation]()
         send_operation: OrderOperation | None = None
-        came: OrderOperation | None = None
+        delivery: OrderOperation | None = None
         for operation in others:
             if isinstance(operation.body, Prolong):
                 until = max(until, operation.body.until)
@@ -158,7 +158,7 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
             elif isinstance(operation.body, Send):
                 send_operation = send_operation or operation
             else:
-                came = None if send_operation is None else operation
+                delivery = None if send_operation is None else operation
         if send_operation is None:
             joined = [member for member, operation in requests.items() if _get_wants(operation)]
             wants = {
@@ -174,7 +174,7 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
             for member, operation in requests.items()
             if _get_wants(operation) != _get_wants(wants.get(member))
         }
-        return Order(first.id, first.author, first.time, first.body, until, wants, send_operation, came, late)
+        return Order(first.id, first.author, first.time, first.body, until, wants, send_operation, delivery, late)
 
 
 def _get_wants(request: OrderOperation | None) -> list[tuple[int, int, int]]:

@@ -63,7 +63,7 @@ def _has_other_voters(council: CoreCouncil, ballot: Ballot) -> bool:
     began = ballot.began()
     if ballot.comings is None or began is None:
         return False
-    return bool(ballot.comings.gone(council.head.members) or ballot.comings.came(council.branch.links[began].members))
+    return bool(ballot.comings.gone(council.head.members) or ballot.comings.joined(council.branch.links[began].members))
 
 
 def predict_outcome(ballot: Ballot, casts: list[CastVote]) -> tuple[Any, ...]:

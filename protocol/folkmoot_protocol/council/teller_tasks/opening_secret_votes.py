@@ -119,7 +119,7 @@ class OpeningTasks:
     key: bytes
     keys: BallotKeys | None
     wake: int | None = None
-    _came: dict[bytes, int] = field(default_factory=dict)
+    _arrival_times: dict[bytes, int] = field(default_factory=dict)
     """A value on which the tellers agreed, or a turn in opening the votes (one teller's shuffle) -> when this teller
     first saw it, ms. After a restart all of them are new, so it only waits longer.
     """
@@ -264,7 +264,7 @@ class OpeningTasks:
             return None  # with two agreed values, a teller is dishonest, and decrypting could reveal a vote
         instance, value = agreed
         grace = ballot.charter.durations.grace * 1000
-        start = self._came.setdefault(value, now) + grace
+        start = self._arrival_times.setdefault(value, now) + grace
         # If only one quorum can open the votes, no other value can have been opened.
         is_isolated = len(ballot.votes.quorums) > 1 and not self.keys.among_others()
         if now < start or (is_isolated and now < start + MAX_ISOLATED_WAIT):
@@ -272,7 +272,7 @@ class OpeningTasks:
             return None
         checked = CheckedTurns(ballot, ballot.votes, instance, value)
         turns = [turn.id for turn in ballot.votes.turns.values() if turn.value == value]
-        work = checked.verify({turn: self._came.setdefault(turn, now) for turn in turns})
+        work = checked.verify({turn: self._arrival_times.setdefault(turn, now) for turn in turns})
         if work is not None:
             return work
         last_turn = checked.find_last_turn()
@@ -376,7 +376,7 @@ class OpeningTasks:
         if len(valid) < votes.q:
             return None
         order = [teller for teller, _ in valid]
-        publish_at = self._came.setdefault(value + last_turn, now) + order.index(self.key) * CERTIFY_STEP
+        publish_at = self._arrival_times.setdefault(value + last_turn, now) + order.index(self.key) * CERTIFY_STEP
         if now < publish_at:
             self.sleep_until(publish_at)
             return None

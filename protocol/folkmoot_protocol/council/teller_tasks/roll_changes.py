@@ -89,9 +89,9 @@ class RollChangeTasks:
         start_epoch = ballot.began()
         roll = comings.roll.keys()
         joined = (
-            set[Membership]() if start_epoch is None else comings.came(self.council.branch.links[start_epoch].members)
+            set[Membership]() if start_epoch is None else comings.joined(self.council.branch.links[start_epoch].members)
         )
-        if later := comings.came(self.council.head.members) - joined:
+        if later := comings.joined(self.council.head.members) - joined:
             # A further acceptance can move the beginning back, but this teller stands by its receipts.
             joined |= later.intersection(map(comings.place, self._list_confirmed_voters(ballot)))
         if not joined:

@@ -44,7 +44,7 @@ class RollChanges(Electorate):
             return self._whole[who].person
         return self.row(who).person if who in self._persons.since else None
 
-    def came(self, members: Iterable[Membership]) -> set[Membership]:
+    def joined(self, members: Iterable[Membership]) -> set[Membership]:
         """Return the new members who may vote in a ballot because they joined between its opening and its start.
 
         A ballot starts when enough tellers have agreed to count it.
@@ -98,7 +98,7 @@ class RollChanges(Electorate):
         """
         latest = self._link(-1)
         if self._cached_voters[0] != (latest.number, begun):
-            joined = self.came(latest.members if begun is None else self._link(begun).members)
+            joined = self.joined(latest.members if begun is None else self._link(begun).members)
             asked = {self._persons.first(who) for who in (*self.roll, *joined)}
             voters = {who: member for who, member in latest.members.items() if self._persons.first(who) in asked}
             self._cached_voters = (latest.number, begun), voters

@@ -95,7 +95,7 @@ def test_a_different_delivery_changes_the_shares_and_the_last_report_counts(worl
         for who, wants in ((BEN, [[0, 13, 13], [1, 2, 2]]), (CYD, [[0, 12, 12], [1, 2, 2]]))
     )
     write_order_op(world, ADA, "came", order, came=[[1, 1, 900]])
-    assert get_order(world).came is None, "nothing has come of what nobody has ordered"
+    assert get_order(world).delivery is None, "nothing has come of what nobody has ordered"
     write_order_op(world, ADA, "sent", order, ben, cyd, says=[ben, cyd], besides=500)
     assert get_order(world).parts().whole == 2749 + 4 * 900 + 500, "what she said before counts for nothing"
     write_order_op(world, ADA, "came", order, came=[[0, 23, 2600]], besides=490)
@@ -112,18 +112,15 @@ def test_departed_members_bear_a_short_delivery_first() -> None:
     """
     ben, cyd = b"ben", b"cyd"
     flour: list[Article] = [("Flour", "sack", 1500, 1, 0)]
-    assert compute_order_shares(flour, {ben: {0: (1, 1)}, cyd: {0: (1, 1)}}, came={0: (1, 1500)}, gone={ben}).gets == {
-        ben: [0],
-        cyd: [1],
-    }
-    assert compute_order_shares(flour, {ben: {0: (1, 1)}, cyd: {0: (1, 1)}}, came={0: (1, 1500)}, gone={cyd}).gets == {
-        ben: [1],
-        cyd: [0],
-    }
-    assert compute_order_shares(flour, {ben: {0: (1, 1)}, cyd: {0: (2, 2)}}, came={0: (1, 1500)}, gone={ben}).gets == {
-        ben: [0],
-        cyd: [1],
-    }
+    assert compute_order_shares(
+        flour, {ben: {0: (1, 1)}, cyd: {0: (1, 1)}}, delivered={0: (1, 1500)}, gone={ben}
+    ).gets == {ben: [0], cyd: [1]}
+    assert compute_order_shares(
+        flour, {ben: {0: (1, 1)}, cyd: {0: (1, 1)}}, delivered={0: (1, 1500)}, gone={cyd}
+    ).gets == {ben: [1], cyd: [0]}
+    assert compute_order_shares(
+        flour, {ben: {0: (1, 1)}, cyd: {0: (2, 2)}}, delivered={0: (1, 1500)}, gone={ben}
+    ).gets == {ben: [0], cyd: [1]}
 
 
 def test_invalid_order_operations_name_the_broken_rule() -> None:

@@ -332,7 +332,7 @@ def describe_our_answer(
         "scope": describe_scope_for_commune(visit, parent, matter),
         "is_bound": is_bound_by(visit.council, parent.id, matter),
         "title": title or reader.language.gettext("A vote"),
-        "came": outcome,
+        "outcome_sentence": outcome,
         "way": build_decision_path(visit, answer, shown_question, seat, mandate.parent, totals)
         if parent_ballot.certified
         else [],

@@ -153,9 +153,9 @@ export async function paper(context, { ballot, voter, helped: comment }, formDat
   const device = await keyOf(seed);
   // Nothing is signed without a connection, because the two operations belong together. If it broke after the vote, the
   // next press revises that vote: two votes with one revision would look as if the voter had cheated.
-  const { came, id } = await cast(device, await ready({ publicKey }, context.council, ballot, voter), choiceOf(form), "", formData.get("reason"));
-  if (came.state === "waiting") throw new Away();
-  if (!["accepted", "known"].includes(came.state) || came.without_effect) throw new Error(came.message ?? came.without_effect);
+  const { outcome, id } = await cast(device, await ready({ publicKey }, context.council, ballot, voter), choiceOf(form), "", formData.get("reason"));
+  if (outcome.state === "waiting") throw new Away();
+  if (!["accepted", "known"].includes(outcome.state) || outcome.without_effect) throw new Error(outcome.message ?? outcome.without_effect);
   // Both sign a comment with their own key. Otherwise, a helper could pass off their own choice as the voter's.
   const [vote, remark] = [operationText(id), { on: id, text: 0 }];
   await sayAs(device, context.council, "comment.write", remark, { needs: [vote], texts: [comment] });

@@ -50,9 +50,9 @@ export async function planVotes({ path, council, device }, question, choice) {
 }
 
 export async function castOrThrow(device, voteData, choice) {
-  const { came } = await cast(device, voteData, choice, labelAnswer(choice));
-  if (came.state === "waiting") throw new Away();
-  if (came.state === "refused" || came.without_effect) throw new Error(came.message ?? came.without_effect);
+  const { outcome } = await cast(device, voteData, choice, labelAnswer(choice));
+  if (outcome.state === "waiting") throw new Away();
+  if (outcome.state === "refused" || outcome.without_effect) throw new Error(outcome.message ?? outcome.without_effect);
 }
 
 export async function signVotes({ council, device, say }, { votes, opening }, choice) {

@@ -60,13 +60,13 @@ export const voteAgain = (context, { choice, words: description, reason }) =>
 
 async function sendVote(context, form, choice, description, reason) {
   const { ballot } = form.dataset;
-  const { came, next, full } = await cast(context.device, await drafted(context, ballot), choice, description, reason);
-  if (came.state === "refused" || came.without_effect) {
+  const { outcome, next, full } = await cast(context.device, await drafted(context, ballot), choice, description, reason);
+  if (outcome.state === "refused" || outcome.without_effect) {
     await prepare(context.device, context.council, ballot);  // the next vote follows the one that counts, and not this one
-    throw new Error(came.message ?? came.without_effect);
+    throw new Error(outcome.message ?? outcome.without_effect);
   }
   await voted(form, next, choice, description);
-  if (came.state === "waiting") return wait(form, description, full);
+  if (outcome.state === "waiting") return wait(form, description, full);
   await signVotedAnswer(context, ballot, choice);
   leave(form);
   return { go: `${context.path}/b/${ballot}` };
@@ -74,10 +74,10 @@ async function sendVote(context, form, choice, description, reason) {
 
 // Vote on a yes-or-no question from the home page.
 export async function voteHere({ council, device }, { ballot, choice, words: description }, _, form) {
-  const { came } = await cast(device, await ready(device, council, ballot), choice, description);
-  if (came.state === "refused" || came.without_effect) throw new Error(came.message ?? came.without_effect);
-  if (came.state === "waiting") form.closest("[data-item]").querySelector("[data-voted]").hidden = false;
-  return { stay: came.state === "waiting" };
+  const { outcome } = await cast(device, await ready(device, council, ballot), choice, description);
+  if (outcome.state === "refused" || outcome.without_effect) throw new Error(outcome.message ?? outcome.without_effect);
+  if (outcome.state === "waiting") form.closest("[data-item]").querySelector("[data-voted]").hidden = false;
+  return { stay: outcome.state === "waiting" };
 }
 
 // Dismiss a pending item that the owner of this browser cannot act on.

@@ -28,9 +28,9 @@ export async function stand({ council, device }, { ballot, cast: last, choice, r
   if (!choice && stored?.cast !== last) throw new Error("forgotten");
   const voteData = await ready(device, council, ballot), { replaces } = voteData.draft;
   insistMatches(replaces === last && (await isLatestVote(device, council, await findRecord(council, parseOperation(replaces)))));
-  const { came, next } = await cast(device, voteData, stored.choice, "", reason);
+  const { outcome, next } = await cast(device, voteData, stored.choice, "", reason);
   if (!choice) await keep(key, { ...stored, cast: next.draft.replaces });
-  if (came.state === "refused" || came.without_effect) throw new Error(came.message ?? came.without_effect);
+  if (outcome.state === "refused" || outcome.without_effect) throw new Error(outcome.message ?? outcome.without_effect);
 }
 
 // Record who carries out a decision, and its progress. Each annotation replaces the previous one completely, so the

@@ -69,7 +69,7 @@ async function signAndSend(device, vote, earlier, build, shown) {
   return { ...(await sendPressed(signed)), id: signed.id, next: nextDraft(voteData, { ...signed, id: hex(signed.id) }) };
 }
 
-// Sign a vote, store it, and send it. Return `{came, full}` as `sendPressed` does, its `id`, and the `next` vote's data.
+// Sign a vote, store it, and send it. Return `{outcome, full}` as `sendPressed` does, its `id`, and the `next` vote's data.
 // words: the choice as the phone shows it while the vote waits.
 // reason: left out of a hidden or secret vote, which it would expose.
 export async function cast(device, voteData, choice, words = "", reason = "") {

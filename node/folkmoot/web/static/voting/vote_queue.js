@@ -128,22 +128,22 @@ export async function queueVote(signed) {
   await removeRecord(REFUSED + signed.vote).then(() => keep(nameOf(signed), signed)).catch(() => inMemory.set(nameOf(signed), signed));
 }
 
-// Return `{came, full}`: the outcome of a vote's first attempt, and whether it is lost if this page is closed.
+// Return `{outcome, full}`: the outcome of a vote's first attempt, and whether it is lost if this page is closed.
 /** @param {QueuedVote} signed */
 export async function sendPressed(signed) {
   /** @type {Outcome} */
-  let came = { state: "waiting" };
+  let outcome = { state: "waiting" };
   try {
-    came = await sendSequence(signed.vote);
+    outcome = await sendSequence(signed.vote);
     const refused = await findRefusal(signed.vote);
     if (refused?.id && hex(refused.id) === hex(signed.id)) {
-      came = { state: "refused", message: refused.message };
+      outcome = { state: "refused", message: refused.message };
       await markTold(signed.vote);
     }
-    return { came, full: inMemory.has(nameOf(signed)) };
+    return { outcome, full: inMemory.has(nameOf(signed)) };
   } finally {
     awaited.delete(nameOf(signed));
-    if (isWaiting(came)) {
+    if (isWaiting(outcome)) {
       retries.soon();
       voteNews.dispatchEvent(new Event("queued"));
     }
