@@ -153,7 +153,7 @@ def _fill_placeholders(hall: PageClient, council: Council, me: bytes) -> dict[st
         "app": next(
             annotation.body.on for annotation in council.beside.said.values() if isinstance(annotation.body, SayInApp)
         ),
-        "ballot": list(council.box.ballots)[-1],
+        "ballot": list(council.ballot_box.ballots)[-1],
         "motion": list(council.motions)[-1],
         "order": [id for id, posting in council.orders.said.items() if isinstance(posting.body, OpenOrder)][-1],
         "meeting": [meeting.id for meeting in council.meetings.all()][-1],

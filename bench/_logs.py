@@ -52,12 +52,12 @@ def _open(count: TellerGroup) -> bytes:
     """
     ballot = count.say(_FOUNDER, TellerAction("ballot.open", build_ballot_body(count.council, count.now + 600_000)))
     count.settle()
-    assert count.council.box.ballots[ballot].accepted()
+    assert count.council.ballot_box.ballots[ballot].accepted()
     return ballot
 
 
 def _close(count: TellerGroup, ballot: bytes, vote_count: int) -> None:
-    state = count.council.box.ballots[ballot]
+    state = count.council.ballot_box.ballots[ballot]
     count.now = state.body.deadline
     count.wait(lambda: state.certified)
     (certified,) = state.certified.values()

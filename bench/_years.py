@@ -319,7 +319,7 @@ class Commune:
         body: dict[str, Any] = {"epoch": council.head.digest, "question": question, "title": 0, "deadline": deadline}
         needs: list[bytes] = []
         if secret:
-            needs += council.box.keys.to_name([teller.key for teller in council.head.tellers])
+            needs += council.ballot_box.keys.to_name([teller.key for teller in council.head.tellers])
             body["secret"] = list(needs)
         if proposal is not None:
             body |= {"proposal": proposal, "pins": [proposal]}
@@ -327,7 +327,7 @@ class Commune:
             if adopt:
                 body["effect"] = {"kind": "adopt", "proposal": proposal, "version": proposal, "replaces": None}
         title = f"Shall we, number {self._step}?"
-        ballot = council.box.ballots[
+        ballot = council.ballot_box.ballots[
             self._say(device_seed(self._pick_member()), "ballot.open", body, tuple(needs), title)
         ]
         self._settle()

@@ -106,7 +106,7 @@ def _certificates(village: BenchCouncil) -> tuple[Certificate, Certificate]:
     for member in range(village.members):
         body = {"ballot": ballot, "revision": 0, "choice": "yes" if member % 3 else "no"}
         count.say(seed("device", member), TellerAction("ballot.cast", body, (ballot,)))
-    state = village.council.box.ballots[ballot]
+    state = village.council.ballot_box.ballots[ballot]
     count.now = deadline
     count.wait(lambda: state.certified)
     proof = state.certified[0]
@@ -193,25 +193,25 @@ async def _hold_ballot(village: BenchCouncil, nodes: list[Node], clock: _Skippin
     ends: list[int] = []
 
     async def wait(node: Node) -> None:
-        state = node.service.get_council(council).box.ballots[ballot]
+        state = node.service.get_council(council).ballot_box.ballots[ballot]
         await settled(node, lambda: bool(state.certified) or len(state.instances) > 1)
         ends.append(clock())
 
     async with trio.open_nursery() as nursery:
         for node in nodes:
             nursery.start_soon(wait, node)
-    counted = first.service.get_council(council).box.ballots[ballot]
+    counted = first.service.get_council(council).ballot_box.ballots[ballot]
     assert len(counted.instances) == 1, "the ballot was extended: the tellers were not in contact"
     return min(ends) - deadline, max(ends) - deadline
 
 
 def _is_accepted(node: Node, council: bytes, ballot: bytes) -> bool:
-    state = node.service.get_council(council).box.ballots.get(ballot)
+    state = node.service.get_council(council).ballot_box.ballots.get(ballot)
     return state is not None and state.accepted()
 
 
 def _has_casts(node: Node, council: bytes, ballot: bytes, count: int) -> bool:
-    return len(node.service.get_council(council).box.ballots[ballot].casts) == count
+    return len(node.service.get_council(council).ballot_box.ballots[ballot].casts) == count
 
 
 async def _submit_action(node: Node, village: BenchCouncil, member: int, action: TellerAction) -> bytes:

@@ -193,11 +193,11 @@ def _time_ballot(street: _SimulatedCouncil, voters: int, *, secret: bool) -> dic
     council, offset = street.council, len(street.said)
     deadline = street.now + 60_000
     body: dict[str, Any] = {"epoch": council.head.digest, "question": {"rule": "majority-simple/1"}}
-    keys = council.box.keys.to_name([teller.key for teller in street.tellers]) if secret else []
+    keys = council.ballot_box.keys.to_name([teller.key for teller in street.tellers]) if secret else []
     body |= {"title": 0, "deadline": deadline, **({"secret": keys} if secret else {})}
     id = street.say(seed("device", 0), TellerAction("ballot.open", body, tuple(keys)))
     street.settle()
-    ballot = council.box.ballots[id]
+    ballot = council.ballot_box.ballots[id]
     memberships, sealing = council.head.persons(), 0.0
     for number in range(voters):
         choice = "no" if number % 3 else "yes"

@@ -53,7 +53,9 @@ def check_majority(scene: Scene) -> Iterator[str]:
                 scene.run_tellers(log)
                 no = [actor._replace(device=actor.device + 1) for actor in no]
             for actor in yes + no:
-                if draft_vote(MemoryService(log), log.council, log.council.box.ballots[ballot], actor.member, None):
+                if draft_vote(
+                    MemoryService(log), log.council, log.council.ballot_box.ballots[ballot], actor.member, None
+                ):
                     cast(scene, log, ballot, actor, choices[actor in yes])
             if not head.seats:
                 scene.run_tellers(log, scene.random.choice([0, lasts, lasts]), until="teller.close")

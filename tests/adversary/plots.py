@@ -58,7 +58,9 @@ def plot_motion(scene: Scene, log: Log) -> None:
 
 
 def _choose_secrecy(scene: Scene, log: Log) -> dict[str, Any]:
-    keys = log.council.charter.secret and log.council.box.keys.to_name([one.key for one in log.council.head.tellers])
+    keys = log.council.charter.secret and log.council.ballot_box.keys.to_name(
+        [one.key for one in log.council.head.tellers]
+    )
     return {"secret": keys} if keys else {}
 
 
@@ -84,7 +86,7 @@ def open_ballot(
 
 
 def cast(scene: Scene, log: Log, ballot: bytes, actor: Actor, choice: Any, proxy: Actor | None = None) -> None:
-    terms, parts = log.council.box.ballots[ballot], []
+    terms, parts = log.council.ballot_box.ballots[ballot], []
     body = {"ballot": ballot, "revision": 0, "choice": choice}
     if terms.secret:
         body |= {"choice": None, "sealed": 0}

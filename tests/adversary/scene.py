@@ -150,7 +150,7 @@ class Scene:
 
     def _falsify(self, log: Log, close: TellerAction) -> TellerAction:
         """Leave out the votes against, conceal who left, and claim that all newcomers were asked."""
-        ballot = log.council.box.ballots[close.body["ballot"]]
+        ballot = log.council.ballot_box.ballots[close.body["ballot"]]
         if ballot.body.hidden or ballot.body.committee:
             return close
         casts, _, *proxies = decode(close.parts[0], 1 << 20)

@@ -22,12 +22,12 @@ def plot_split(scene: Scene) -> Iterator[str]:
         return
     weights = {plot_ballot: 4, plot_election: 1, _draw_before_growth: 2, _end_early_beside_seat: 1}
     weights[plot_assembly] = 8 * bool(log.council.charter.assembly)
-    known = set(log.council.box.ballots)
+    known = set(log.council.ballot_box.ballots)
     scene.random.choices([*weights], weights.values())[0](scene, log)
-    for ballot in [one for id, one in log.council.box.running.items() if id not in known and one.accepted()]:
+    for ballot in [one for id, one in log.council.ballot_box.running.items() if id not in known and one.accepted()]:
         length = len(log.said)
         first, second = _end_in_copy(scene, ballot), _end_in_copy(scene, ballot)
-        _sign_foreign_counts(scene, first, second.council.box.ballots[ballot.id])
+        _sign_foreign_counts(scene, first, second.council.ballot_box.ballots[ballot.id])
         log.clock = max(first.clock, second.clock)
         scene.hand_in(first.said[length:])
         if ballot.final and scene.chance(0.7):
@@ -45,7 +45,7 @@ def _read_result(ballot: Ballot) -> tuple[bytes, int]:
 def _end_in_copy(scene: Scene, ballot: Ballot) -> Log:
     """Return a copy in which the tellers miss up to two deadlines, and may stop before the certificate."""
     copy, random = scene.log.rewind(len(scene.log.said)), scene.random
-    own, delays = copy.council.box.ballots[ballot.id], random.choices([HOUR // 2, 2 * HOUR, 9 * HOUR], k=2)
+    own, delays = copy.council.ballot_box.ballots[ballot.id], random.choices([HOUR // 2, 2 * HOUR, 9 * HOUR], k=2)
     del delays[random.choice([0, 0, 1, 2]) :]
     for delay in delays:
         copy.clock, copy.tasks = max(copy.clock, own.current.deadline + delay), {}
@@ -59,7 +59,7 @@ def _end_in_copy(scene: Scene, ballot: Ballot) -> Log:
 
 def _sign_foreign_counts(scene: Scene, log: Log, other: Ballot) -> None:
     """In a secret ballot, sign the count of values that were only proposed in another copy."""
-    for turn in list(log.council.box.ballots[other.id].votes.turns)[:1] if other.secret else ():
+    for turn in list(log.council.ballot_box.ballots[other.id].votes.turns)[:1] if other.secret else ():
         for value in other.current.values:
             scene.tell("count of a foreign value")
             body = {"ballot": other.id, "value": value, "turn": turn, "signature": bytes(64)}

@@ -16,7 +16,7 @@ def found(request):
 
 
 def choose_keys(house):
-    return house.council.box.keys.to_name([one.key for one in house.council.head.tellers])
+    return house.council.ballot_box.keys.to_name([one.key for one in house.council.head.tellers])
 
 
 @pytest.mark.parametrize("is_closed", [False, True])
@@ -60,7 +60,7 @@ def test_a_teller_without_a_key_stops_no_secret_ballot(found, publishes_late):
     house.run(2_000)
     all_keys = choose_keys(house)
     ballots = []
-    for keys in (all_keys, [id for id in all_keys if house.council.box.keys.all[id][0] != fourth.key]):
+    for keys in (all_keys, [id for id in all_keys if house.council.ballot_box.keys.all[id][0] != fourth.key]):
         body = {"title": 0, "epoch": house.council.head.digest, "question": PLAIN, "deadline": world.clock + DAY}
         ballots.append(world.say(house.people[0], "ballot.open", {**body, "secret": keys}, tuple(keys), texts=("?",)))
     if publishes_late:
@@ -68,4 +68,4 @@ def test_a_teller_without_a_key_stops_no_secret_ballot(found, publishes_late):
         assert action.kind == "teller.key"
         world.insert(world.draft(fourth.seed, action.kind, action.body))
     house.run(0)
-    assert all(house.council.box.ballots[id].accepted() for id in ballots)
+    assert all(house.council.ballot_box.ballots[id].accepted() for id in ballots)

@@ -34,7 +34,7 @@ def prepare_ballot(valley, subject=None):
     def publish():
         id = world.say(VALLEY[0], "ballot.open", {**body, "deadline": world.clock + 600_000}, texts=("?",), deps=deps)
         run_tellers(world, valley.tellers, 0)
-        ballot = world.council.box.ballots[id]
+        ballot = world.council.ballot_box.ballots[id]
         assert ballot.accepted() != ballot.refused()
         return list(ballot.declines.values())
 
@@ -75,7 +75,7 @@ def test_a_council_that_was_left_out_counts_against_the_threshold(share, people,
     publish = prepare_ballot(valley, text)
     valley.enact(Suspend(valley.seats[2], False).data())
     assert publish() == ["epoch"]
-    *_, ballot = world.council.box.ballots
+    *_, ballot = world.council.ballot_box.ballots
     accept_anyway(world, valley.tellers, ballot)
     assert valley.hear(ballot).get("why") == (None if is_enough else lapse_reasons.TOO_FEW_AGREED)
     assert world.council.head.is_version_in_force(text) == is_enough
@@ -104,7 +104,7 @@ def test_only_a_refusal_undoes_the_yes_of_a_relay():
         return entry["why"] if entry["kind"] == "lapse" else entry["split"][0][2]
 
     assert relay({0: "no", 1: "yes", 2: "yes"}) == "yes"
-    *_, first = valley.world.council.box.ballots.values()
+    *_, first = valley.world.council.ballot_box.ballots.values()
     assert relay({}) == relay({0: "no"}) == lapse_reasons.COUNCILS_ANSWERED
     assert find_endorsement_ballot(valley.world.council, QUESTION, 0, Instruct(LAND, QUESTION)) is first
     assert relay({}, b"o" * 32) == "no"

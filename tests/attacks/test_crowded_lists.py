@@ -41,7 +41,7 @@ def flood_with_reports(valley):
 
 def test_reports_of_one_standpoint_take_one_place(valley):
     report = valley.instruct(split=YES)
-    point = valley.parent.council.box.ballots[valley.ballot].standpoints.of(report)
+    point = valley.parent.council.ballot_box.ballots[valley.ballot].standpoints.of(report)
     assert select_reports([(report, point), (b"another report", point)], SHARE) == [report]
 
 
@@ -65,7 +65,7 @@ def test_repetitions_do_not_displace_the_first_report_of_an_instruction(valley):
     report = valley.instruct(split=YES)
     flood_with_reports(valley)
     valley.result()
-    ballot = valley.parent.council.box.ballots[valley.ballot]
+    ballot = valley.parent.council.ballot_box.ballots[valley.ballot]
     (close,) = ballot.current.closes.values()
     assert len(close.casts) == SHARE
     assert ballot.standpoints.told[report] in close.casts
@@ -111,4 +111,4 @@ def test_a_recalled_delegates_ballots_leave_room_for_those_of_his_successor(vall
     recall_ben(valley)
     ballot = open_as(valley.cyd)
     run_tellers(parent, valley.tellers, 1)
-    assert parent.council.box.ballots[ballot].accepts
+    assert parent.council.ballot_box.ballots[ballot].accepts

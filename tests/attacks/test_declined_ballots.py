@@ -32,11 +32,13 @@ def draw(street, who, office, **more):
 def list_drawn(street):
     """List each office that a lot has filled, with the opener of that lot."""
     entries = (one for link in street.council.branch.links for one in link.effects if one["kind"] == "office")
-    return [(one["office"], street.council.box.ballots[one["ballot"]].opener) for one in entries if "ballot" in one]
+    return [
+        (one["office"], street.council.ballot_box.ballots[one["ballot"]].opener) for one in entries if "ballot" in one
+    ]
 
 
 def list_declines(council, ballot):
-    return list(council.box.ballots[ballot].declines.values())
+    return list(council.ballot_box.ballots[ballot].declines.values())
 
 
 def test_a_lot_only_fills_a_vacant_office_without_rights(found):
@@ -143,7 +145,7 @@ def test_a_text_is_discussed_first_whichever_proposal_the_ballot_names(found):
         ballot = street.open(dov, PLAIN, old, text, effect=effect, proposal=named)
         assert list_declines(street.council, ballot) == ["discussion"]
     street.wait(3 * DAY)
-    assert street.council.box.ballots[street.open(dov, PLAIN, text, effect=effect)].accepted()
+    assert street.council.ballot_box.ballots[street.open(dov, PLAIN, text, effect=effect)].accepted()
 
 
 @pytest.mark.slow
@@ -184,7 +186,7 @@ def test_declined_lots_do_not_add_to_the_cost_of_declining_the_next(found):
     dov = street.people[3]
     for count in (3, 30):
         *_, last = [draw(street, dov, "Jury") for _ in range(count)]
-        body = street.council.box.ballots[last].body
+        body = street.council.ballot_box.ballots[last].body
         with count_instructions() as counted:
             assert find_lot_fault(street.council, replace(body, deadline=0), street.id(dov), Ballot.accepted) == ""
         assert list_declines(street.council, last) == ["lots"]

@@ -27,7 +27,9 @@ from .councils import found_with_members, membership
 def start_network(liars_round=0):
     """Return the tellers of a new council, of which the proposer of this round lies, and the members."""
     world, people = found_with_members("Ben", "Cyd", halls=HALLS)
-    return Network(world, world.council.box.epoch(world.council.head.number).agreement.proposer(liars_round)), people
+    return Network(
+        world, world.council.ballot_box.epoch(world.council.head.number).agreement.proposer(liars_round)
+    ), people
 
 
 def agree_on_cashier(world, people):
@@ -142,7 +144,9 @@ def test_a_teller_cannot_keep_an_instruction_out_by_delaying_its_epoch():
         if list(list_unreported_standpoints(parent.council, network.now)):
             parent.insert(tell := parent.draft(NODE, "seat.tell", {"ballot": ballot, "seat": seat}, (ballot,)))
             network.send(tell.operation.id)
-    answers = dict(read_decision(parent.council.box.ballots[ballot].final.record)["result"]["rounds"][0]["answers"])
+    answers = dict(
+        read_decision(parent.council.ballot_box.ballots[ballot].final.record)["result"]["rounds"][0]["answers"]
+    )
     assert (answers["yes"], answers["no"]) == (2, 1)
 
 

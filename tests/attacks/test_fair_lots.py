@@ -25,7 +25,7 @@ class Draw:
         self.end, question = self.world.clock + HOUR, {"rule": rule, "options": ["Oak", "Elm"]}
         terms = {"title": 0, "epoch": self.world.council.head.digest, "question": question, "deadline": self.end}
         self.id = self.world.say(people[0], "ballot.open", terms, texts=("Which tree?",))
-        self.ballot = self.world.council.box.ballots[self.id]
+        self.ballot = self.world.council.ballot_box.ballots[self.id]
         for option, person in enumerate(people if rule == "approval/1" else ()):
             cast_in_ballot(self.world, self.id, person, [option])
         self.network = Network(self.world, self.ballot.current.agreement.proposer(0))

@@ -247,7 +247,7 @@ def test_communes_are_asked_during_a_vote_unless_they_are_asked_after_it():
     commune = valley.communes[0]
     replace_teller(commune, [commune.founder], "new")
     effect = {"kind": "believe", "seat": valley.seats[0], "epoch": commune.council.head.digest}
-    ballot = valley.council.box.ballots[start_vote(valley, effect, range(3))]
+    ballot = valley.council.ballot_box.ballots[start_vote(valley, effect, range(3))]
     is_put_off = is_endorsed_later(valley.communes[1].council, valley.council, ballot)
     valley.wait(6 * DAY)
     valley.carry(0)
@@ -359,7 +359,7 @@ def open_relay(valley, days):
     world.insert(envelope)
     accept_anyway(world, valley.tasks, envelope.operation.id)
     valley.wait()
-    assert valley.council.box.ballots[envelope.operation.id].accepted()
+    assert valley.council.ballot_box.ballots[envelope.operation.id].accepted()
     return envelope.operation.id
 
 
@@ -381,11 +381,11 @@ def test_a_short_ballot_from_before_the_upgrade_takes_no_seat_and_is_shown_as_on
     valley.answer(valley.ask(subject), range(4))
     valley.wait(4 * DAY + 12 * HOUR)
     effect = sign_false_rescue(valley, valley.seats[0], valley.communes[0], people)
-    ballot = valley.council.box.ballots[start_vote(valley, effect, range(1, 5), 3 * DAY + HOUR)]
+    ballot = valley.council.ballot_box.ballots[start_vote(valley, effect, range(1, 5), 3 * DAY + HOUR)]
     assert ballot.charter.rules == ["folkmoot/7"]
     valley.wait(2 * DAY + 18 * HOUR)
     assert valley.council.charter.rules == [NEWEST_RULES]
-    assert ballot.id in valley.council.box.running
+    assert ballot.id in valley.council.ballot_box.running
     assert is_endorsed_later(valley.communes[0].council, valley.council, ballot)
     assert ballot_needs_endorsement(valley.council, read_effect(effect), ballot)
     assert not ballot_needs_endorsement(valley.council, read_effect(effect))

@@ -103,7 +103,7 @@ def test_leaving_does_not_search_every_ballot_for_the_members_operations() -> No
         envelope = world.teller.seal(world.council, record)
         with count_instructions() as work:
             assert isinstance(world.insert(envelope), InsertedOperation)
-        assert last not in world.council.box.ballots
+        assert last not in world.council.ballot_box.ballots
         return work.steps
 
     assert count_steps(160) < 2.5 * count_steps(80)
@@ -183,7 +183,7 @@ def test_a_member_with_too_many_ballots_does_not_delay_others() -> None:
         if action.kind != "merge":
             answered[f"{action.kind} {'hers' if action.body['ballot'] in eves_ballots else 'ours'}"] += 1
     assert answered == {"teller.accept hers": MAX_MEMBER_BALLOTS, "teller.accept ours": 1}
-    assert world.council.box.ballots[adas_ballot].accepted()
+    assert world.council.ballot_box.ballots[adas_ballot].accepted()
     # Once Eve's accepted ballots have ended, the teller declines her other ones, since it is too late for them.
     declined = 0
     while declined < 3:

@@ -92,7 +92,7 @@ def test_a_forged_charter_with_unknown_rules_raises_the_alarm_and_can_be_voided(
 
 def collect_prevotes(street, record):
     """Let the first round's proposer propose `record`, and return for what the three other tellers vote."""
-    world, agreed = street.world, street.council.box.epoch(street.council.head.number)
+    world, agreed = street.world, street.council.ballot_box.epoch(street.council.head.number)
     (liar,) = (one for one in world.tellers if one.key == agreed.agreement.proposer(0))
     body = {"of": agreed.of, "instance": 0, "round": 0, "valid_round": -1, "record": 0}
     world.insert(world.draft(liar.seed, "teller.propose", body, record.basis, contents=(Content(b"", record.data),)))
@@ -113,7 +113,7 @@ def test_tellers_do_not_vote_for_a_takeover_that_another_teller_proposes(rules, 
         for person in street.people:
             street.world.say(person, "merge", {})
     ballot = street.forge(effect)
-    record = street.council.compose([*heads, *street.council.box.ballots[ballot].certificates])
+    record = street.council.compose([*heads, *street.council.ballot_box.ballots[ballot].certificates])
     assert is_next_epoch_withheld(street.council) is not is_overtaken
     assert collect_prevotes(street, record) == {NIL_VALUE}
     assert street.council.charter.name == before.name

@@ -190,13 +190,13 @@ def test_an_old_yes_does_not_endorse_the_same_effect_moved_again():
     valley.decide(Join(LAND).data())
     assert valley.hear(old)["kind"] == "lapse"
     ballot = valley.ask(subject, deadline=valley.world.clock + 86_400_000)
-    assert list(valley.world.council.box.ballots[valley.ask(subject)].declines.values()) == ["asked"]
+    assert list(valley.world.council.ballot_box.ballots[valley.ask(subject)].declines.values()) == ["asked"]
     assert valley.hear(ballot)["kind"] == "join"
 
 
 def test_one_member_cannot_end_a_waiting_effect_by_a_ballot_too_short_to_answer():
     valley = DelegateFederation("mill")
-    subject, ballots = valley.decide(Join(LAND).data())["subject"], valley.world.council.box.ballots
+    subject, ballots = valley.decide(Join(LAND).data())["subject"], valley.world.council.ballot_box.ballots
     short = valley.ask(subject, who=VALLEY[3].device_seed())
     assert list(ballots[short].declines.values()) == ["notice"]
     assert ballots[

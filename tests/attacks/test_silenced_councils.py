@@ -26,7 +26,7 @@ def test_a_suspension_does_not_silence_an_instruction():
 
 def test_a_suspension_does_not_keep_a_delegate_from_voting_in_a_running_ballot():
     valley = suspend_after_voting()
-    (first,) = valley.parent.council.box.ballots[valley.ballot].casts
+    (first,) = valley.parent.council.ballot_box.ballots[valley.ballot].casts
     valley.says("yes", revision=1, replaces=first)
     assert valley.answers() == {"voted": 5, "yes": 1, "no": 4}
 

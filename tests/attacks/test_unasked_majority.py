@@ -26,7 +26,7 @@ def test_a_founders_ballot_does_not_outlast_a_majority_of_later_members(rules, r
     street.ask_to_withdraw(ballot, 2 * street.people[1 : 1 + requests])
     street.wait(4 * DAY)
     assert street.holders("Treasurer") == ([] if requests == 3 or rules.one_door else [street.id(ada)])
-    assert street.council.box.ballots[ballot].called_off() == ("council" if requests == 3 else None)
+    assert street.council.ballot_box.ballots[ballot].called_off() == ("council" if requests == 3 else None)
 
 
 @pytest.mark.parametrize("tellers", [1, 4])
@@ -40,7 +40,7 @@ def test_a_withdrawn_lot_is_never_drawn(tellers, monkeypatch):
     street.grow(5)  # The two are no longer a majority.
     street.start_tellers()
     street.wait(3 * DAY)
-    state = street.council.box.ballots[lot]
+    state = street.council.ballot_box.ballots[lot]
     assert (state.current.closes, state.withdrawn()) == ({}, True)
     monkeypatch.delitem(kinds.OPERATION_KINDS, "ballot.withdraw")
     assert copy_council(street.world).digest() == street.council.digest()
@@ -60,7 +60,7 @@ def test_the_opener_of_a_lot_and_one_teller_of_four_cannot_withdraw_it():
 def test_a_lot_cannot_be_withdrawn_after_its_end():
     street = found(2)
     lot = street.open(street.people[0], LOT)
-    street.world.clock = end = street.council.box.ballots[lot].body.deadline
+    street.world.clock = end = street.council.ballot_box.ballots[lot].body.deadline
     street.witness.received = lambda operation: end
     street.ask_to_withdraw(lot, street.people)
     street.wait(HOUR)

@@ -96,7 +96,7 @@ def test_questions_that_get_no_answer_make_no_motion_expire():
     for choice in ("yes", "no", "abstain"):
         ballot = valley.open(vote.now + HOUR, effect=valley.instruction(vote.question, choice))
         valley.wait(2 * HOUR)
-        assert valley.council.box.ballots[ballot].certified
+        assert valley.council.ballot_box.ballots[ballot].certified
     valley.world.assent(valley.communes[1].founder, motion, device=DELEGATE)
     valley.wait()
     assert valley.council.head.offices
@@ -129,7 +129,7 @@ def test_a_communes_node_opens_no_answer_ballot():
     for author, is_teller in ((seed("node", valley.communes[0].teller.name), False), (valley.world.teller.seed, True)):
         envelope = valley.world.draft(author, "ballot.open", body, contents=(attachment("?"),))
         valley.world.insert(envelope)
-        assert (envelope.operation.id in valley.council.box.ballots) is is_teller
+        assert (envelope.operation.id in valley.council.ballot_box.ballots) is is_teller
 
 
 @pytest.mark.parametrize("by", [None, 0], ids=["teller", "delegate"])
@@ -138,7 +138,7 @@ def test_tellers_decline_what_the_parents_log_contradicts(by):
     valley = vote.valley
     valley.tasks = [TellerTasks(valley.council, valley.world.teller.seed, EarlyWitness(), check_relay=lambda _: False)]
     ballot = valley.open(vote.deadline(valley), by, effect=valley.instruction(vote.question, "yes"))
-    assert valley.council.box.ballots[ballot].refused()
+    assert valley.council.ballot_box.ballots[ballot].refused()
     assert valley.runs(valley.open(vote.deadline(valley), by=0))
 
 
@@ -223,7 +223,7 @@ def test_five_tiers_answer_in_nine_days_and_the_trace_is_valid():
     for tier in [*(one.world for one in vote.tiers[::-1]), vote.valley.communes[0]]:
         council = tier.council
         load = {one.operation.id: one for one in tier.said}.__getitem__
-        first = council.box.ballots.get(vote.question)
+        first = council.ballot_box.ballots.get(vote.question)
         legs.append(build_next_leg(council, load, step) if step else build_first_leg(council, load, first))
         step = verify_leg(step, legs[-1])
     words = [one.word for one in require_valid_trace(Trace(1, TRACE_FORMAT, legs, None)).steps[1:]]

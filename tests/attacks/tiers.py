@@ -87,7 +87,7 @@ class Tier(Valley):
         return ballot
 
     def runs(self, ballot):
-        return ballot in self.council.box.ballots and self.council.box.ballots[ballot].accepted()
+        return ballot in self.council.ballot_box.ballots and self.council.ballot_box.ballots[ballot].accepted()
 
     def cast(self, ballot, choice, by):
         for number in by:
@@ -156,7 +156,7 @@ class Vote:
     def count(self):
         """Let the vote end, and return what the top counts for the federation below it, or None."""
         self.wait(self.end + DAY - self.now)
-        ballot = self.top.council.box.ballots[self.question]
+        ballot = self.top.council.ballot_box.ballots[self.question]
         record = read_decision(ballot.final.record)
         casts = ballot.counted(ballot.instances[record["instance"]], record["value"])
         return next((cast.choice for cast in casts if cast.voter == self.top.seats[-1]), None)

@@ -62,7 +62,7 @@ class CountedVote:
         self.diary.append(Entry(envelope.operation.id, who.name, choice))
 
     def certify(self):
-        ballot = self.world.council.box.ballots[self.ballot]
+        ballot = self.world.council.ballot_box.ballots[self.ballot]
         envelopes = {one.operation.id: one for one in self.world.said}
         self.certificate = build_certificate(ballot, ballot.final, envelopes.__getitem__, casts=True)
         assert len(self.certificate.casts) == len(self.diary)

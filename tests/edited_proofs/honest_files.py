@@ -114,7 +114,7 @@ def _trace_three_tiers():
     ballots = chain.decide([[2, 3, "yes"], [1, 3, "no"]])
     traces = {"trace of three tiers": chain.trace(ballots[0], 1)}
     for floor, ballot in zip(chain.floors[1:], ballots[1:], strict=True):
-        leg = build_first_leg(floor.world.council, floor.load, floor.world.council.box.ballots[ballot])
+        leg = build_first_leg(floor.world.council, floor.load, floor.world.council.ballot_box.ballots[ballot])
         traces[f"trace of the {floor.name} alone"] = Trace(1, TRACE_FORMAT, [leg], None)
     _hand_over(chain.floors[1], _FOUR_TELLERS)
     return [_save_trace(name, chain, trace) for name, trace in traces.items()]

@@ -131,7 +131,7 @@ def open_item(c: Commune, who: str, on: bytes, how: int, minutes: int = 2) -> by
 
 def vote_for(c: Commune, who: str, on: bytes, how: int) -> None:
     """votes for everyone who asked them to"""
-    ballot, me = c.council.box.ballots.get(on), c.member(who)
+    ballot, me = c.council.ballot_box.ballots.get(on), c.member(who)
     if not isinstance(ballot, ItemBallot) or me is None or not is_open(c.shelf, c.council, ballot):
         raise ImpossibleAction("nobody can vote")
     assembly = c.council.assemblies[ballot.body.call]

@@ -19,7 +19,7 @@ def _get_decision(c: Commune, on: bytes) -> bytes:
     `ImpossibleAction` if nothing is decided.
     """
     in_force = c.council.head.in_force(on) if on in c.council.talk.proposals else None
-    if in_force is None and on not in c.council.box.ballots:
+    if in_force is None and on not in c.council.ballot_box.ballots:
         raise ImpossibleAction("nothing is decided there")
     return on if in_force is None else in_force.version
 
@@ -69,7 +69,7 @@ class AssignmentsFeature(Feature):
     back: ClassVar[Mapping[Deed, Deed]] = {take_on: give_up}
 
     def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
-        for subject in [*c.council.talk.proposals, *c.council.box.ballots]:
+        for subject in [*c.council.talk.proposals, *c.council.ballot_box.ballots]:
             yield OfferedAction(call_rule, subject)
             yield OfferedAction(call_task, subject)
         for decision in list_assigned_decisions(c.council):

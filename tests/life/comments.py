@@ -94,7 +94,7 @@ class CommentsFeature(Feature):
                 yield OfferedAction(edit_words, comment_id)
             yield OfferedAction(fold, comment_id)
             yield OfferedAction(unfold, comment_id)
-        for ballot in c.council.box.running.values():
+        for ballot in c.council.ballot_box.running.values():
             yield OfferedAction(touch, ballot.id)
 
     def open(self, c: Commune) -> Iterator[ExpectedItem]:

@@ -26,7 +26,7 @@ def _list_standing(council: Council) -> list[Ballot]:
     standing = list[Ballot]()
     for link in council.branch.links:
         decided = [one["ballot"] for one in link.effects if one["kind"] == "decision" and "committee" in one]
-        standing += sorted(map(council.box.ballots.get, decided), key=lambda one: (one.current.deadline, one.id))
+        standing += sorted(map(council.ballot_box.ballots.get, decided), key=lambda one: (one.current.deadline, one.id))
         overturned = [one["decided"] for one in link.effects if one["kind"] == "overrule"]
         standing = [one for one in standing if one.id not in overturned and one.body.committee in link.committees]
     elections = (one for one in standing if "No one" in one.body.question.options)

@@ -96,7 +96,7 @@ class CommitteesFeature(Feature):
         if me in committee:
             yield OfferedAction(ask_some, often=5)
             yield OfferedAction(elect_some, often=5)
-        for ballot in c.council.box.ballots.values():
+        for ballot in c.council.ballot_box.ballots.values():
             if ballot.body.committee is not None and is_decision_in_force(c.council, ballot):
                 yield OfferedAction(set_aside, ballot.id, 5)
 

@@ -73,7 +73,7 @@ def burn(c: Commune, _: str, __: bytes, how: int) -> None:
 
 def cut_off(c: Commune, _: str, __: bytes, ___: int) -> None:
     """(the counting computer stays on, but has no connection until some time after the next vote has ended)"""
-    running = [ballot for ballot in c.council.box.running.values() if not ballot.refused()]
+    running = [ballot for ballot in c.council.ballot_box.running.values() if not ballot.refused()]
     if c.off or c.hosted is not None or c.hours is not None or any(len(one.instances) > 1 for one in running):
         raise ImpossibleAction("it is not always on, or a vote was extended already")
     # A vote is extended only once for this reason.
@@ -94,7 +94,7 @@ def evening_a_week(c: Commune, _: str, __: bytes, ___: int) -> None:
 
 def sleep_in_room(c: Commune, _: str, __: bytes, ___: int) -> None:
     """(the counting computer is on a host from now on, and sleeps while nobody is there and no vote ends)"""
-    if any(len(ballot.instances) > 1 for ballot in c.council.box.running.values()):
+    if any(len(ballot.instances) > 1 for ballot in c.council.ballot_box.running.values()):
         raise ImpossibleAction("a vote was extended before that")
     c.hours, c.hosted, c.off = None, c.world.clock, False
 

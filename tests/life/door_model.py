@@ -68,7 +68,9 @@ def find_wrong_verdicts(council: Council) -> Iterator[str]:
 
 def count_verdicts(council: Council) -> Counter[str]:
     """Count the results of ballots that came to the door, by what became of them there."""
-    ended = Counter("ended by the upgrade" for one in council.box.running.values() if is_ended_by_upgrade(council, one))
+    ended = Counter(
+        "ended by the upgrade" for one in council.ballot_box.running.values() if is_ended_by_upgrade(council, one)
+    )
     return ended + Counter(
         cause or ("some winners dropped" if dropped else "passed")
         for entry, cause, dropped in _list_verdicts(council)
@@ -132,7 +134,7 @@ class _Today:
         return self._judge_signers(effect, yes & self._voters)
 
     def judge_result(self, entry: Mapping[str, Any]) -> _Verdict:
-        ballot = next(one for one in self._council.box.ballots.values() if entry["reason"] in one.certificates)
+        ballot = next(one for one in self._council.ballot_box.ballots.values() if entry["reason"] in one.certificates)
         record, due = read_decision(ballot.final.record), ballot.effect(ballot.final)
         effect = {} if due is None else due.data()
         cause = self._judge_teller(ballot) or (

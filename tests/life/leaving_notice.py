@@ -58,9 +58,9 @@ def _list_requests(c: Commune, moment: int) -> set[tuple[str, str]]:
 def _list_requests_after_leaving(c: Commune, name: str) -> set[str]:
     c.off, c.apart = False, {}
     moment = c.world.clock + DAY // 24
-    before, results = _list_requests(c, moment), c.council.box.results
+    before, results = _list_requests(c, moment), c.council.ballot_box.results
     leave(c, name, b"", 0)
     c.epoch()
-    if c.council.box.results > results:
+    if c.council.ballot_box.results > results:
         return set()  # A vote waited only for her. What follows from its result would have come anyway.
     return {kind for _, kind in _list_requests(c, moment) - before}

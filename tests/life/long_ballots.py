@@ -36,7 +36,7 @@ def _agree_all(c: Commune, what: bytes) -> bytes:
 
 def most_vote(c: Commune, _: str, on: bytes, how: int) -> None:
     """(most members vote yes, or for one of the first candidates)"""
-    names, ballot, length = _list_online(c), c.council.box.running.get(on), len(c.world.said)
+    names, ballot, length = _list_online(c), c.council.ballot_box.running.get(on), len(c.world.said)
     for number, name in enumerate(names[: len(names) // 2 + 1 + how % 3] if ballot else ()):
         with suppress(ImpossibleAction):
             vote(c, name, on, number % (1 + how % 4) if ballot.body.question.options else 0)
@@ -90,4 +90,4 @@ class LongBallotsFeature(Feature):
             yield OfferedAction(appoint_juror)
         if NEWEST_RULES not in c.council.charter.rules:
             yield OfferedAction(upgrade, often=2)
-        yield from (OfferedAction(most_vote, ballot, 6) for ballot in c.council.box.running)
+        yield from (OfferedAction(most_vote, ballot, 6) for ballot in c.council.ballot_box.running)

@@ -154,7 +154,7 @@ def _check_payments(c: Commune, names: PeopleNames, entries: dict[bytes, Entry])
         for one in money.entries:
             listed[one.unit, one.sort] += one.amount
             used[parse_operation_id(one.entry)] += one.amount * (one.unit == "EUR")
-        is_secret = id in c.council.box.ballots and c.council.box.ballots[id].secret
+        is_secret = id in c.council.ballot_box.ballots and c.council.ballot_box.ballots[id].secret
         for sums in money.sums:
             if (sums.paid, 0 if is_secret else sums.received) != (
                 listed[sums.unit, "paid"],

@@ -285,7 +285,7 @@ class MotionsFeature(Feature):
     def _list_voters(self, c: Commune, effect: object, since: bytes) -> set[bytes]:
         """Return the members who have voted on a ballot with this effect after the operation `since`."""
         order = [one.operation.id for one in c.world.said]
-        ballots = [one for one in c.council.box.ballots.values() if one.body.effect == effect]
+        ballots = [one for one in c.council.ballot_box.ballots.values() if one.body.effect == effect]
         start = order.index(since)
         return {cast.voter for ballot in ballots for id, cast in ballot.casts.items() if order.index(id) > start}
 
@@ -295,7 +295,7 @@ class MotionsFeature(Feature):
             alternatives = [one for one in choices if one.role == "alternative"]
             is_settled = c.council.adopted(proposal.id) != c.council.head.adopted.get(proposal.id)
             for choice in alternatives[:_UNFOLDED] if choices and not is_settled else ():
-                ballots = c.council.box.ballots.values()
+                ballots = c.council.ballot_box.ballots.values()
                 if is_in_vote(c, choice.ids[0]) or any(one.final and one.adopts in choice.ids for one in ballots):
                     continue  # a vote has asked everyone
                 if who not in self._list_decided(c, choice) and c.member(who) != choice.versions[0].author:
@@ -306,7 +306,7 @@ class MotionsFeature(Feature):
         choices = [] if is_draft(c, proposal) else list_choices(c, proposal)
         voted = {
             ballot.adopts
-            for ballot in c.council.box.running.values()
+            for ballot in c.council.ballot_box.running.values()
             if not ballot.refused() and 0 < ballot.current.deadline - c.shelf.clock() <= 31 * DAY
         }
         return choices if choices and voted.isdisjoint(choices[0].ids) and not is_in_vote(c, choices[0].ids[0]) else []
@@ -323,8 +323,8 @@ class MotionsFeature(Feature):
         yes: the memberships of those who agree.
         """
         answered = {*yes, *list_objections(c.shelf, c.council, on)}
-        box = c.council.box
-        ballots = [box.ballots[id] for one in on for id in box.adopting.get(one, ())]
+        ballot_box = c.council.ballot_box
+        ballots = [ballot_box.ballots[id] for one in on for id in ballot_box.adopting.get(one, ())]
         answered |= {cast.voter for ballot in ballots for cast in ballot.casts.values()}
         return frozenset(name for name in here if c.member(name) in answered or not c.has_vote(name))
 

@@ -54,7 +54,10 @@ def _compare_counts(c: Commune) -> Iterator[str]:
     for line in list_running_ballots(c.shelf, c.council):
         one = pending.get(line.ballot)
         if one is not None and line.state == "open" and "ballot.cast" in one.can:
-            asked = c.council.box.ballots[parse_operation_id(line.ballot)].roll.keys() & c.council.head.members.keys()
+            asked = (
+                c.council.ballot_box.ballots[parse_operation_id(line.ballot)].roll.keys()
+                & c.council.head.members.keys()
+            )
             waiting = {
                 who for request in one.requests if request.kind in ("vote", "vote-again") for who in request.members
             }

@@ -141,7 +141,7 @@ def _list_votes_on(c, version):
         same |= {
             id for id in get_proposal(c, version).versions if read_words(c, id) == words and not carries_data(c, id)
         }
-    return [one for one in c.council.box.ballots.values() if one.adopts in same]
+    return [one for one in c.council.ballot_box.ballots.values() if one.adopts in same]
 
 
 def is_in_vote(c, version):
@@ -277,7 +277,7 @@ def list_past(c: Commune, id: bytes) -> set[bytes]:
 def _list_named(c: Commune) -> Iterator[bytes | None]:
     """Yield the versions that a running vote would adopt, or that an assembly has yet to decide on."""
     council, now = c.council, c.shelf.clock()
-    for ballot in council.box.running.values():
+    for ballot in council.ballot_box.running.values():
         if not ballot.refused() and now < ballot.current.deadline:
             effect = ballot.body.effect or {}
             adopted = council.head.adopted.get(effect.get("proposal"))
@@ -287,6 +287,6 @@ def _list_named(c: Commune) -> Iterator[bytes | None]:
     for assembly in council.assemblies.values():
         if assembly.confirmed and not assembly.cancelled and now < assembly.ends:
             for place, item in enumerate(assembly.agenda):
-                has_result = assembly.convened and council.box.assemblies.get_progress(assembly, place).results
+                has_result = assembly.convened and council.ballot_box.assemblies.get_progress(assembly, place).results
                 if (assembly.id, place) not in decided and not has_result:
                     yield item.version

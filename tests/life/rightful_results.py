@@ -36,7 +36,7 @@ def find_wrongful_results(council: Council) -> Iterator[str]:
 
 
 def _check_election(council: Council, before: BranchEpoch, effect: Mapping[str, Any]) -> Iterator[str]:
-    ballot = council.box.ballots[effect["ballot"]]
+    ballot = council.ballot_box.ballots[effect["ballot"]]
     if ballot.body.question.rule != ELECTION_RULE or ballot.charter.ballots.classes is not None:
         return
     record, candidates = read_decision(ballot.final.record), ballot.body.effect["candidates"]

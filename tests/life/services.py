@@ -65,7 +65,7 @@ def find_false_grades(c: Commune) -> Iterator[str]:
         terms, version = read_service(c, proposal).terms, c.council.head.in_force(proposal).version
         votes = [
             cast
-            for ballot in c.council.box.ballots.values()
+            for ballot in c.council.ballot_box.ballots.values()
             if ballot.body.pins == [version] and ballot.body.committee == "Garden"
             for id, cast in ballot.casts.items()
             if id in (ballot.listed() or ())

@@ -152,7 +152,7 @@ def build_ballots():
     term = us.term(ADA, CLEO)
     keys = MemoryKeys()
     run_teller(us, 1, keys)
-    secret = us.council.box.keys.to_name([us.teller.key])
+    secret = us.council.ballot_box.keys.to_name([us.teller.key])
     plain = {"question": {"rule": "majority-simple/1"}, "deadline": us.clock + 3 * DAY}
     qualified = plain | {"question": {"rule": "majority-qualified/1", "settings": {"threshold": ["at_least", 2, 3]}}}
     choice = plain | {"question": {"rule": "approval/1", "options": ["A", "B"]}}

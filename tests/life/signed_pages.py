@@ -195,7 +195,7 @@ class _PageReader:
         """Read the pages of the votes that would adopt a text. They must show that version and no other."""
         c = self._c
         texts = {tuple(list_lines(read_words(c, id).text)) for id in c.council.talk.proposal_of} - {()}
-        for ballot in c.council.box.ballots.values():
+        for ballot in c.council.ballot_box.ballots.values():
             if ballot.adopts not in c.council.talk.proposal_of:
                 continue
             page = await self._open(f"/b/{format_operation_id(ballot.id)}")

@@ -48,7 +48,7 @@ def find_misquoted_texts(c: Commune, name: str) -> Iterator[str]:
         answer = build_proposal_answer(c.shelf, c.council, proposal)
         yield from _check_answer(c, name, proposal, answer)
         yield from _check_terminal(c, name, proposal, answer)
-    for ballot in c.council.box.ballots.values():
+    for ballot in c.council.ballot_box.ballots.values():
         if ballot.adopts in c.council.talk.proposal_of:
             title, text = read_words(c, ballot.adopts)
             given = [

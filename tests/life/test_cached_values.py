@@ -58,7 +58,9 @@ def compute_page_values(service: Any, council: Council) -> dict[Any, Any]:
         "decided": list_decisions(service, council),
         "latest": list_decisions(service, council, most=3),
         "running": ballots.list_running_ballots(service, council),
-        "ballots": {id: ballots.build_ballot_answer(service, council, one) for id, one in council.box.ballots.items()},
+        "ballots": {
+            id: ballots.build_ballot_answer(service, council, one) for id, one in council.ballot_box.ballots.items()
+        },
         "texts": [one.id for one in proposals.list_open_proposals(council)],
         "done": list_assigned_decisions(council),
         "called": [resolve_operation(service, council, what) for what in ("last", "a", "the")],
@@ -72,7 +74,7 @@ def compute_page_values(service: Any, council: Council) -> dict[Any, Any]:
             get_period_sums(service, council, names, unit, None) for unit in council.book.units() if is_money(unit)
         ],
     }
-    for ballot in council.box.ballots.values():
+    for ballot in council.ballot_box.ballots.values():
         assert map_own_votes(ballot, ballot.roll) == {who: ballot.own(who) for who in ballot.roll}
     owed = [one._replace(words=one.words()) for one in list_debts(service, council)]
     for me in council.head.members:

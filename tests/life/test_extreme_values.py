@@ -121,7 +121,7 @@ async def test_council_keeps_working_after_a_member_signs_at_extreme_times(seed:
     c.pass_by(2 * DAY)
     c.pass_by(5 * DAY)
     assert c.council.head.number > before
-    assert c.council.box.ballots[ballot].certified
+    assert c.council.ballot_box.ballots[ballot].certified
     async with serve_pages(tmp_path, c) as hall:
         assert not await find_broken_pages(hall, c, c.here()[-1], "en", 60)
         assert not hall.node.arrival_counts.faults.latest
@@ -161,7 +161,7 @@ async def test_pages_open_whatever_is_signed_with_other_keys(seed: int, tmp_path
     author.sign(ada.device_seed(), "replacement.sign", offer, offer=offer, signature=signature)
 
     terms = {"epoch": council.head.digest, "question": {"rule": "majority-simple/1"}, "deadline": world.clock + 600_000}
-    keys = council.box.keys.to_name([world.teller.key])
+    keys = council.ballot_box.keys.to_name([world.teller.key])
     secret, missed, declined = (
         world.say(ada, "ballot.open", {"title": 0, **terms, **more}, tuple(keys), texts=("Shall we?",))
         for more in ({"secret": keys}, {}, {})
@@ -170,7 +170,7 @@ async def test_pages_open_whatever_is_signed_with_other_keys(seed: int, tmp_path
     world.say(ada, "ballot.early", {"ballot": missed}, (missed,))
     run_tellers(world, [teller], 0)
     for person in people:
-        vote = encrypt_vote(council.box.ballots[secret], membership(world, person), "yes", chance.randrange)
+        vote = encrypt_vote(council.ballot_box.ballots[secret], membership(world, person), "yes", chance.randrange)
         body = {"ballot": secret, "revision": 0, "choice": None, "sealed": 0}
         contents = (Content(b"", vote),)
         world.insert(world.draft(person.device_seed(), "ballot.cast", body, (secret,), contents=contents))
@@ -178,8 +178,8 @@ async def test_pages_open_whatever_is_signed_with_other_keys(seed: int, tmp_path
     author.sign(hall, "teller.seen", missed, cast, ballot=missed, casts=Content(b"", encode([cast])))
     teller.missed = missed
     run_tellers(world, [teller], 2000)
-    assert council.box.ballots[secret].certified
-    assert council.box.ballots[missed].current.deadline > LATEST
+    assert council.ballot_box.ballots[secret].certified
+    assert council.ballot_box.ballots[missed].current.deadline > LATEST
     helped = write_entry(world, ada, (ada, 60), (ben, -60))
     author.sign(hall, "teller.entries", helped, entries=[helped], at=LATEST)
     trip = world.say(ada, "signup.offer", {"title": 0, "day": "2999-12-31", "places": [0]}, texts=("A trip",))
@@ -202,7 +202,7 @@ async def test_pages_open_whatever_councils_send_each_other(seed: int, tmp_path:
     world, valley, (seat,), people = c.world, c.valley.world, c.valley.seats, [who.person for who in c.people.values()]
     above, node = Commune(valley, {"Ada": Actor(valley.founder)}), derive_seed("node", world.teller.name)
     commune_author, valley_author = Author(c, chance), Author(above, chance)
-    (ballot,), parent = valley.council.box.running, {"parent": valley.council.id}
+    (ballot,), parent = valley.council.ballot_box.running, {"parent": valley.council.id}
 
     effects = [
         charter_change(world, name=commune_author.make_name(80), purpose=commune_author.make_name(2000)),
@@ -261,7 +261,7 @@ async def test_pages_open_whatever_is_signed_for_an_assembly(seed: int, tmp_path
     body = {"ballot": vote, "for": dov, "revision": 0, "choice": "yes"}
     assert world.say(BEN, "proxy.cast", body, (vote, proxy)) not in council.without_effect
     house.wait(DAY // 24)
-    assert council.box.ballots[vote].certified
+    assert council.ballot_box.ballots[vote].certified
     assert ASSEMBLY_KINDS.keys() - {"assembly.call"} <= {one.operation.kind for one in world.said}
     async with serve_pages(tmp_path, c) as pages:
         assert not await find_broken_pages(pages, c, "Cyd", "en", 100)
@@ -323,7 +323,7 @@ async def test_settings_that_a_rule_ignores_break_no_result_and_change_no_sum(
         for who in c.people.values():
             cast_in_ballot(world, ballot, who.person, choice)
     run_tellers(world, tellers, 2000)
-    assert all(c.council.box.ballots[ballot].certified for ballot in ballots)
+    assert all(c.council.ballot_box.ballots[ballot].certified for ballot in ballots)
     reader = c.people["Cyd"].person
     sums = []
     async with serve_pages(tmp_path, c) as pages:

@@ -167,7 +167,7 @@ def test_a_member_who_rejoins_keeps_her_vote() -> None:
     c = commune_after("Ada ask; Ben vote 1; Ben leave; Ada invite; Ada agree 4; Cyd agree 4; Cyd vote 1")
     assert c.now("Ben") == []
     c.pass_by(3 * DAY)
-    result = build_result_line(c.council, PeopleNames(c.shelf, c.council), c.council.box.ballots[c.made[1]])
+    result = build_result_line(c.council, PeopleNames(c.shelf, c.council), c.council.ballot_box.ballots[c.made[1]])
     assert (result.voted, result.people, result.answers["yes"]) == (2, 4, "2")
 
 
@@ -204,7 +204,7 @@ def test_a_vote_with_an_empty_class_can_be_shown() -> None:
     c.epoch()
     vote = ask(c, c.here()[0], b"", 0)
     c.epoch()
-    shown = build_ballot_answer(c.shelf, c.council, c.council.box.ballots[vote])
+    shown = build_ballot_answer(c.shelf, c.council, c.council.ballot_box.ballots[vote])
     assert [(one.people, one.weight) for one in shown.classes] == [(0, "0"), (3, "1")]
 
 

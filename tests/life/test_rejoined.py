@@ -35,13 +35,13 @@ def test_a_settled_debt_does_not_return_when_another_member_rejoins() -> None:
 def test_an_election_says_that_the_elected_member_left_and_rejoined() -> None:
     c = commune_after(f"{ELECTED}; Ben leave; Ada invite; Ada agree 8; Cyd agree 8")
     assert "Ben" in c.here()
-    answer = build_ballot_result(c.shelf, c.council, c.council.box.ballots[c.made[1]])
+    answer = build_ballot_result(c.shelf, c.council, c.council.ballot_box.ballots[c.made[1]])
     assert answer is not None
     assert "Ben left and rejoined, and has to be elected again" in answer.words
 
 
 def test_an_election_says_that_the_elected_member_left() -> None:
     c = commune_after(f"{ELECTED}; Ben leave")
-    answer = build_ballot_result(c.shelf, c.council, c.council.box.ballots[c.made[1]])
+    answer = build_ballot_result(c.shelf, c.council, c.council.ballot_box.ballots[c.made[1]])
     assert answer is not None
     assert "Ben is no longer a member" in answer.words

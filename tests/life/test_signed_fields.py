@@ -178,7 +178,7 @@ def check_ballots(folder, field, place):
     for number, terms in enumerate([body, *(change(body, path, value) for value in values)]):
         us = replay(start)
         id = open_vote(us, CLEO, needs, copy.deepcopy(keys), **terms)
-        if id in us.council.box.ballots and us.council.box.ballots[id].accepted():
+        if id in us.council.ballot_box.ballots and us.council.ballot_box.ballots[id].accepted():
             readings.append(read_ballot(folder / str(number), us, id, terms["question"], place))
         else:
             assert number, "The sample itself has to be accepted."

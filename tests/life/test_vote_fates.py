@@ -272,7 +272,7 @@ async def test_only_a_proxy_beyond_the_limit_reads_that_she_holds_too_many(tmp_p
     service.load()
     await service.submit(evening["street"].log)
     council = service.get_council(evening.council.id)
-    facts = BallotFacts(service, council, council.box.ballots[evening.votes["accounts"][0]])
+    facts = BallotFacts(service, council, council.ballot_box.ballots[evening.votes["accounts"][0]])
     pairs = [("Gil", "Ben"), ("Olga", "Ben"), ("Omar", "Dov"), ("Eve", "Omar")]
     answers = [build_proxy_answer(facts, evening.member[owner], evening.member[proxy]) for owner, proxy in pairs]
     assert [one.why for one in answers] == [None, "proxy", "owner-roll", "roll"]

@@ -18,7 +18,7 @@ def find_text_faults(c, items):
             yield "the API is wrong about whether a text is a draft"
         if is_draft(c, proposal) and not all(_is_about_way_up(c, proposal, one) for one in requests):
             yield "someone is asked about a draft"
-        if not any(c.council.box.adopting.get(id) for id in proposal.versions):
+        if not any(c.council.ballot_box.adopting.get(id) for id in proposal.versions):
             yield from _check_frozen(c, proposal, answer)
             yield from _check_survivors(c, proposal, answer, {who for one in requests for who in one.members})
 

@@ -38,7 +38,7 @@ class TwoDevices:
 
     def __init__(self, setting="plain"):
         self.c, self.questions = begin_voting(setting)
-        self.ballot = self.c.council.box.ballots[self.questions["vote"]]
+        self.ballot = self.c.council.ballot_box.ballots[self.questions["vote"]]
         self.is_sealed = self.ballot.secret or self.ballot.body.hidden
         self.offline, self.clocks, self.lost, self.diary = {}, {}, {}, {}
         self.confirmed, self.instruction = set(), None
@@ -124,7 +124,7 @@ class TwoDevices:
 
 
 def _draft_vote(c, me, id, answer):
-    ballot = c.council.box.ballots[id]
+    ballot = c.council.ballot_box.ballots[id]
     draft = build_vote_draft(c.shelf, c.council, ballot, me, None)
     body = {"ballot": id, "revision": draft.revision, "choice": answer}
     body |= {"replaces": parse_operation_id(draft.replaces)} if draft.replaces else {}
@@ -138,7 +138,7 @@ def _draft_vote(c, me, id, answer):
 
 
 def _draft_proxy_vote(c, me, id, answer):
-    ballot, owner = c.council.box.ballots[id], c.member("Dov")
+    ballot, owner = c.council.ballot_box.ballots[id], c.member("Dov")
     given = proxies.find_given_proxy(c.council, c.council.assemblies[ballot.body.call], owner)
     fields, replaced = _revise(proxies.find_replaced_proxy_vote(ballot, owner, me))
     needs = id, given.id, *replaced, *list_settling_needs(c.council, ballot, list_proxy_votes(ballot, owner, me))

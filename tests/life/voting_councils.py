@@ -58,13 +58,13 @@ def _pickle_council(setting: str) -> bytes:
     if setting == "assembly":
         questions = _open_assembly(c)
     else:
-        keys = c.council.box.keys.to_name([one.key for one in c.computers]) if c.keys else []
+        keys = c.council.ballot_box.keys.to_name([one.key for one in c.computers]) if c.keys else []
         more = {"secret": keys} if keys else {"hidden": True} if setting == "hidden" else {}
         questions = {"vote": open_vote(c, "Ada", {"rule": "majority-simple/1"}, "A pump?", *keys, **more)}
     if not c.federation:
         questions["reply"] = wonder(c, "Ada", b"", 0)
     c.epoch()
-    assert c.council.box.ballots[questions["vote"]].accepted()
+    assert c.council.ballot_box.ballots[questions["vote"]].accepted()
     return pickle.dumps((c, questions))
 
 

@@ -61,14 +61,14 @@ async def decide_answer(
     said: the answer.
     why: a reason to publish, if any.
     """
-    await settled(node, lambda: ballot in council_at(node, above.id).box.ballots)
+    await settled(node, lambda: ballot in council_at(node, above.id).ballot_box.ballots)
     effect = {"kind": "instruct", "parent": above.id, "ballot": ballot, "split": [[1, 1, said]]}
     await decide(node, child, effect | ({"why": why} if why else {}))
 
 
 def list_answered_seats(parent: Council, ballot: bytes) -> set[bytes]:
     """Return the member councils whose answers to a ballot have reached the federation, as the ids of their seats."""
-    standpoints = parent.box.ballots[ballot].standpoints
+    standpoints = parent.ballot_box.ballots[ballot].standpoints
     return {standpoints.point(id).seat for id in standpoints.told.values()}
 
 

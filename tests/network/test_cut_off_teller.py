@@ -86,7 +86,7 @@ class Village:
 
     @property
     def ballot(self) -> Ballot:
-        return council_at(self.hall, self.id).box.ballots[self.opened]
+        return council_at(self.hall, self.id).ballot_box.ballots[self.opened]
 
     async def close_at(self, now: int) -> bool:
         """Set the clock, let the teller close the ballot, and return whether that extended it."""
@@ -190,7 +190,9 @@ async def test_four_tellers_extend_a_ballot_only_if_they_are_cut_off(tmp_path: P
                 for node in nodes:
                     node.teller.wake()
                 for node in nodes[1:]:
-                    await settled(node, lambda node=node: condition(council_at(node, id).box.ballots.get(opened)))
+                    await settled(
+                        node, lambda node=node: condition(council_at(node, id).ballot_box.ballots.get(opened))
+                    )
 
             for node in nodes:
                 await submit(node, all_envelopes(world))
@@ -220,10 +222,10 @@ async def test_four_tellers_extend_a_ballot_only_if_they_are_cut_off(tmp_path: P
                 for one, other in pairwise([*nodes[1:], nodes[1]]):
                     await one.syncer.sync_now(other.host.peer, id)
                     await one.teller.sign_due_operations(id)
-                    assert not council_at(one, id).box.ballots[opened].current.closes
+                    assert not council_at(one, id).ballot_box.ballots[opened].current.closes
                 now += MINUTE // 2
                 await connect()
                 now += MINUTE // 2
             await wait_for_tellers(lambda ballot: ballot.final is not None)
-            ballot = council_at(nodes[-1], id).box.ballots[opened]
+            ballot = council_at(nodes[-1], id).ballot_box.ballots[opened]
             assert (len(ballot.instances), read_decision(ballot.final.record)["voted"]) == (attempts, 1)

@@ -133,12 +133,12 @@ async def test_instruction_counts_without_a_delegate(tmp_path: Path) -> None:
             motion = await write_operation(cyd, people[0], child.council.id, "motion.move", {"effect": effect})
             for person in people[1:]:
                 await write_operation(cyd, person, child.council.id, "motion.assent", {"motion": motion}, (motion,))
-            box = council_at(above, id).box
-            await settled(above, lambda: bool(box.ballots[ballot].standpoints.told))
+            ballot_box = council_at(above, id).ballot_box
+            await settled(above, lambda: bool(ballot_box.ballots[ballot].standpoints.told))
             clock.reach(deadline)
             above.teller.wake()
-            await settled(above, lambda: bool(box.ballots[ballot].certificates))
-            closed = box.ballots[ballot]
+            await settled(above, lambda: bool(ballot_box.ballots[ballot].certificates))
+            closed = ballot_box.ballots[ballot]
             (counted,) = closed.counted(closed.instances[0], next(iter(closed.instances[0].values)))
             assert (counted.voter, counted.choice) == (seat_id, "no")
 

@@ -90,7 +90,7 @@ async def test_a_sleeping_room_ends_the_votes_of_an_assembly_and_the_hold_of_its
     call = us.call(election, dues, after=16 * DAY - 600_000)
     us.reach(call)
     vote = us.open(call, 0, minutes=120)
-    ends, released = world.council.box.ballots[vote].body.deadline, world.council.assemblies[call].ends
+    ends, released = world.council.ballot_box.ballots[vote].body.deadline, world.council.assemblies[call].ends
     await host_council(host, MILL, world)
     with host.running(warm_moot):
         choice = {"ballot": vote, "revision": 0, "choice": [[0], [1]]}

@@ -94,12 +94,12 @@ async def answer_and_count(folder, clock):
         with clock.hurrying():  # The teller leaves a minute between two epochs of leads.
             await settled(middle, lambda: all(map(has_answer, list_asking(middle, district, vote))))
         (approval,) = list_running_endorsements(council_at(top, region.id))
-    asked_above = [approval, region.world.council.box.ballots[vote]]
+    asked_above = [approval, region.world.council.ballot_box.ballots[vote]]
     for below, above in zip(asking, asked_above, strict=False):
         clock.reach(below.body.deadline - WARM_UP)
         async with run_tellers(folder, tiers) as (_, _, top):
             with clock.hurrying():
-                await settled(top, lambda id=above.id: has_answer(council_at(top, region.id).box.ballots[id]))
+                await settled(top, lambda id=above.id: has_answer(council_at(top, region.id).ballot_box.ballots[id]))
     for above in asked_above:
         clock.reach(above.body.deadline - WARM_UP)
         async with run_tellers(folder, tiers) as (hall, _, top):
@@ -107,7 +107,7 @@ async def answer_and_count(folder, clock):
                 await settled(hall, lambda id=above.id: is_proved(hall, home, id))
             council = council_at(top, region.id)
     assert council.head.is_version_in_force(text)
-    assert is_decision_adopted(read_decision(council.box.ballots[vote].final.record))
+    assert is_decision_adopted(read_decision(council.ballot_box.ballots[vote].final.record))
 
 
 def test_three_of_seven_approve_a_text_and_overrule_their_delegate_two_tiers_up(tmp_path):

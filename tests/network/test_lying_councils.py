@@ -154,12 +154,12 @@ async def test_lying_commune_is_reported_and_votes_once(tmp_path: Path, capsys: 
             motion = await write_operation(below, people[0], mill.council.id, "motion.move", {"effect": no})
             for person in people[1:]:
                 await write_operation(below, person, mill.council.id, "motion.assent", {"motion": motion}, (motion,))
-            box = council_at(hall, id).box
-            await settled(hall, lambda: list_instructed_seats(box.ballots[ballot]) == {mill_seat, weir_seat})
+            ballot_box = council_at(hall, id).ballot_box
+            await settled(hall, lambda: list_instructed_seats(ballot_box.ballots[ballot]) == {mill_seat, weir_seat})
             time.ahead = SPAN + 1000
             await write_operation(hall, VALLEY[1], id, "member.absent", {})
-            await settled(hall, lambda: bool(box.ballots[ballot].certificates))
-            closed = box.ballots[ballot]
+            await settled(hall, lambda: bool(ballot_box.ballots[ballot].certificates))
+            closed = ballot_box.ballots[ballot]
             counted = closed.counted(closed.instances[0], next(iter(closed.instances[0].values)))
             # The weir signed two conflicting answers; everyone counts the one that was applied first.
             applied = council_at(hall, id).head.seats[weir_seat].instructions[id, ballot]

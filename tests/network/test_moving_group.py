@@ -44,7 +44,7 @@ async def store_short_ballots(home: Path) -> None:
                 id, BEN.device(), heads.depth, heads.deps, now, "ballot.open", body, (attachment("A bench?"),)
             )
             await service.submit([draft.signed(BEN.device_seed()).encode()])
-            assert len(council.box.ballots) == 1
+            assert len(council.ballot_box.ballots) == 1
 
 
 class GardenGroup:

@@ -104,5 +104,5 @@ async def test_a_replaced_teller_finishes_its_vote_without_texts(tmp_path: Path)
             await settled(hall, lambda: all(one in council_at(hall, id) for one in (pushed, *votes)))
             world.clock += 600_000
             await write_operation(barn, people[0], id, "merge", {})  # This wakes the tellers.
-            await settled(barn, lambda: council_at(barn, id).box.ballots[ballot].final is not None)
+            await settled(barn, lambda: council_at(barn, id).ballot_box.ballots[ballot].final is not None)
             assert [hall.service.find_attachment(id, one, 0) for one in (synced, pushed)] == [None, None]

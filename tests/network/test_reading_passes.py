@@ -93,7 +93,7 @@ async def test_delegate_alone_reads_and_votes_at_the_top_until_she_is_recalled_a
             body = {"ballot": ballot, "revision": 0, "choice": "no"}
             cast = Draft(top.id, delegate.device(8), heads.depth, heads.deps, top.world.clock, "ballot.cast", body)
             await submit(laptop, [wire(cast.signed(delegate.device_seed(8)))])
-            await settled(teller, lambda: bool(council_at(teller, top.id).box.ballots[ballot].casts))
+            await settled(teller, lambda: bool(council_at(teller, top.id).ballot_box.ballots[ballot].casts))
             await connect_pairs((laptop, teller))
             await settled(teller, lambda: teller.service.may_read(council_at(teller, top.id), delegate.node))
             await decide(hall, home, {"kind": "recall", "parent": tiers[1].id, "person": delegate.key})

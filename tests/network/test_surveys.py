@@ -65,14 +65,14 @@ async def vote_at_home(index: int, node: Node, child: TieredWorld, above: Tiered
     }
     terms["epoch"] = council.head.digest
     ballot = await write_operation(node, child.people[0], child.id, "ballot.open", terms, texts=(statements.title,))
-    await settled(node, lambda: council.box.ballots[ballot].accepted())
+    await settled(node, lambda: council.ballot_box.ballots[ballot].accepted())
     for number, person in enumerate(child.people):
         choice = [2, (number + index) % 3, 2 * (number % (index + 2) == 0)]
         await write_operation(
             node, person, child.id, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": choice}, (ballot,)
         )
-    await settled(node, lambda: bool(council.box.ballots[ballot].certified))
-    proof = build_proof(node.service, council, council.box.ballots[ballot], statements)
+    await settled(node, lambda: bool(council.ballot_box.ballots[ballot].certified))
+    proof = build_proof(node.service, council, council.ballot_box.ballots[ballot], statements)
     assert (proof is None) == (len(child.people) < 5), "only larger villages publish their sums"
     if proof is not None:
         body = {"ask": ask, "seat": above.seats[index], **{name: at for at, name in enumerate(SumProof._fields)}}

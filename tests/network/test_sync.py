@@ -604,7 +604,7 @@ async def test_idle_tellers_sync_every_four_minutes_and_busy_ones_in_every_round
                     world.move(ADA, {"kind": "admit", "request": request}, (request,))
                 run_tellers(world, tasks, 60, last_kind)
                 await hall.service.submit(all_envelopes(world))
-                assert not council_at(hall, id).box.running
+                assert not council_at(hall, id).ballot_box.running
                 assert [await count_syncs(hall, school, 0) for _ in range(2)] == [16, expected]
 
 

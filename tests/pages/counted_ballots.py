@@ -40,7 +40,7 @@ def hold_vote(
         cast_in_ballot(world, ballot, person, choice)
     world.clock = terms["deadline"]  # before that, the teller has nothing to do
     run_tellers(world, [teller], 60)
-    assert world.council.box.ballots[ballot].certified
+    assert world.council.ballot_box.ballots[ballot].certified
     world.epoch()
     return OperationId(ballot)
 
@@ -87,7 +87,7 @@ def write_history(world: World) -> None:
     """Write the history of Mill Lane: a vote under every rule, and a proposal that is ready for a vote."""
     world.proposal(Person("Ben"), "Paint the gate", "Green, as it was.")
     vote_under_every_rule(world)
-    bench = next(iter(world.council.box.ballots.values()))
+    bench = next(iter(world.council.ballot_box.ballots.values()))
     cast = next(one.id for one in bench.casts.values() if one.voter == world.council.head.persons()[Person("Ben").key])
     for who, text in (("Ada", "On paper, with Ada"), ("Ben", "On paper, with Cleo"), ("Cleo", "On paper, with Cleo")):
         world.say(Person(who), "comment.write", {"on": cast, "text": 0}, (cast,), texts=(text,))

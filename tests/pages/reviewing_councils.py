@@ -48,7 +48,7 @@ def _form_choir(world: World, people: list[Person]) -> None:
         cast_in_ballot(world, ballot, who, "yes")
     world.clock = terms["deadline"]
     run_tellers(world, [teller], 60)
-    assert world.council.box.ballots[ballot].certified
+    assert world.council.ballot_box.ballots[ballot].certified
     world.epoch()
 
 

@@ -289,7 +289,7 @@ def test_every_vote_prints_as_one_sheet(phones: Phones, hall: RunningHall, rules
     long = "Whom do we ask to look after the money of the street, the hall and the boat until the summer after next?"
     options = [f"Somebody whose name is as long as this, number {number}" for number in range(14)]
     check_prints_as_one_sheet(phone, hall.asks(long, "schulze-winning/1", options))
-    ballots = [one for one in hall.world.council.box.ballots.values() if one.body.question.rule in rules]
+    ballots = [one for one in hall.world.council.ballot_box.ballots.values() if one.body.question.rule in rules]
     assert {one.body.question.rule for one in ballots} == set(rules)
     for ballot in ballots:
         check_prints_as_one_sheet(phone, f"{hall.path}/b/{format_operation_id(ballot.id)}")

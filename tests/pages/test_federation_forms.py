@@ -81,7 +81,7 @@ def test_one_press_answers_about_joining_and_the_delegate(commune, delegate, tie
         expect(phone.locator("#signed")).to_contain_text("You agreed")
         assert len(list_open_effects(commune, "instruct")) == 2
     answers = {one["ballot"]: one["split"] for one in list_open_effects(commune, "instruct")}
-    assert answers == {ballot.hex(): [[1, 1, "yes"]] for ballot in tiers[1].world.council.box.running}
+    assert answers == {ballot.hex(): [[1, 1, "yes"]] for ballot in tiers[1].world.council.ballot_box.running}
     expect(card).to_have_count(0)
 
 

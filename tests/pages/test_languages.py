@@ -29,7 +29,7 @@ def test_a_member_chooses_a_language_and_keeps_it(phones: Phones, hall: RunningH
         expect(phone.locator("html")).to_have_attribute("lang", "ar")
         assert phone.evaluate("document.documentElement.scrollWidth") <= 320
     assert find_barriers(phone) == []
-    counted = next(iter(hall.world.council.box.ballots))
+    counted = next(iter(hall.world.council.ballot_box.ballots))
     phone.goto(f"{hall.path}/b/{format_operation_id(counted)}")
     expect(phone.locator("a[href$='/proof']")).to_be_attached()
     assert find_barriers(phone) == []

@@ -114,7 +114,7 @@ async def render_pages(home):
             found = await collect_pages(hall, who, [path for path in routes if "{" not in path], follows=False)
             pages |= {f"{address} ({who and who.name})": page for address, page in found.items()}
     async with open_pages(home / "assembly", us.world) as hall:
-        (call,) = us.world.council.box.assemblies.all
+        (call,) = us.world.council.ballot_box.assemblies.all
         address = f"/c/{format_operation_id(us.world.council.id)}/assembly/{format_operation_id(call)}"
         for part in ("", "/wall", "/minutes"):
             pages[address + part] = await hall.page(ADA, f"/{address}{part}", "de")

@@ -104,7 +104,7 @@ READ_STORED_PAGE = """async () => {
 
 def test_member_reads_a_question_and_writes_the_first_argument_offline(phones: Phones, hall: RunningHall) -> None:
     valley, row = hall.others["The Valley"], hall.others["Mill Row"]
-    ballot = next(one.id for one in valley.council.box.ballots.values() if one.body.proposal)
+    ballot = next(one.id for one in valley.council.ballot_box.ballots.values() if one.body.proposal)
     id = format_operation_id(ballot)
     hall.node.say(
         VALLEY[0], valley.council.id, "comment.write", {"on": ballot, "text": 0}, ["<!--/unstored--> Fares rise."], [id]
@@ -221,7 +221,7 @@ def test_members_offer_to_be_delegate_or_substitute(phones: Phones, hall: Runnin
 
 def test_parent_council_is_visible_only_to_its_own_communes(hall: RunningHall) -> None:
     row, valley = (hall.others[name] for name in ("Mill Row", "The Valley"))
-    ballot, *_ = valley.council.box.ballots
+    ballot, *_ = valley.council.ballot_box.ballots
     path = f"/c/{format_operation_id(row.council.id)}"
     ben, fay = (sign_in_headers(hall, who) for who in (BEN, FAY))
     federation = f"/federation/{format_operation_id(valley.council.id)}"

@@ -171,7 +171,7 @@ def test_members_allow_and_hold_a_secret_vote(phones: Phones, hall: RunningHall)
 @pytest.mark.long
 def test_a_secret_result_shows_all_votes_without_names(phones: Phones, hall: RunningHall) -> None:
     world = hall.others["Birch Close"]
-    (ballot,) = world.council.box.ballots
+    (ballot,) = world.council.ballot_box.ballots
     phone = use_smallest_screen(sign_in_phone(phones, VIC))
     phone.goto(f"{hall.place(world)}/b/{format_operation_id(ballot)}")
     expect(phone.get_by_role("heading", level=1)).to_have_text("Chosen: Oak.")

@@ -95,7 +95,7 @@ def lane(tmp_path_factory, ids):
         made |= {rule: ask([ADA, BEN, CLEO][index % 3], build_question(rule)) for index, rule in enumerate(RULES)}
         run_tellers(world, [TellerTasks(world.council, world.teller.seed, PunctualWitness())], 0)
         # A page reloads when its ballot opens, and would lose its translation.
-        assert all(world.council.box.ballots[made[name]].accepted() for name in ("asked", *RULES))
+        assert all(world.council.ballot_box.ballots[made[name]].accepted() for name in ("asked", *RULES))
         ids.update({name: format_operation_id(id) for name, id in made.items()})
 
     with run_hall(tmp_path_factory.mktemp("lane") / "home", past=write_history, others=found_valley()) as hall:
@@ -183,7 +183,7 @@ def test_translated_form_signs(lane, ids, ben, page, act, typed, kind):
 def test_translated_forms_about_a_parent_council_sign(lane, members):
     hal, valley = keep_questions_open(members.of(HAL, council="Mill Row")), lane.others["The Valley"].council
     for page, act, typed, kind in [
-        (f"question/{format_operation_id([*valley.box.ballots][-2])}", "tell", {"choice": True}, "instruct"),
+        (f"question/{format_operation_id([*valley.ballot_box.ballots][-2])}", "tell", {"choice": True}, "instruct"),
         ("matters", "moveMatter", {"matter": write_noise(8)}, "hand-up"),
         (f"federation/{format_operation_id(valley.id)}/delegate", "recall", {}, "recall"),
         (f"federation/{format_operation_id(valley.id)}", "part", {}, "part"),

@@ -15,7 +15,7 @@ SHOW_RESULT = """async (found) => {
 
 
 def test_form_and_result_show_few_words(phones: Phones, hall: RunningHall) -> None:
-    phone, ballot = phones.of(BEN), format_operation_id(next(iter(hall.world.council.box.ballots)))
+    phone, ballot = phones.of(BEN), format_operation_id(next(iter(hall.world.council.ballot_box.ballots)))
     for path, heading in (("/new?what=vote", "Vote or elect"), (f"/b/{ballot}", "Approved, 2 to 1.")):
         phone.goto(hall.path + path)
         expect(phone.get_by_role("heading", level=1)).to_have_text(heading)

@@ -47,7 +47,7 @@ def test_every_action_can_be_undone(phones: Phones, hall: RunningHall) -> None:
     expect(ada.get_by_text("This vote was cancelled, so it has no result.")).to_be_visible()
     put_phone_away(ada)
 
-    decision = format_operation_id(next(iter(hall.world.council.box.ballots)))
+    decision = format_operation_id(next(iter(hall.world.council.ballot_box.ballots)))
     ben.goto(f"{hall.path}/b/{decision}")
     day = datetime.now().astimezone().date() + timedelta(days=400)
     ben.get_by_text("Deadline, and when to look at it again").click()

@@ -49,7 +49,7 @@ def test_no_item_is_decided_twice_or_by_a_few_who_stayed(seed: int, monkeypatch:
     evening = ConvenedEvening(random_rounds(random.Random(seed)), "1", seed, quorum=["at_least", 1, 4])
     council, elected, adopted = evening.council, set(), []
     for name, openings in evening.votes.items():
-        ballots = [council.box.ballots[id] for id in openings if id in council.box.ballots]
+        ballots = [council.ballot_box.ballots[id] for id in openings if id in council.ballot_box.ballots]
         results = [(one, effect) for one in ballots if "step" in (effect := council.settled[one.final.operation][1])]
         assert [effect["step"] for _, effect in results] == [*range(len(results))]
         records = [read_decision(ballot.final.record) for ballot, _ in results]

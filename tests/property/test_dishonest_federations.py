@@ -58,7 +58,7 @@ def read_stance(q: DishonestFederation, index: int, ballot: bytes, epoch: int) -
 
 def get_counted_votes(q: DishonestFederation, ballot: bytes) -> dict[Membership, CastVote]:
     """Return the vote of each voter that counted in a ballot of the federation."""
-    found = q.top.world.council.box.ballots[ballot]
+    found = q.top.world.council.ballot_box.ballots[ballot]
     (certified,) = found.certified.values()
     record = read_decision(certified.record)
     return {
@@ -71,7 +71,7 @@ def get_counted_votes(q: DishonestFederation, ballot: bytes) -> dict[Membership,
 @given(quarrels)
 def test_every_seat_votes_as_its_council_decided_and_only_by_its_delegates(q: DishonestFederation) -> None:
     for ballot, known in q.known.items():
-        votes, asked = get_counted_votes(q, ballot), q.top.world.council.box.ballots[ballot]
+        votes, asked = get_counted_votes(q, ballot), q.top.world.council.ballot_box.ballots[ballot]
         for index, seat in enumerate(q.top.seats[:WEIR]):
             stance, vote = read_stance(q, index, ballot, known[seat]), votes.get(Membership(seat))
             split: list[Any] = [] if stance.told is None else stance.told.get("split", [])
@@ -106,7 +106,7 @@ def test_in_any_order_nodes_agree_on_seats_votes_and_texts_in_force(q: Dishonest
     deliver(other, shuffled)
     assert comparable_state(other) == comparable_state(council)
     for ballot in q.known:
-        mine, theirs = (one.box.ballots[ballot].certified for one in (council, other))
+        mine, theirs = (one.ballot_box.ballots[ballot].certified for one in (council, other))
         assert {k: v.record for k, v in mine.items()} == {k: v.record for k, v in theirs.items()}
 
 
@@ -119,7 +119,7 @@ def test_only_texts_endorsed_by_most_councils_and_most_people_are_in_force(q: Di
         for effect in link.effects:
             if effect["kind"] != "in-force":
                 continue
-            votes, roll = get_counted_votes(q, effect["ballot"]), council.box.ballots[effect["ballot"]].roll
+            votes, roll = get_counted_votes(q, effect["ballot"]), council.ballot_box.ballots[effect["ballot"]].roll
             yes = {voter for voter, cast in votes.items() if cast.choice == "yes"}
             people = {voter: member.seat.people or 1 for voter, member in roll.items() if member.seat is not None}
             assert len(yes) * 2 > len(people)

@@ -90,7 +90,7 @@ class FederationScenario:
             self.top.bring(index)
 
     def count(self, who: int, what: int, how: int) -> None:
-        running = [ballot for ballot in self.ballots if ballot in self.top.world.council.box.running]
+        running = [ballot for ballot in self.ballots if ballot in self.top.world.council.ballot_box.running]
         if running:
             self.top.count(pick(running, what))
 
@@ -165,7 +165,7 @@ def test_nothing_is_in_force_without_its_endorsements(land: FederationScenario) 
             if effect["kind"] == "adopt" and not waited:
                 bound[effect["proposal"]] = effect["version"]
             if effect["kind"] == "in-force" or (effect["kind"] == "charter" and "ballot" in effect):
-                ballot = council.box.ballots[effect["ballot"]]
+                ballot = council.ballot_box.ballots[effect["ballot"]]
                 people: dict[bytes, int] = {
                     seat: member.seat.people or 1 for seat, member in ballot.roll.items() if member.seat
                 }

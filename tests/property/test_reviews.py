@@ -19,7 +19,7 @@ def _delay_text(valley: ReviewedFederation, version: bytes, action: Delay) -> No
     """Let the reviewing coalition carry out an action that may delay the federation's text `version`."""
     kind, number = action
     if kind == "instruct":
-        running = sorted(valley.top.world.council.box.running)
+        running = sorted(valley.top.world.council.ballot_box.running)
         for ballot in running[:1]:
             instruction = {"parent": valley.top.id, "ballot": ballot, "split": [[1, 1, "no"]]}
             valley.coalition.decide({"kind": "instruct", **instruction})

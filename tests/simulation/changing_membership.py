@@ -116,7 +116,8 @@ class _Evening:
         running = [
             id
             for id in self.opened
-            if not (state := self.council.box.ballots[id]).certified and state.current.deadline > self.net.now + 1_000
+            if not (state := self.council.ballot_box.ballots[id]).certified
+            and state.current.deadline > self.net.now + 1_000
         ]
         if not running:
             return
@@ -168,7 +169,7 @@ class _Evening:
         if len(self.living()) > 3 and self.agree({"kind": "rekey", "membership": member, **proofs}, but=name):
             resident.person, resident.phone = fresh, 0
             for ballot, choices in self.votes.items():
-                state = self.council.box.ballots[ballot]
+                state = self.council.ballot_box.ballots[ballot]
                 if not state.certified and state.current.deadline > self.net.now:
                     choices.pop(name, None)  # the phone that cast this vote may belong to a thief
             self.net.run(30)
@@ -204,7 +205,7 @@ class _Evening:
 
         last: the last deadline in ms.
         """
-        state, times = self.council.box.ballots[ballot], dict[bytes, int]()
+        state, times = self.council.ballot_box.ballots[ballot], dict[bytes, int]()
         for accept, (teller, _) in state.accepts.items():
             times[teller] = min(self.net["ada"].times[accept], times.get(teller, self.net.now))
         begins = (self.opened[ballot], sorted(times.values())[self.f])
@@ -216,7 +217,7 @@ class _Evening:
         }
 
     def check(self, ballot: bytes) -> None:
-        state = self.council.box.ballots[ballot]
+        state = self.council.ballot_box.ballots[ballot]
         if not state.certified:
             if not state.refused():
                 raise InvariantViolation("a vote has no result, and was not declined")
@@ -247,8 +248,8 @@ class _Evening:
         others = log[1:]
         self.chance.shuffle(others)
         replica = build_replica(log[0], others)
-        for ballot, state in self.council.box.ballots.items():
-            if [proof.record for proof in replica.box.ballots[ballot].certified.values()] != [
+        for ballot, state in self.council.ballot_box.ballots.items():
+            if [proof.record for proof in replica.ballot_box.ballots[ballot].certified.values()] != [
                 proof.record for proof in state.certified.values()
             ]:
                 raise InvariantViolation("who heard it in another order has another result")
@@ -268,4 +269,4 @@ def simulate_evening(seed: int, acts: int = 25) -> int:
     simulation.end()
     for ballot in simulation.opened:
         simulation.check(ballot)
-    return sum(bool(simulation.council.box.ballots[ballot].certified) for ballot in simulation.opened)
+    return sum(bool(simulation.council.ballot_box.ballots[ballot].certified) for ballot in simulation.opened)

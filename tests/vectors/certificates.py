@@ -73,7 +73,7 @@ def _pick_certificates(vector: Mapping[str, Any], limit: int) -> list[Certificat
     council, by_id = build_replica(founding, envelopes), {one.operation.id: one for one in (founding, *envelopes)}
     built = [
         build_certificate(ballot, certified, by_id.__getitem__, casts=True)
-        for ballot in council.box.ballots.values()
+        for ballot in council.ballot_box.ballots.values()
         for certified in ballot.certified.values()
         if read_decision(certified.record)["outcome"] not in ("extended", "sealed")
     ]

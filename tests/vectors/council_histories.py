@@ -314,7 +314,7 @@ def run_tellers(world: World, tellers: list[TellerTasks], until: int, last_of: s
 
 def accept_anyway(world: World, tellers: list[TellerTasks], ballot: bytes) -> None:
     """Let the tellers that can count a ballot accept it without their checks, as those of earlier releases may."""
-    opened = world.council.box.ballots[ballot]
+    opened = world.council.ballot_box.ballots[ballot]
     for teller in tellers:
         if teller.key in opened.counting:
             body = {"ballot": ballot, "commitment": hash_repeatedly(teller._ballots._compute_nonce(opened, 0), 1)}

@@ -65,7 +65,7 @@ def door_certificates_vector() -> dict[str, Any]:
 
 def certify_ballot(world: World, id: bytes) -> Certificate:
     """Return the certificate of a finished ballot, with its title and all evidence."""
-    ballot, by_id = world.council.box.ballots[id], {one.operation.id: one for one in world.said}
+    ballot, by_id = world.council.ballot_box.ballots[id], {one.operation.id: one for one in world.said}
     (certified,) = ballot.certified.values()
     certificate = build_certificate(ballot, certified, by_id.__getitem__, casts=True)
     return msgspec.structs.replace(certificate, opening=by_id[id].encode())

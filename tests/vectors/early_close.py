@@ -28,5 +28,5 @@ def early_close_history() -> tuple[Envelope, list[Envelope]]:
     world.insert(world.draft(world.teller.seed, "teller.early", {"ballot": second}, (second, request)))
     world.insert(world.draft(world.teller.seed, "ballot.early", {"ballot": first}, (first,)))
     run_tellers(world, tellers, 20, "teller.certify")
-    assert world.council.box.ballots[first].certified
+    assert world.council.ballot_box.ballots[first].certified
     return world.said[0], world.said[1:]

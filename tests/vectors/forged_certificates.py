@@ -62,7 +62,7 @@ def _sign_result(world: World, true: Certificate, **changed: Any) -> dict[str, A
 def _count_only(world: World, true: Certificate, counted: dict[bytes, bytes], **evidence: Any) -> Certificate:
     """Let the teller sign a result for the same list of votes. counted: a voter -> the vote that counts for her."""
     fields = true.fields()
-    ballot = world.council.box.ballots[fields["ballot"]]
+    ballot = world.council.ballot_box.ballots[fields["ballot"]]
     instance, value = ballot.current, fields["value"]
     casts = [replace_fields(ballot.cast(cast), voter=voter) for voter, cast in sorted(counted.items())]
     facts = (instance.closes_of(value), instance.outcome(value), casts)

@@ -39,7 +39,7 @@ def _write_trace(ballot: bytes, *tiers: TieredWorld) -> bytes:
         council = tier.world.council
         said = {envelope.operation.id: envelope for envelope in tier.world.said}
         if step is None:
-            legs.append(build_first_leg(council, said.__getitem__, council.box.ballots[ballot]))
+            legs.append(build_first_leg(council, said.__getitem__, council.ballot_box.ballots[ballot]))
         else:
             legs.append(build_next_leg(council, said.__getitem__, step, ()))
         step = verify_leg(step, legs[-1])

@@ -69,7 +69,7 @@ def invalid_ballots() -> tuple[Envelope, list[Envelope]]:
 def _send_unjustified_messages(hall: open_ballots.BallotCouncil) -> None:
     """Let tellers send agreement messages that lack the messages which would justify them (10.3, V1 to V4)."""
     ballot = open_ballots.make_closed_ballot(hall)
-    instance = hall.world.council.box.ballots[ballot].instances[0]
+    instance = hall.world.council.ballot_box.ballots[ballot].instances[0]
     closes, agreement = sorted(instance.closes), instance.agreement
     numbers = {teller.key: number for number, (teller, _) in enumerate(hall.tellers)}
     proposer = numbers[agreement.proposer(0)]
@@ -88,7 +88,7 @@ def _send_unjustified_messages(hall: open_ballots.BallotCouncil) -> None:
     send(0, "prevote", (proposal,), "V1", round=1, value=NIL_VALUE)
     send(0, "prevote", (), "V3", value=value)
     prevotes = tuple(send(number, "prevote", (proposal,), None, value=value) for number in range(3))
-    record = hall.world.council.box.ballots[ballot].record(instance, value)
+    record = hall.world.council.ballot_box.ballots[ballot].record(instance, value)
 
     def signed(number: int, round: int = 0) -> bytes:
         return sign(hall.tellers[number][0].seed, DECISION_DOMAIN, decision_message(record, round))

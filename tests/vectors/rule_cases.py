@@ -273,7 +273,7 @@ class RuleCases(World):
 
     def ballot(self, id: bytes) -> Ballot:
         """Return the state of a ballot."""
-        return self.council.box.ballots[id]
+        return self.council.ballot_box.ballots[id]
 
     def open(self, question: Any = MAJORITY, deps: Iterable[bytes] = (), breaks: str = "", **fields: Any) -> bytes:
         """Let the founder open a ballot, and return its id. fields: more fields of the opening."""

@@ -95,7 +95,7 @@ def _votes(street: V3World) -> None:
     ballot = street.vote({"kind": "office", "office": "Cook", "members": [street.ids["Ben"]]})
     for who, choice in ((ada, "yes"), (ben, "yes"), (hal, "yes"), (fresh, "no"), (dov, "yes")):
         _cast(world, ballot, who, choice)
-    state, tasks = world.council.box.ballots[ballot], street.duty[0]._ballots
+    state, tasks = world.council.ballot_box.ballots[ballot], street.duty[0]._ballots
     (accept,) = state.accepts
     body = {
         "ballot": ballot,

@@ -30,9 +30,9 @@ def secret_ballots_history() -> tuple[Envelope, list[Envelope]]:
         world.insert(envelope)
         return envelope.operation.id
 
-    key = next(iter(council.council.box.keys.all))
+    key = next(iter(council.council.ballot_box.keys.all))
     say(ada.device_seed(), "teller.key", {"key": bytes(32), "proof": bytes(64)})
-    say(world.tellers[0].seed, "teller.key", {"key": council.council.box.keys.all[key][1], "proof": bytes(64)})
+    say(world.tellers[0].seed, "teller.key", {"key": council.council.ballot_box.keys.all[key][1], "proof": bytes(64)})
     terms = {"epoch": council.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
     title = (Content(bytes(16), b"Who?"),)
     for wrong in ([key], [], None):

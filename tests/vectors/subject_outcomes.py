@@ -131,7 +131,7 @@ def _describe_annotations(council: Council) -> dict[str, Any]:
     """Return the annotations on proposals and ballots. Those on a proposal's versions are listed under the proposal."""
     beside, talk, roll = council.beside, council.talk, council.head.members
     about = {id: tuple(proposal.versions) for id, proposal in talk.proposals.items()}
-    about |= {id: (id,) for id, ballot in council.box.ballots.items() if not is_about_people(ballot)}
+    about |= {id: (id,) for id, ballot in council.ballot_box.ballots.items() if not is_about_people(ballot)}
     touched = {
         on.hex(): sorted(annotation.author.hex() for annotation in beside.touched(*ids)) for on, ids in about.items()
     }
@@ -141,7 +141,7 @@ def _describe_annotations(council: Council) -> dict[str, Any]:
         for id, said in (beside.said | council.meetings.said | council.ideas.said | council.talks.said).items()
     }
     deeds = {}
-    for on in [*talk.proposal_of, *council.box.ballots]:
+    for on in [*talk.proposal_of, *council.ballot_box.ballots]:
         if beside.undertaken[on]:
             done = beside.undertaking(on, roll=roll)
             deeds[on.hex()] = {
@@ -149,7 +149,7 @@ def _describe_annotations(council: Council) -> dict[str, Any]:
                 "word": None if done.word is None else done.word.id.hex(),
             }
     owners = {id: proposal.author for id, proposal in talk.proposals.items()}
-    owners |= {id: ballot.opener for id, ballot in council.box.ballots.items()}
+    owners |= {id: ballot.opener for id, ballot in council.ballot_box.ballots.items()}
     rules = {on: beside.classification(on, owner) for on, owner in owners.items() if beside.classified[on]}
     files = {on.hex(): annotation.id.hex() for on in council.dag.ids if (annotation := beside.names(on)) is not None}
     entries = {app.hex(): _format_ids(annotation.id for annotation, _ in beside.entries(app)) for app in talk.proposals}

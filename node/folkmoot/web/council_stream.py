@@ -23,7 +23,7 @@ class CouncilStream(PageStream):
         gatherings = [one for one in hooks.list_coming_gatherings.collect(service.faults, public) if one.is_on]
         ballots = {
             format_operation_id(id)
-            for id, ballot in council.box.running.items()
+            for id, ballot in council.ballot_box.running.items()
             if find_standing(service, council, ballot).phase == "open"
         }
         version = frozenset(ballots | {one.page for one in gatherings})

@@ -122,7 +122,7 @@ def view_decision(visit: Visit, id: str, council: str = "", *, is_brief: bool = 
     signed = parse_operation_id(id)
     there = visit.service.councils[parse_operation_id(council)] if council else visit.council
     data = find_signed_effect(there, signed)
-    if data is None or (signed in there.box.ballots and read_effect(data) is None) or data["kind"] == "adopt":
+    if data is None or (signed in there.ballot_box.ballots and read_effect(data) is None) or data["kind"] == "adopt":
         return None
     if there is not visit.council:
         return view_elsewhere(visit, there, data, signed)

@@ -54,7 +54,7 @@ def view_instructed_effect(visit: Visit, effect: object) -> EffectView | None:
 
 def is_yes_an_answer(visit: Visit, id: str) -> bool:
     """Return whether a yes in one of this council's ballots also signs the answer that it proposes."""
-    ballot = visit.council.box.ballots.get(parse_operation_id(id))
+    ballot = visit.council.ballot_box.ballots.get(parse_operation_id(id))
     if ballot is None or visit.me not in visit.council.head.members:
         return False
     answer = find_answer_in_vote(visit.service, ballot, "yes") or find_approved_answer(visit.service, ballot, "yes")
@@ -63,7 +63,7 @@ def is_yes_an_answer(visit: Visit, id: str) -> bool:
 
 def view_answered_relay(visit: Visit, id: str) -> EffectView | None:
     """Return the question from further up that one of this council's ballots answers, or None. Guests get none."""
-    ballot = visit.council.box.ballots.get(parse_operation_id(id))
+    ballot = visit.council.ballot_box.ballots.get(parse_operation_id(id))
     if ballot is None or ballot.endorsing or visit.me not in visit.council.head.members:
         return None
     effect = read_effect(ballot.body.effect)

@@ -33,7 +33,7 @@ def list_grants(service: CouncilSource, council: Council) -> list[tuple[bytes, b
     devices = {
         device for link in (links[0], links[-1]) for member in link.members.values() for device in member.devices
     }
-    enrolments = council.box.enrolments
+    enrolments = council.ballot_box.enrolments
     found = [
         service.find_envelope(council.id, enrolments[device]) for device in sorted(devices) if device in enrolments
     ]

@@ -51,7 +51,7 @@ def list_texts(council: Council, id: bytes) -> Iterator[tuple[TextKey, int]]:
     if (imported := find_import(body)) is not None:
         yield from (((id, index), time) for index, time in imported.list_texts(council, id))
     elif body is not None:
-        ballot = council.box.ballots.get(id)
+        ballot = council.ballot_box.ballots.get(id)
         time = council.time_of(id) if ballot is None else ballot.body.deadline
         indexes = [*(getattr(body, name, None) for name in _TEXT_FIELDS), *getattr(body, "titles", ())]
         indexes += [CHOICES] if _list_choices(body) else []
@@ -64,7 +64,7 @@ def find_body(council: Council, id: bytes) -> Body | None:
         return council.talk.proposals[council.talk.proposal_of[id]].versions[id].body
     record = (
         council.beside.said.get(id)
-        or council.box.ballots.get(id)
+        or council.ballot_box.ballots.get(id)
         or council.talks.said.get(id)
         or council.motions.get(id)
         or council.assemblies.get(id)
@@ -110,7 +110,7 @@ def find_subject(council: Council, id: bytes) -> bytes:
 def _find_ballot_of_vote(council: Council, id: bytes) -> Ballot | None:
     if id in council.talk.remarks or find_body(council, id) is not None:
         return None
-    return next((ballot for ballot in council.box.ballots.values() if id in ballot.casts), None)
+    return next((ballot for ballot in council.ballot_box.ballots.values() if id in ballot.casts), None)
 
 
 def read_text(service: CouncilSource, council: Council, key: TextKey, loaded: str | None = None) -> str | None:
@@ -189,7 +189,7 @@ def find_page(council: Council, id: bytes) -> str:
         return f"p/{format_operation_id(talk.proposal_of[body.on])}/s/{name}"
     if (texts := find_feature_texts(council, id)) is not None:
         return texts.find_page(council, id) or f"w/{name}"
-    return f"{'b' if id in council.box.ballots else _PAGES.get(type(body), 'w')}/{name}"
+    return f"{'b' if id in council.ballot_box.ballots else _PAGES.get(type(body), 'w')}/{name}"
 
 
 def is_folded(council: Council, id: bytes) -> bool:

@@ -310,7 +310,7 @@ def render_page(visit: Visit, template: str, spot: NavigationTab | None = None, 
     if template not in _UNCACHED_TEMPLATES and visit.hall.can_store_pages(visit.browser):
         response.headers["whose"] = visit.device.hex()
         # Phones compare this in order to detect stored pages from before a decision (static/pages/worker.js).
-        response.headers["decisions"] = f"{len(visit.council.branch.links)}.{visit.council.box.results}"
+        response.headers["decisions"] = f"{len(visit.council.branch.links)}.{visit.council.ballot_box.results}"
         if not visit.is_for_download and visit.hall.storage.reload_turns.is_crowded:
             response.headers["crowded"] = "true"
     return response

@@ -335,7 +335,7 @@ def list_lapsing(council: Council, last: int) -> list[bytes]:
     absorbed = {effect.get("record") for link in links for effect in link.effects}
     first = max((link.number for link in links if any(one.get("by") == "members" for one in link.effects)), default=0)
     lapsing = list[bytes]()
-    for ballot in council.box.ballots.values():
+    for ballot in council.ballot_box.ballots.values():
         if not first <= ballot.epoch <= last:
             continue
         if any(digest(result.record) in absorbed for result in ballot.certified.values()):

@@ -192,7 +192,9 @@ class SavedPages:
         The live home page is not used, since it only shows what is current.
         """
         visit = self._visit
-        proven = [ballot for ballot in visit.council.box.ballots.values() if find_certificate(ballot) is not None]
+        proven = [
+            ballot for ballot in visit.council.ballot_box.ballots.values() if find_certificate(ballot) is not None
+        ]
         rows = [build_ballot_line(visit.service, visit.council, visit.names, ballot) for ballot in proven]
         rows.sort(key=lambda row: (-row.deadline, row.ballot))
         page = render_page(

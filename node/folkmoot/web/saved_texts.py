@@ -45,7 +45,8 @@ def _list_rows(visit: Visit) -> Iterator[_Row]:
         return id, 0 if find_import(find_body(council, id)) is None else index
 
     entries = [
-        (key, council.time_of(id) if id in council.box.ballots else time)  # When a vote was asked, not when it ends.
+        # When a vote was asked, not when it ends.
+        (key, council.time_of(id) if id in council.ballot_box.ballots else time)
         for id in council.dag.ids
         for key, time in list_texts(council, id)
     ]

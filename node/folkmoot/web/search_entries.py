@@ -36,7 +36,7 @@ def list_parts(council: Council, entry: TextKey) -> list[TextKey]:
     body = None if id in council.talk.remarks else find_body(council, id)
     if body is None or find_import(body) is not None:
         return [entry]
-    ballot = council.box.ballots.get(id)
+    ballot = council.ballot_box.ballots.get(id)
     title = _find_version_title(council, id if ballot is None else ballot.adopts)
     own = [key for key, _ in list_texts(council, id)]
     return own if title is None or title in own else [title, *own]

@@ -195,13 +195,13 @@ class _CouncilTexts:
         if texts:
             self._new.append((hit, "\n".join(texts)))  # No term has a line break, so no phrase spans two texts.
             id = hit[1][0]
-            if id in council.talk.proposal_of or id in council.box.ballots:
+            if id in council.talk.proposal_of or id in council.ballot_box.ballots:
                 self._proposed.append(self._new[-1])
 
     def find_decided(self, words: Sequence[str]) -> Iterator[_Hit]:
         """Yield those results of `find_hits` that are in force or belong to a counted ballot."""
         for hit, text in sorted(entry for entry in self._proposed if words[0] in entry[1]):
-            ballot = self.council.box.ballots.get(id := hit[1][0])
+            ballot = self.council.ballot_box.ballots.get(id := hit[1][0])
             if has_terms(text, words) and (is_in_force(self.council, id) if ballot is None else ballot.final):
                 yield hit
 

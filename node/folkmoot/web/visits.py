@@ -200,7 +200,7 @@ class Visit:
 
         For a vote, this is its ballot's page. For an operation without a page, it is that of the latest comment on it.
         """
-        ballots = self.council.box.ballots
+        ballots = self.council.ballot_box.ballots
         talk = self.council.talk
         if id in ballots or id in talk.proposals:
             return f"{self.path}/{'b' if id in ballots else 'p'}/{format_operation_id(id)}"

@@ -11,7 +11,7 @@ There are three views of the state:
     coming()   head, with the decisions that the next epoch will confirm
     pending()  head, with the open motions and their assents
 
-Discussions (`talk`) and ballots (`box`) change with each operation, without waiting for an epoch. Votes are operations,
+Discussions (`talk`) and ballots change with each operation, without waiting for an epoch. Votes are operations,
 and so is the *certificate*, a ballot's result signed by a quorum of the tellers. If that result changes the council, it
 appears first in `coming()`, and with the next epoch in `head`.
 
@@ -237,14 +237,14 @@ class CoreCouncil:
         return self.fold.talk
 
     @property
-    def box(self) -> BallotBox:
+    def ballot_box(self) -> BallotBox:
         """All ballots of the council, open or ended, with their votes and signed results."""
-        return self.fold.box
+        return self.fold.ballot_box
 
     @property
     def assemblies(self) -> Mapping[bytes, Assembly]:
         """The members' general assemblies: the id of the operation that called each one -> the assembly."""
-        return self.fold.box.assemblies.all
+        return self.fold.ballot_box.assemblies.all
 
     @property
     def beside(self) -> Annotations:
@@ -377,7 +377,7 @@ class CoreCouncil:
             return None
         reason, cause = ending
         # In a secret ballot no one knows how the member voted, only the result.
-        is_secret = any(ballot.secret and cause in ballot.certificates for ballot in self.box.ballots.values())
+        is_secret = any(ballot.secret and cause in ballot.certificates for ballot in self.ballot_box.ballots.values())
         return "decided" if is_secret else reason
 
     def passed(self, motion: bytes) -> bool:
@@ -393,7 +393,7 @@ class CoreCouncil:
         From version `folkmoot/3` of the rules on, this includes decisions that the next epoch will confirm. Unlike
         `parted`, it omits member councils that left by their own decision.
         """
-        return {**self.box.gone, **list_departed_members(self.coming_effects())}
+        return {**self.ballot_box.gone, **list_departed_members(self.coming_effects())}
 
     def parted(self) -> Mapping[bytes, tuple[frozenset[bytes], int]]:
         """Return who has left, or will leave with the next epoch.
@@ -404,7 +404,7 @@ class CoreCouncil:
         """
         unabsorbed = self.fold.unabsorbed
         effects = unabsorbed.preview().effects if unabsorbed.may_decide() else ()
-        return {**self.box.parted, **self._list_departures(effects)}
+        return {**self.ballot_box.parted, **self._list_departures(effects)}
 
     def _list_departures(self, effects: Iterable[EpochEntry]) -> dict[bytes, tuple[frozenset[bytes], int]]:
         said_at = self.fold.unabsorbed.said_at
@@ -415,7 +415,7 @@ class CoreCouncil:
 
         It covers the latest epoch, members, charter, tellers, adopted texts, open motions, discussions and ballots.
         """
-        return summarize_state(self.id, self.head, self.pending(), self.talk, self.box)
+        return summarize_state(self.id, self.head, self.pending(), self.talk, self.ballot_box)
 
     def digest(self) -> Digest:
         """Return the SHA-256 of the state that `data` returns, by which nodes can compare theirs."""
@@ -614,16 +614,16 @@ class CoreCouncil:
         absorbed_rows = [] if is_replacement else self.dag.gather(claim.basis)
         for absorbed_row in absorbed_rows:
             self.dag.absorbed[absorbed_row] = claim.number
-        self.box.note_departures(self._list_departures(outcome.effects))
+        self.ballot_box.note_departures(self._list_departures(outcome.effects))
         self.branch.enter(outcome, operation.id)
         self.fold.entered(absorbed_rows)
         self.charters.append(outcome.state.charter)
-        self.box.note_recorded(outcome.effects)
+        self.ballot_box.note_recorded(outcome.effects)
         self._decided_twins.update(outcome.state.history.decided_twins)
         for effect in outcome.effects:
             if "reason" in effect and not is_lead_of_members(effect):  # A lead leaves its motion open.
                 self.settled[effect["reason"]] = (claim.number, effect)
-            self.box.note_roll_change(effect, operation.id, previous.members)
+            self.ballot_box.note_roll_change(effect, operation.id, previous.members)
         ended = self.standings.follow(previous, outcome.state)
         if ended:  # This is rare, and it scans the whole log.
             self.dag.end(ended, [self.dag.rows[link.operation] for link in self.branch.links])

@@ -125,12 +125,14 @@ class CoreFold:
             search_past=self._past_among,
             search_tellers_past=dag.builds_on_incrementally,
         )
-        self.box = BallotBox(council, lookup)
-        self._erasures = Erasures(dag, branch, self.talk, self.box, self._get_adopted_texts, self.membership_of)
+        self.ballot_box = BallotBox(council, lookup)
+        self._erasures = Erasures(dag, branch, self.talk, self.ballot_box, self._get_adopted_texts, self.membership_of)
         self.talks = Talks()
-        self.beside = Annotations(self.talk, self.box, talks=self.talks)
+        self.beside = Annotations(self.talk, self.ballot_box, talks=self.talks)
         self.edit_erasures = EditErasures(self.talk, self.beside, self._erasures.erased)
-        self.name_erasures = NameErasures(branch, self.talk, self.talks, self.box, self.beside, self._erasures.erased)
+        self.name_erasures = NameErasures(
+            branch, self.talk, self.talks, self.ballot_box, self.beside, self._erasures.erased
+        )
         self.anchors = Anchors()
         self.passes = Passes(self.talk, branch, charters, self._erasures.erased)
         self.beside.hideable.append(self.passes)
@@ -299,7 +301,7 @@ class CoreFold:
         fact = operation.fact
         deps = envelope.operation.deps
         if isinstance(body, _BALLOT_BODIES):
-            return self.box.judge(_build_ballot_operation(operation, deps))
+            return self.ballot_box.judge(_build_ballot_operation(operation, deps))
         if isinstance(body, Apply | Carry):
             carried = self.seats.judge(SeatOperation(fact.id, epoch, membership, body, deps, operation.parts))
             return carried if isinstance(carried, Refusal) else None
@@ -371,7 +373,7 @@ class CoreFold:
         return None
 
     def _take_in_ballot(self, row: int, operation: _LimboOperation, deps: tuple[bytes, ...]) -> _Intake:
-        result = self.box.take_in(_build_ballot_operation(operation, deps))
+        result = self.ballot_box.take_in(_build_ballot_operation(operation, deps))
         if isinstance(result, Refusal):
             if result in REQUESTS_TO_TELLERS:
                 self._removable[row] = operation
@@ -440,7 +442,7 @@ class CoreFold:
         else:
             if isinstance(body, Withdraw):
                 self.withdrawals.setdefault(body.assent, set()).add(fact.id)
-            self.box.note(fact.id, body, fact.time)
+            self.ballot_box.note(fact.id, body, fact.time)
             return
         assert fact.membership is not None  # A teller's motion or assent has no effect.
         self._assents.setdefault(motion, {})[fact.id] = fact.membership
@@ -473,7 +475,7 @@ class CoreFold:
 
         ballot: the ballot's id.
         """
-        version = find_proposed_text(self.box.ballots[ballot])
+        version = find_proposed_text(self.ballot_box.ballots[ballot])
         if version is not None:
             self.erase(version)
 
@@ -504,7 +506,7 @@ class CoreFold:
         elif fact is not None and isinstance(fact.body, Withdraw):
             self.withdrawals[fact.body.assent].remove(operation)
         body = self._removable[row].fact.body if row in self._removable else None
-        self.box.discard(operation, getattr(body, "ballot", getattr(body, "of", b"")))
+        self.ballot_box.discard(operation, getattr(body, "ballot", getattr(body, "of", b"")))
         self.seats.discard(operation)
         self.passes.discard(operation)
         for subject in self._subjects:

@@ -54,9 +54,9 @@ class OperationFold(CoreFold):
         self.meetings = Meetings(self._get_members_at)
         self.beside.hideable.append(self.meetings)
         # This must not be a lambda, because the council is pickled for the next start.
-        precedence = Precedence(dag, branch, charters, self._get_assents, self.box.closes_of)
+        precedence = Precedence(dag, branch, charters, self._get_assents, self.ballot_box.closes_of)
         rights = AccountingRights(dag, standings, branch, charters, precedence)
-        self.intake = Intake(rights, Book(dag, rights, ClosedPeriods(dag, branch, rights, self.box.ballots)))
+        self.intake = Intake(rights, Book(dag, rights, ClosedPeriods(dag, branch, rights, self.ballot_box.ballots)))
         self._register(self.rota, self.orders, self.quick, self.ideas, self.lists, self.archives, self.surveys)
         accounting = Accounting(self.intake, dag, standings, CopyErasures(self.intake, self._erasures.erased))
         self._register(self.signups, self.postings, self.meetings, accounting)

@@ -11,13 +11,13 @@ __all__ = ["summarize_state"]
 
 
 def summarize_state(
-    council: bytes, head: EpochState, pending: EpochState, talk: Discussion, box: BallotBox
+    council: bytes, head: EpochState, pending: EpochState, talk: Discussion, ballot_box: BallotBox
 ) -> dict[str, Any]:
     """Return the council's state as plain data, whose digest nodes compare.
 
     head: the state of the latest epoch.
     pending: the same, with the later operations that may change the council in the next one.
-    talk, box: the council's discussions and its ballots.
+    talk: the council's discussions.
     """
     return {
         "version": 1,
@@ -37,8 +37,8 @@ def summarize_state(
         "acts": sorted([fact.id for fact in pending.acts]),
         "withdrawn": sorted(pending.withdrawn),
         "talk": talk.data(),
-        "ballots": box.data(),
-        **_summarize_assemblies(head, box),
+        "ballots": ballot_box.data(),
+        **_summarize_assemblies(head, ballot_box),
         **({"shares": [list(pair) for pair in sorted(head.shares.items())]} if head.shares else {}),
         **_summarize_committees(head),
         **_summarize_programs(head),
@@ -46,7 +46,7 @@ def summarize_state(
     }
 
 
-def _summarize_assemblies(head: EpochState, box: BallotBox) -> dict[str, Any]:
+def _summarize_assemblies(head: EpochState, ballot_box: BallotBox) -> dict[str, Any]:
     """Return `{"assemblies": rows}` for the summary of the council's state, or `{}` if it has no assemblies.
 
     A row has the id of the operation that convened an assembly, the tellers' confirmations of it, the proxy
@@ -54,7 +54,7 @@ def _summarize_assemblies(head: EpochState, box: BallotBox) -> dict[str, Any]:
     `assembly.convene`, the results of its items and the hold of its texts take the place of the last list.
     """
     rows = []
-    for id, assembly in sorted(box.assemblies.all.items()):
+    for id, assembly in sorted(ballot_box.assemblies.all.items()):
         row: list[Any] = [id, sorted(assembly.confirmed), sorted(assembly.proxies.kept)]
         if assembly.convened:
             row.extend(_summarize_agenda(head, id))

@@ -152,7 +152,7 @@ class BusyFederation(BusyCouncil):
         envelope = world.draft(world.teller.seed, "ballot.open", body, contents=(attachment("Do we endorse it?"),))
         world.insert(envelope)
         self.run_teller()
-        assert self.council.box.ballots[envelope.operation.id].accepted()
+        assert self.council.ballot_box.ballots[envelope.operation.id].accepted()
         return envelope.operation.id
 
     def carry(self) -> None:

@@ -98,7 +98,7 @@ def open_planned_ballot(council: BusyCouncil, who: Person, body: dict[str, Any],
     body = {**body, "epoch": council.council.head.digest}
     ballot = sign(council, who, "ballot.open", body, *map(parse_operation_id, plan["needs"]), texts=plan["texts"])
     council.run_teller()
-    assert council.council.box.ballots[ballot].accepted(), "the teller declines a vote that the pages offer"
+    assert council.council.ballot_box.ballots[ballot].accepted(), "the teller declines a vote that the pages offer"
     return ballot
 
 
@@ -108,6 +108,6 @@ def vote(council: BusyCouncil, people: Sequence[Person], ballot: bytes) -> None:
     for who in people:
         device = who.device(council.get_device(who))
         voter = next((id for id, member in state.head.members.items() if device in member.devices), b"")
-        if draft := draft_vote(service, state, state.box.ballots[ballot], voter, "yes"):
+        if draft := draft_vote(service, state, state.ballot_box.ballots[ballot], voter, "yes"):
             body, needs = draft
             sign(council, who, "ballot.cast", body, *needs)

@@ -143,7 +143,7 @@ async def _endorse(phones: Phones, valley: BusyFederation, turnout: Turnout) -> 
         for commune in undecided:
             if own_instruction(commune.council, *key):
                 phones.note(commune, "answers by the votes of a few")
-            elif commune.seat in valley.council.box.ballots[ballot].obedience():
+            elif commune.seat in valley.council.ballot_box.ballots[ballot].obedience():
                 phones.note(commune, "answers by a lead")
         phones.wait(2 * DAY)
 

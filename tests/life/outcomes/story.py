@@ -49,7 +49,7 @@ class Story:
         self.agreed = dict[Tier, bytes]()
         self.answers = dict[tuple[str, bool], str]()
         self.votes = dict[Tier, tuple[str, str]]()
-        self._earlier_ballots = {id for tier in region.tiers for id in tier.council.box.ballots}
+        self._earlier_ballots = {id for tier in region.tiers for id in tier.council.ballot_box.ballots}
         member = self.home.council.head.persons()[self.reader.key]
         for node in (region.top.name, "hall"):
             sign(self.home, self.reader, "node.enrol", build_listing(member, node))
@@ -60,19 +60,23 @@ class Story:
 
     def find_endorsement(self, tier: Tier) -> Ballot | None:
         """Return the ballot in which a federation asks its member councils about the text."""
-        ballots = tier.council.box.ballots.values()
+        ballots = tier.council.ballot_box.ballots.values()
         return next((one for one in ballots if one.body.endorses in self.versions), None)
 
     def find_vote(self) -> Ballot | None:
-        return self.origin.council.box.ballots.get(self.vote)
+        return self.origin.council.ballot_box.ballots.get(self.vote)
 
     def list_ballots(self, tier: Tier) -> list[Ballot]:
         """List a council's ballots on the question. The story opens no others."""
-        return [one for id, one in tier.council.box.ballots.items() if id not in self._earlier_ballots]
+        return [one for id, one in tier.council.ballot_box.ballots.items() if id not in self._earlier_ballots]
 
     def _find_next_end(self) -> tuple[Tier, int] | None:
         """Return the next deadline of any ballot, with the council that holds it."""
-        ends = [(tier, one.current.deadline) for tier in self.region.tiers for one in tier.council.box.running.values()]
+        ends = [
+            (tier, one.current.deadline)
+            for tier in self.region.tiers
+            for one in tier.council.ballot_box.running.values()
+        ]
         return min(ends, key=itemgetter(1), default=None)
 
     async def wait(self, span: int = 0) -> None:
@@ -158,7 +162,7 @@ class Story:
         signed = len(commune.world.said)
         if ballot.council == commune.above.council.id:
             await answer_in_commune(self.region, who, ballot.id, choice)
-        elif commune.above.council.box.running:
+        elif commune.above.council.ballot_box.running:
             await answer_as_member(self.region, who, ballot.id, choice)
         if len(commune.world.said) > signed:  # She signs nothing for an answer that her commune has decided.
             self.answers[who.name, ballot.endorsing] = choice

@@ -35,5 +35,5 @@ async def check_handed_down(folder: Path, days: int) -> list[Fault]:
         await story.finish()
         above = story.find_ballot(story.north)
         assert above.certified
-        is_late = home.council.box.ballots[ballot].current.deadline > above.current.deadline
+        is_late = home.council.ballot_box.ballots[ballot].current.deadline > above.current.deadline
     return list(law.judge_lateness(claims, "/b", "moot ballot show", is_late=is_late))

@@ -96,7 +96,7 @@ def _open_ballot(
     run_tellers(us, tellers, 1)
 
     def finish() -> None:
-        state = us.council.box.ballots[ballot]
+        state = us.council.ballot_box.ballots[ballot]
         for who, choice in zip(us.people, choices, strict=True):
             if not state.latest(us.member(who)):
                 cast_in_ballot(us, ballot, who, choice)

@@ -160,7 +160,9 @@ def _find_close_time(ballot: Ballot) -> int:
 def _list_district_ballots(story: Story) -> list[Ballot]:
     """List North's ballots on single answers to a vote of Riverland."""
     return [
-        one for one in story.north.council.box.ballots.values() if (one.body.effect or {}).get("ballot") == story.id
+        one
+        for one in story.north.council.ballot_box.ballots.values()
+        if (one.body.effect or {}).get("ballot") == story.id
     ]
 
 

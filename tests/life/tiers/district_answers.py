@@ -33,7 +33,7 @@ def open_rival(
 ) -> bytes:
     """Let North's delegates open a ballot on an instruction, which ends `hours` before Riverland's vote."""
     north = region.top.below[0]
-    end = region.top.council.box.ballots[vote].body.deadline - hours * HOUR
+    end = region.top.council.ballot_box.ballots[vote].body.deadline - hours * HOUR
     effect = build_instruction(region.top, vote, choice)
     body = {"title": 0, "question": {"rule": rule}, "deadline": end, "effect": effect}
     ballot = open_planned_ballot(north, north.list_acting()[0], body, {"needs": [], "texts": [title]})
@@ -52,7 +52,7 @@ async def answer_as_delegate(region: Region, who: Person, vote: bytes, choice: A
         votes[ballot] = "yes" if answer == choice else "no"
     for ballot, side in votes.items():
         body, earlier = {"ballot": ballot, "revision": 0, "choice": side}, []
-        for cast in district.council.box.ballots[ballot].latest(home.seat):
+        for cast in district.council.ballot_box.ballots[ballot].latest(home.seat):
             body, earlier = body | {"revision": cast.revision + 1, "replaces": cast.id}, [cast.id]
         sign(district, who, "ballot.cast", body, ballot, *earlier)
 

@@ -47,7 +47,7 @@ async def open_budget(region: Region, chance: Random) -> None:
     tier, title = chance.choice(region.askers), f"Budget {next(region.numbers)} plan"
     if tier.has_everyone():
         id = open_ballot(tier, tier.list_acting()[0], title, 12, question=BUDGET)
-        region.questions.append(Question(tier, title, id, tier.council.box.ballots[id].body.deadline))
+        region.questions.append(Question(tier, title, id, tier.council.ballot_box.ballots[id].body.deadline))
         region.note("a budget opens", tier.name, title)
 
 

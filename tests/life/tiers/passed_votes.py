@@ -22,7 +22,7 @@ async def open_answer_ballots(region, district=None):
     task = AnswerBallots(service, district.world.teller.seed, 0)
     for errand in list(task._list_errands(copy)):
         await task._run_errand(copy, errand)
-    for id in [id for id in copy.box.running if id not in district.council]:
+    for id in [id for id in copy.ballot_box.running if id not in district.council]:
         district.world.insert(service.find_envelope(copy.id, id))
     district.run_teller()
     await region.sync()
@@ -34,5 +34,5 @@ async def propose_no(region):
     north = region.top.below[0]
     sign_motion(north, north.list_acting(), build_instruction(region.top, vote, "no"))
     await region.wait()
-    (asking,) = (one.id for one in north.council.box.running.values() if one.endorsing)
+    (asking,) = (one.id for one in north.council.ballot_box.running.values() if one.endorsing)
     return vote, asking

@@ -62,7 +62,7 @@ class Question:
 
     def find_ballot(self, tier: Tier) -> Ballot | None:
         """Return the ballot in which a federation asks about this."""
-        ballots = tier.council.box.ballots.values()
+        ballots = tier.council.ballot_box.ballots.values()
         return next((one for one in ballots if self.id in (one.id, one.body.endorses)), None)
 
 
@@ -166,7 +166,7 @@ class Region:
         task.word_effect = partial(word_question, service)
         for errand in list(task._list_errands(copy)):
             await task._run_errand(copy, errand)
-        for id in [id for id in copy.box.running if id not in tier.council]:
+        for id in [id for id in copy.ballot_box.running if id not in tier.council]:
             tier.world.insert(service.find_envelope(copy.id, id))
             tier.run_teller()
             await self.sync()
@@ -174,13 +174,13 @@ class Region:
     async def enact(self, tier: Tier, *effects: dict[str, Any]) -> None:
         """Let everyone in a commune or district agree to these effects, and a district's communes endorse them."""
         await self.sync()
-        before = set(tier.council.box.ballots)
+        before = set(tier.council.ballot_box.ballots)
         for effect in effects:
             sign_motion(tier, tier.list_acting(), effect)
             tier.run_teller()
         if tier.below:
             await self.wait()
-            for ballot in [id for id in tier.council.box.running if id not in before]:
+            for ballot in [id for id in tier.council.ballot_box.running if id not in before]:
                 for commune in tier.below:
                     sign_motion(commune, commune.people, build_instruction(tier, ballot, "yes"))
             await self.wait()

@@ -59,7 +59,7 @@ async def ask_about_text(region):
     text = sign(top, top.list_acting()[0], "proposal.open", {"title": 0, "text": 1}, texts=(TEXT, "20 euros."))
     sign_motion(top, top.list_acting(), build_adoption(text), text)
     await region.wait()
-    (relay,) = top.below[0].council.box.running
+    (relay,) = top.below[0].council.ballot_box.running
     return relay
 
 
@@ -73,7 +73,7 @@ async def test_each_reader_gets_one_deadline_for_a_vote(tmp_path):
         await region.wait(HOUR)
         (own_end,) = await list_page_ends(region, member, vote, barn)
         (delegates_end,) = await list_page_ends(region, delegate, vote, barn.above)
-        assert own_end < delegates_end == region.top.council.box.ballots[vote].body.deadline - 36 * HOUR
+        assert own_end < delegates_end == region.top.council.ballot_box.ballots[vote].body.deadline - 36 * HOUR
         assert list_ends(await read(region, member)) == [own_end]
         assert list_ends(await answer_in_terminal(region, member, FERRY, barn)) == [own_end]
 

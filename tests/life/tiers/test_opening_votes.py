@@ -149,7 +149,7 @@ async def test_a_declined_vote_names_the_communes_and_its_repetition_is_long_eno
     ballot = format_operation_id(opening)
     await region.wait()
     copy = region.service.councils[top.council.id]
-    answer = build_ballot_answer(region.service, copy, copy.box.ballots[opening])
+    answer = build_ballot_answer(region.service, copy, copy.ballot_box.ballots[opening])
     assert "the communes of member federations" in answer.words
     assert "charter" not in answer.words
     page = await region.read(region.mill.people[0], f"/b/{ballot}", top)
@@ -176,8 +176,8 @@ async def test_a_delegates_draft_gets_the_deadline_that_tellers_accept_until_it_
     )
     await region.sync()
     copy = region.service.councils[north.council.id]
-    assert check_answer_ballot(region.service, copy.box.ballots[id]) is True
-    body = copy.box.ballots[id].body
+    assert check_answer_ballot(region.service, copy.ballot_box.ballots[id]) is True
+    body = copy.ballot_box.ballots[id].body
     earlier = type(body)(body.epoch, body.question, 0, body.deadline - HOUR, effect=body.effect)
     assert find_obstacle(region.hall.hall.local, copy, region.mill.seat, earlier, [id]) == "answer"
     await region.wait(4 * DAY)
@@ -302,7 +302,9 @@ async def test_a_script_can_answer_before_the_tellers_have_asked_and_later_deleg
     terms = {"needs": [], "texts": draft.texts}
     early = open_planned_ballot(north, north.list_acting()[0], decode(draft.body, 4096), terms)
     await open_answer_ballots(region)
-    assert check_answer_ballot(region.service, region.service.councils[north.council.id].box.ballots[early]) is True
+    assert (
+        check_answer_ballot(region.service, region.service.councils[north.council.id].ballot_box.ballots[early]) is True
+    )
     later = plan(north.council, region.communes[1].seat)
     assert (later.openings, later.votes[format_operation_id(early)]) == ([], "yes")
     assert sorted(later.votes.values()) == ["no", "no", "yes", "yes"]

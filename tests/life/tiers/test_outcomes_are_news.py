@@ -26,9 +26,9 @@ async def ask(region, title, agreeing):
     text = sign(top, top.list_acting()[0], "proposal.open", {"title": 0, "text": 1}, texts=(title, "It is 12 cents."))
     sign_motion(top, top.list_acting(), build_adoption(text), text)
     await region.wait()
-    (asking,) = top.below[0].council.box.running
+    (asking,) = top.below[0].council.ballot_box.running
     for commune in agreeing:
-        (relay,) = commune.above.council.box.running
+        (relay,) = commune.above.council.ballot_box.running
         sign_motion(commune, commune.people, build_instruction(commune.above, relay, "yes"))
     return asking
 
@@ -63,7 +63,7 @@ async def test_a_refusal_is_news_after_the_districts_count_and_is_the_last_outco
         await region.enact(mill, {"kind": "part", "parent": mill.above.council.id})
         departure = region.now
         await region.wait(15 * DAY)
-        assert not region.top.council.box.running
+        assert not region.top.council.ballot_box.running
         kept = "Riverland: This did not come into force."
         unknown = "North said yes. The outcome further up is not known here."
         for node in nodes:
@@ -107,7 +107,7 @@ async def test_a_second_reading_in_the_region_is_the_same_question_in_the_distri
     async with open_region(tmp_path, reviewed="Riverland") as region:
         north = region.communes[0].above
         first = await ask(region, TEXT, [])
-        stay = {"kind": "stay", "subject": north.council.box.ballots[first].body.endorses, "text": "Too early."}
+        stay = {"kind": "stay", "subject": north.council.ballot_box.ballots[first].body.endorses, "text": "Too early."}
         await region.enact(region.top.reviewer, {**stay, "parent": region.top.council.id})
         await region.wait(HOUR)
         await region.wait(HOUR)
@@ -122,7 +122,7 @@ async def test_a_second_reading_in_the_region_is_the_same_question_in_the_distri
 async def test_a_report_completes_an_old_log_that_ends_between_the_count_and_its_epoch(tmp_path):
     async with open_region(tmp_path) as region:
         await ask(region, TEXT, region.communes)
-        (asking,) = region.top.council.box.running.values()
+        (asking,) = region.top.council.ballot_box.running.values()
         await region.wait(4 * DAY)
         said = region.top.world.said
         count = [one.operation.id for one in said].index(asking.final.operation)

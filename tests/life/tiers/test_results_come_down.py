@@ -59,7 +59,7 @@ async def endorse(region, text):
     top = region.top
     await region.wait()
     for commune in region.communes:
-        (relay,) = commune.above.council.box.running
+        (relay,) = commune.above.council.ballot_box.running
         sign_motion(commune, commune.people, build_instruction(commune.above, relay, "yes"))
     for _ in range(4):
         await region.wait(HOUR)

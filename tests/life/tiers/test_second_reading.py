@@ -15,7 +15,7 @@ async def test_a_second_reading_ends_the_districts_first_ballot(tmp_path):
     async with open_region(tmp_path, reviewed="Riverland") as region:
         story = Story(region, "Riverland", "text")
         await story.play(["a_quarter_hour_passes", "it_is_sent_back"])
-        assert len(story.north.council.box.running) == 2
+        assert len(story.north.council.ballot_box.running) == 2
         end = story.find_ballot(story.north).body.deadline - REPORT_MARGIN_MS
         for path in ("", "/proposals"):
             assert list_ends(await read(region, story.reader, path)) == [end], path

@@ -32,7 +32,7 @@ async def test_silence_in_a_district_is_not_shown_as_opposition(tmp_path: Path) 
         sign_motion(top, top.list_acting(), build_adoption(text), text)
         await region.wait()
         for commune in mill, hill:  # North's other two communes do not answer.
-            (relay,) = commune.above.council.box.running
+            (relay,) = commune.above.council.ballot_box.running
             sign_motion(commune, commune.people, build_instruction(commune.above, relay, "yes"))
         await region.wait(15 * DAY)
         assert "into force. Not enough communes agreed in North." in await read(region, mill.people[1])

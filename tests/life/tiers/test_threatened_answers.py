@@ -66,7 +66,7 @@ def get_request(region, tier, member, vote):
 async def count_north(region, vote):
     for _ in range(18):  # In longer steps, tellers would count a rival too late.
         await region.wait(DAY // 2)
-    return map_counted_choices(region.top.council.box.ballots[vote]).get(region.north.seat)
+    return map_counted_choices(region.top.council.ballot_box.ballots[vote]).get(region.north.seat)
 
 
 async def test_members_leave_their_delegate_time_and_read_her_deadline_before_they_sign(region):
@@ -149,7 +149,9 @@ async def test_a_second_ballot_with_the_standard_terms_is_noticed_before_anyone_
     assert "Insist on our answer" in await read(region, region.reader, get_path(vote))
     await say_no(region, vote)
     assert not await read_notes(region)
-    assert region.north.council.box.ballots[second].obedience()[region.barn.seat].point.instruction.choices == ("no",)
+    assert region.north.council.ballot_box.ballots[second].obedience()[region.barn.seat].point.instruction.choices == (
+        "no",
+    )
 
 
 async def test_a_ballot_on_only_the_other_answer_does_not_start_the_vote_on_ours(region):

@@ -45,7 +45,7 @@ async def seat_in_region(region, barn):
     sign_motion(top, top.list_acting(), {"kind": "seat", "application": seat}, seat)
     await region.wait()
     for district in top.below:
-        (relay,) = district.council.box.running
+        (relay,) = district.council.ballot_box.running
         for commune in district.below:
             sign_motion(commune, commune.people, build_instruction(district, relay, "yes"))
     await region.wait(15 * DAY)
@@ -77,11 +77,11 @@ async def test_one_answer_instructs_both_seats_and_a_late_one_the_communes_own(t
             told = [own_instruction(barn.council, one.council.id, vote) for one in (north, top)]
             assert [list(one.choices) for one in told] == [[choice], [choice]]
 
-        await region.wait(top.council.box.ballots[late].body.deadline - top.world.clock - HOUR)
+        await region.wait(top.council.ballot_box.ballots[late].body.deadline - top.world.clock - HOUR)
         assert await answer(region, barn.people[1], late, "yes") == ["Riverland"]
         await answer(region, barn.people[2], late, "yes")
         await region.wait()
         await region.wait(DAY)
         for vote, choice in ((plain, "no"), (options, [1]), (late, "yes")):
-            counted = find_counted_votes(top.council.box.ballots[vote]).values()
+            counted = find_counted_votes(top.council.ballot_box.ballots[vote]).values()
             assert [one.choice for one in counted if one.voter == seat] == [choice]

@@ -92,7 +92,7 @@ async def play(folder, rules) -> list[str]:
     async with open_region(folder, sizes=(4, 4, 4, 3), days=(90, 90, 4, 90), rules=rules) as region:
         mill, barn, dock, _ = region.communes
         north = barn.above
-        earlier = {id for tier in (north, region.top) for id in tier.council.box.ballots}
+        earlier = {id for tier in (north, region.top) for id in tier.council.ballot_box.ballots}
         votes = [*open_every_kind(north), *open_every_kind(region.top)]
         await open_answer_ballots(region)
         first, second = barn.people[:2]
@@ -124,7 +124,7 @@ async def play(folder, rules) -> list[str]:
         faults += await list_faults(region, votes, mill, "missing at both tiers")
 
         await region.wait((DAYS + 1) * DAY)
-        ballots = [one for tier in (north, region.top) for one in tier.council.box.ballots.values()]
+        ballots = [one for tier in (north, region.top) for one in tier.council.ballot_box.ballots.values()]
         assert {one.id for one in ballots if one.certified and one.opener is not None} - earlier == {
             one.id for one in votes
         }

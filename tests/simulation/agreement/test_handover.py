@@ -40,7 +40,7 @@ def test_only_a_quorum_of_the_serving_tellers_signs_an_epoch():
         for hall in halls:
             body = {"of": council.head.digest, "instance": 0, "round": 0, "value": b""}
             world.insert(envelope := world.draft(hall.seed, "teller.prevote", body))
-            counts = envelope.operation.id in council.box.epoch(council.head.number).agreement.valid
+            counts = envelope.operation.id in council.ballot_box.epoch(council.head.number).agreement.valid
             assert counts == (hall in tellers)
         insert_signed_epoch(world, record, *tellers[:3])
         assert council.head.digest == record.digest

@@ -41,7 +41,7 @@ def forbid_a_text():
 def accept_only_the_parents_own_questions():
     def check(service, ballot):
         effect = passed_questions.read_instruction(ballot)
-        is_open = effect.ballot in service.councils[effect.parent].box.running
+        is_open = effect.ballot in service.councils[effect.parent].ballot_box.running
         return is_open and answer_checks.check_answer_ballot(service, ballot)
 
     return patch.object(relayed_questions, "check_answer_ballot", check)
@@ -57,7 +57,7 @@ def give_all_tiers_one_deadline():
 
     def list_with_one_deadline(councils, *more):
         for due in list_due(councils, *more):
-            source = councils[due.parent].box.ballots[due.source]
+            source = councils[due.parent].ballot_box.ballots[due.source]
             yield due if due.source == due.question else due._replace(deadline=source.body.deadline)
 
     with ExitStack() as stack:

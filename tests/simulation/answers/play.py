@@ -81,7 +81,7 @@ def _hold_own_vote(world, lasts, **more):
     run_tellers(world, tellers, 1)
     world.say(world.founder, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, (ballot,))
     run_tellers(world, tellers, (lasts + HOUR) // 1000)
-    assert world.council.box.ballots[ballot].final is not None
+    assert world.council.ballot_box.ballots[ballot].final is not None
     return ballot
 
 
@@ -188,17 +188,17 @@ class _Play:
             self._retitled.append((tier, tier.open(opener, usual, "Sell the hall?", effect=effect)))
         for effect in self._list_rival_effects(step, tier):
             ballot = tier.open(opener, deadline, TIER_TITLE, *texts, question={"rule": step.rule}, effect=effect)
-            if ballot in tier.council.box.ballots:  # The rules refuse a deadline that has passed.
+            if ballot in tier.council.ballot_box.ballots:  # The rules refuse a deadline that has passed.
                 tier.cast(ballot, "agree" if step.rule == "consent/1" else "yes", step.voters)
 
     async def _move(self, step, tier):
         tiers = self._tower.tiers
-        earlier = {id for one in tiers for id in one.council.box.ballots}
+        earlier = {id for one in tiers for id in one.council.ballot_box.ballots}
         tier.agree(build_instruction(tier.parents[0], self._question, step.choice), range(len(tier.seats)))
         await self._tower.wait(5 * MINUTE)
         for place, number in step.endorsers:
             parent = tiers[place]
-            for ballot in parent.council.box.running.values():
+            for ballot in parent.council.ballot_box.running.values():
                 if ballot.endorsing and ballot.accepted() and ballot.id not in earlier:
                     self._endorse(parent, number, ballot)
                     self._diary.note_answer(step.at, place, number, step.choice)

@@ -140,7 +140,7 @@ class AdversarialBallot:
     @property
     def ballot(self) -> Ballot:
         """The ballot as a simulated node that receives every operation sees it."""
-        return self.pool.council.box.ballots[self.id]
+        return self.pool.council.ballot_box.ballots[self.id]
 
     def play(self) -> None:
         """Let the adversary make `STEPS` random moves."""
@@ -281,7 +281,7 @@ class AdversarialBallot:
         """
         values = decided_values(self.ballot.instances[0].agreement)
         for node in self.honest:
-            decided = node.council.box.ballots[self.id].instances[0].agreement.decided
+            decided = node.council.ballot_box.ballots[self.id].instances[0].agreement.decided
             if decided is not None:
                 values.add(decided[1])
         return values

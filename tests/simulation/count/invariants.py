@@ -63,14 +63,14 @@ def check_invariants(simulation: Simulation) -> Findings:
             findings.faults.append(f"{node.name} is stuck: {node.teller.stuck}")
     findings.epochs = witness.council.head.number - 1
     for ballot in simulation.ballots:
-        _check_ballot(simulation, witness, honest, witness.council.box.ballots[ballot], findings)
+        _check_ballot(simulation, witness, honest, witness.council.ballot_box.ballots[ballot], findings)
     _check_liveness(simulation, witness, present, before, findings)
     _check_proposals(simulation, witness, findings)
     return findings
 
 
 def _find_certified_ballots(simulation: Simulation, node: Node) -> set[bytes]:
-    ballots = node.council.box.ballots
+    ballots = node.council.ballot_box.ballots
     return {id for id in simulation.ballots if id in ballots and ballots[id].certificates}
 
 
@@ -105,7 +105,7 @@ def _check_ballot(
     findings.counts += 1
     records: dict[int, set[bytes]] = {}
     for node in honest:
-        own = node.council.box.ballots[ballot.id]
+        own = node.council.ballot_box.ballots[ballot.id]
         for number, proof in own.certified.items():
             records.setdefault(number, set()).add(proof.record)
         for instance in own.instances:
@@ -153,7 +153,7 @@ def _check_instance(simulation: Simulation, ballot: Ballot, instance: CloseAttem
     listed = [instance.closes[id].casts for id, close in closes.items() if close.attended]
     if isinstance(outcome, CountedCasts):
         on_time = frozenset[bytes].intersection(*attending) if attending else frozenset()
-        revoked = {(body.membership, body.device) for body in simulation.hall.council.box.revocations.values()}
+        revoked = {(body.membership, body.device) for body in simulation.hall.council.ballot_box.revocations.values()}
         due = {id for id in on_time if (ballot.casts[id].voter, ballot.casts[id].device) not in revoked}
         if due - outcome.casts:
             findings.faults.append("a cast that every honest attending teller had on time is not counted")
@@ -228,7 +228,7 @@ def _check_liveness(
         node.key for node in simulation.tellers() if not (node.astray or node.heard is not None or node.name in gone)
     }
     for index, id in enumerate(simulation.ballots):
-        ballot = witness.council.box.ballots[id]
+        ballot = witness.council.ballot_box.ballots[id]
         accepting = {teller for teller, _ in ballot.accepts.values()}
         if ballot.secret:
             # A teller that lost its disk may have lost its keys, and votes are never opened for two values.
@@ -250,7 +250,7 @@ def _check_proposals(simulation: Simulation, witness: Node, findings: Findings) 
     dag = witness.council.dag
     keys = {node.key for node in simulation.tellers()}
     for id in simulation.ballots:
-        for instance in witness.council.box.ballots[id].instances:
+        for instance in witness.council.ballot_box.ballots[id].instances:
             for message in instance.agreement.valid.values():
                 if message.sort != "propose" or message.author not in keys or message.valid_round >= 0:
                     continue

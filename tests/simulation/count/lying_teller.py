@@ -63,7 +63,7 @@ class LyingTeller:
         if self.lie != "hiding" or action.kind not in ("teller.close", "teller.propose"):
             return action
         if action.kind == "teller.close":
-            ballot = node.council.box.ballots[action.body["ballot"]]
+            ballot = node.council.ballot_box.ballots[action.body["ballot"]]
             if ballot.body.hidden:
                 return action
             casts = [cast for cast in sorted(ballot.casts) if self.chance.random() < 0.3]
@@ -71,7 +71,7 @@ class LyingTeller:
             return TellerAction(action.kind, body, action.needs, (pack_casts(ballot.charter, casts),))
         if action.body["valid_round"] >= 0 or "record" in action.body:
             return action
-        instance = node.council.box.ballots[action.body["of"]].instances[action.body["instance"]]
+        instance = node.council.ballot_box.ballots[action.body["of"]].instances[action.body["instance"]]
         closes = sorted(action.body["closes"], key=lambda close: (len(instance.closes[close].casts), close))
         fewest = sorted(closes[: instance.agreement.context.q])
         needs = tuple(need for need in action.needs if need not in closes)
@@ -87,7 +87,7 @@ class LyingTeller:
         node = self.node
         assert node.teller is not None
         tasks = node.teller._ballots
-        for ballot in list(node.council.box.running.values()):
+        for ballot in list(node.council.ballot_box.running.values()):
             if self.node.key not in {teller for teller, _ in ballot.accepts.values()}:
                 self._accept(ballot, tasks)
             elif node.clock >= ballot.current.deadline and self.lie != "silent":
@@ -189,7 +189,7 @@ class LyingTeller:
 
     def _lie_about_epoch(self) -> None:
         council = self.node.council
-        agreed = council.box.epoch(council.head.number)
+        agreed = council.ballot_box.epoch(council.head.number)
         of = {"of": agreed.of, "instance": 0}
 
         def proposal(round: int) -> tuple[dict[str, Any], tuple[bytes, ...], tuple[bytes, ...]] | None:

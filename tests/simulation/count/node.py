@@ -257,11 +257,11 @@ class Node:
         if action.kind == "teller.unseal":
             self.opened.setdefault(action.body["ballot"], set()).add(action.body["value"])
         if action.kind == "teller.close":
-            ballot = self.council.box.ballots[action.body["ballot"]]
+            ballot = self.council.ballot_box.ballots[action.body["ballot"]]
             instance = ballot.instances[action.body["instance"]]
             promised = {id for id in ballot.casts if self.key in ballot.seen.get(id, ())}
             casts = frozenset(id for id in ballot.casts if self.receipts[id] < instance.deadline) | promised
-            revoked = {(body.membership, body.device) for body in self.council.box.revocations.values()}
+            revoked = {(body.membership, body.device) for body in self.council.ballot_box.revocations.values()}
             listed, _, _ = unpack_lists(action.parts[0], prompt=ballot.charter.behaviour.ballots_follow_roll)
             omitted = promised - set(listed)
             if any((ballot.casts[id].voter, ballot.casts[id].device) not in revoked for id in omitted):

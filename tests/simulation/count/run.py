@@ -151,7 +151,7 @@ class Simulation:
         }
         keys: list[bytes] = []
         if self.setting.keys:
-            keys = self.hall.council.box.keys.to_name([teller.key for teller in self.setting.tellers])[:SEALING]
+            keys = self.hall.council.ballot_box.keys.to_name([teller.key for teller in self.setting.tellers])[:SEALING]
             body["secret"] = keys
         elif self.plan.hidden:
             body["hidden"] = True
@@ -180,7 +180,7 @@ class Simulation:
                 needs = (ballot, earlier[0])
             parts: tuple[bytes, ...] = ()
             if self.setting.keys:
-                voted = self.hall.council.box.ballots[ballot]
+                voted = self.hall.council.ballot_box.ballots[ballot]
                 voter = self.hall.council.head.persons()[self.setting.members[member].key]
                 body["sealed"] = 0
                 parts = (encrypt_vote(voted, voter, choice, self.chance.randrange),)

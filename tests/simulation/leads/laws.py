@@ -101,7 +101,7 @@ def _check_trace(story, lead):
         council = tier.world.council
         load = {one.operation.id: one for one in tier.world.said}.__getitem__
         if step is None:
-            leg = build_first_leg(council, load, council.box.ballots[story.question.id])
+            leg = build_first_leg(council, load, council.ballot_box.ballots[story.question.id])
         else:
             leg = build_next_leg(council, load, step)
         step = leg if isinstance(leg, Refusal) else verify_leg(step, leg)

@@ -31,7 +31,7 @@ def tell_lie(world, lie, lead, earlier):
 
 
 def _get_agreement(world):
-    return world.council.box.epoch(world.council.head.number).agreement
+    return world.council.ballot_box.epoch(world.council.head.number).agreement
 
 
 def _build_record(world, lie, lead, earlier):

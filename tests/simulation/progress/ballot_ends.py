@@ -37,7 +37,7 @@ def check_ballot_end(story: Story, id: bytes, now: int) -> str:
     story.tally["ballots"] += 1
     is_owed = facts.is_owed()
     story.tally["ballots that were owed a result"] += is_owed
-    ballot = council.box.ballots.get(id)
+    ballot = council.ballot_box.ballots.get(id)
     if ballot is None:
         reason = "the log does not keep its opening"
     elif ballot.final is not None:

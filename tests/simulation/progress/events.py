@@ -77,7 +77,7 @@ class Events:
     def _accept_after_term(self, teller: StoryNode, source: StoryNode, id: bytes, epoch: Any) -> None:
         """Let a teller fetch a ballot from the node `source`, and accept it. In all else, it behaves as before."""
         self._story._sync(source, teller)
-        ballot = teller.council.box.ballots.get(id)
+        ballot = teller.council.ballot_box.ballots.get(id)
         if ballot is None or get_team(epoch) == get_team(teller.council.branch.links[-1]):
             return
         nonce = teller.teller._ballots._compute_nonce(ballot, 0)
@@ -90,7 +90,7 @@ class Events:
 
     def withdraw(self, node: StoryNode) -> None:
         """Let some members ask to withdraw a running ballot."""
-        running = sorted(node.council.box.running)
+        running = sorted(node.council.ballot_box.running)
         if not running:
             return
         ballot = self._chance.choice(running)

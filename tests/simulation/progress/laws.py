@@ -84,7 +84,7 @@ def _check_turns(story: Story) -> None:
 
 def _check_opened_votes(story: Story) -> None:
     findings = Findings()
-    for ballot in story.hall.council.box.ballots.values():
+    for ballot in story.hall.council.ballot_box.ballots.values():
         if ballot.secret:
             check_opened_votes(story, ballot, findings)
     story.tally["secret ballots that were opened"] += findings.opened
@@ -136,7 +136,7 @@ def _list_named_keys(story: Story, ballot: bytes) -> set[bytes]:
 
 def _list_keys_of_dropped_ballots(story: Story) -> set[bytes]:
     """Return the keys that can look unused in the log, although their tellers may have used and deleted them."""
-    dropped = [ballot for ballot in story.ballots if ballot not in story.hall.council.box.ballots]
+    dropped = [ballot for ballot in story.ballots if ballot not in story.hall.council.ballot_box.ballots]
     return {key for ballot in dropped for key in _list_named_keys(story, ballot)}
 
 

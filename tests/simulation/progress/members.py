@@ -34,9 +34,9 @@ def _choose_earlier_keys(council: Council, epoch: Any) -> list[bytes]:
     """Return an operation with a ballot key from each of an epoch's tellers, that builds on no later epoch."""
     tellers = {teller.key for teller in epoch.tellers}
     chosen: dict[bytes, bytes] = {}
-    for id, (teller, key) in council.box.keys.all.items():
+    for id, (teller, key) in council.ballot_box.keys.all.items():
         is_early_enough = council.dag.epoch[council.dag.rows[id]] <= epoch.number
-        is_better = teller not in chosen or not council.box.keys.ballots_of(key)
+        is_better = teller not in chosen or not council.ballot_box.keys.ballots_of(key)
         if teller in tellers and is_early_enough and is_better:
             chosen[teller] = id
     return [chosen[teller] for teller in sorted(chosen)]
@@ -93,7 +93,7 @@ class Members:
             "hidden": sort == "hidden",
         }
         tellers = [teller.key for teller in epoch.tellers]
-        keys = council.box.keys.to_name(tellers) if epoch is latest else _choose_earlier_keys(council, epoch)
+        keys = council.ballot_box.keys.to_name(tellers) if epoch is latest else _choose_earlier_keys(council, epoch)
         if sort == "secret" and len(keys) >= get_quorum(epoch):
             body["secret"] = keys
         if self._chance.random() < 0.3:
@@ -111,7 +111,7 @@ class Members:
         keys = body.get("secret", ())
         deps = None if epoch is None else (epoch.operation, *keys)
         ballot = self.say(node, opener, "ballot.open", body, keys, deps=deps, text="A stove?")
-        assert ballot in node.council.box.ballots, node.council.without_effect.get(ballot)
+        assert ballot in node.council.ballot_box.ballots, node.council.without_effect.get(ballot)
         story.ballots.append(ballot)
         latest = min(body["deadline"], story.time + 4 * MINUTE)
         if story.is_calm:
@@ -126,7 +126,7 @@ class Members:
         """Let an honest member vote in a ballot, if her node offers that."""
         story = self._story
         council = node.council
-        ballot = council.box.ballots.get(id)
+        ballot = council.ballot_box.ballots.get(id)
         membership = council.head.persons().get(who.key)
         if ballot is None or membership is None:
             return

@@ -56,7 +56,7 @@ def _ignore_motions() -> Patch:
 
     def act_for_ballots(deed, tasks, now):
         council = tasks.council
-        results = {id for id, ballot in council.box.ballots.items() if ballot.final is not None}
+        results = {id for id, ballot in council.ballot_box.ballots.items() if ballot.final is not None}
         return deed(tasks, now) if any(id not in council.head.decided for id in results) else None
 
     return _wrap(EpochTasks, "deed", act_for_ballots)

@@ -129,7 +129,7 @@ class WeekSimulation:
     # --- final checks -----------------------------------------------------------------------------
 
     def _check(self, id: bytes, casts: dict[str, bytes]) -> str:
-        ballot: Ballot = self.net["t0"].council.box.ballots[id]
+        ballot: Ballot = self.net["t0"].council.ballot_box.ballots[id]
         if ballot.refused():
             return "declined"
         if ballot.final is None:

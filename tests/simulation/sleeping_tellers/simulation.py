@@ -189,8 +189,7 @@ class NightSimulation:
         """
         if self.older:
             return ""
-        boxes = [computer.council.box.ballots for computer in self.net.all.values()]
-        ballots = [ballot for box in boxes for ballot in box.values()]
+        ballots = [ballot for computer in self.net.all.values() for ballot in computer.ballots.values()]
         heads = [computer.council.head for computer in self.net.all.values()]
         needed = {key for ballot in ballots if ballot.profile.n == 1 for key in ballot.tellers}
         needed.update(head.tellers[0].key for head in heads if len(head.tellers) == 1)
@@ -206,7 +205,7 @@ class NightSimulation:
             raise InvariantViolation(f"seed {self.seed}: {len(digests)} states in the end: {heads}")
 
     def _check_outcome(self, asked: OpenedBallot) -> str:
-        ballot = self.net["a"].council.box.ballots.get(asked.id)
+        ballot = self.net["a"].council.ballot_box.ballots.get(asked.id)
         if ballot is None:
             return "forgotten"
         if not ballot.certified:

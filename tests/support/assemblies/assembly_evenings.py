@@ -541,7 +541,7 @@ class AssemblyEvening(Computers):
             people = [self.member.get(option) for option in options]
             body["effect"] = {"kind": "elect", "office": "Treasurer", "candidates": people}
         if "secret" in more:
-            body["secret"] = self.council.box.keys.to_name([teller.key for teller in self.council.head.tellers])
+            body["secret"] = self.council.ballot_box.keys.to_name([teller.key for teller in self.council.head.tellers])
             needs += body["secret"]
         if "again" in more:
             body["again"] = next(iter(self.get_ballot(name).certificates))
@@ -550,7 +550,7 @@ class AssemblyEvening(Computers):
 
     def get_ballot(self, name: str) -> ItemBallot:
         """Return the last vote on an item."""
-        ballot = self.council.box.ballots[self.votes[name][-1]]
+        ballot = self.council.ballot_box.ballots[self.votes[name][-1]]
         assert isinstance(ballot, ItemBallot)
         return ballot
 
@@ -575,7 +575,9 @@ class AssemblyEvening(Computers):
 
     def _votes(self, event: Event, who: str, item: str, choice: str, *owner: str) -> None:
         """Vote on an item. If two votes on it are open, one press answers both."""
-        known = [self.council.box.ballots[one] for one in self.votes[item] if one in self.council.box.ballots]
+        known = [
+            self.council.ballot_box.ballots[one] for one in self.votes[item] if one in self.council.ballot_box.ballots
+        ]
         for ballot in [one for one in known if self.now < one.body.deadline] or known[-1:]:
             assert isinstance(ballot, ItemBallot)
             self._vote(event, who, ballot, choice, *owner)
@@ -615,7 +617,7 @@ class AssemblyEvening(Computers):
 
     def falsify(self, council: Council, action: TellerAction) -> TellerAction:
         """Return a teller's close with a random part of all votes, in time or not."""
-        ballot = council.box.ballots[action.body["ballot"]]
+        ballot = council.ballot_box.ballots[action.body["ballot"]]
         assert isinstance(ballot, ItemBallot)
         _, people, _ = decode(action.parts[0], 1 << 20)
         votes, gives = (
@@ -670,7 +672,7 @@ def describe_result(council: Council, ballot: bytes) -> str:
     refusal = council.without_effect.get(ballot)
     if refusal is not None:
         return REFUSALS.get(refusal.rule, refusal.rule)
-    state = council.box.ballots[ballot]
+    state = council.ballot_box.ballots[ballot]
     if state.final is None:
         return "declined" if state.refused() else "open"
     effect = council.settled.get(state.final.operation, (0, {}))[1]

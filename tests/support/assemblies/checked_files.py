@@ -43,7 +43,7 @@ class SavingCouncil(AssemblyCouncil):
 
     def save(self, id: bytes) -> dict[str, bytes]:
         """Return the log, and the certificate and the trace of a ballot."""
-        ballot = self.world.council.box.ballots[id]
+        ballot = self.world.council.ballot_box.ballots[id]
         leg = build_first_leg(self.world.council, self.load, ballot)
         assert ballot.final is not None
         assert isinstance(leg, TraceLeg), leg

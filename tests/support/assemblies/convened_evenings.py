@@ -134,7 +134,9 @@ class ConvenedEvening(AssemblyEvening):
         body, needs = super().prepare_opening(now, name, minutes, *more, who=who)
         settings = dict(word.split("=") for word in more if "=" in word)
         if body.get("effect", {}).get("kind") == "elect":
-            progress = self.council.box.assemblies.get_progress(self.council.assemblies[body["call"]], body["item"])
+            progress = self.council.ballot_box.assemblies.get_progress(
+                self.council.assemblies[body["call"]], body["item"]
+            )
             *names, nobody = body["question"]["options"]
             seats = int(settings.get("seats", progress.free_seats))
             body |= build_election_terms(OFFICE, [(name, self.member[name]) for name in names], seats, nobody)
@@ -143,7 +145,7 @@ class ConvenedEvening(AssemblyEvening):
             body["effect"]["version"] = versions[int(settings["as"]) - 1]
             needs.append(body["effect"]["version"])
         if "after" in settings:
-            body["again"] = next(iter(self.council.box.ballots[self.votes[settings["after"]][0]].certificates))
+            body["again"] = next(iter(self.council.ballot_box.ballots[self.votes[settings["after"]][0]].certificates))
             needs.append(body["again"])
         return body, needs
 

@@ -144,12 +144,12 @@ class AssemblyCouncil:
 
     def list_ballot_keys(self) -> list[bytes]:
         """Return the field `secret` of an opening."""
-        keys = self.world.council.box.keys.to_name([self.world.teller.key])
+        keys = self.world.council.ballot_box.keys.to_name([self.world.teller.key])
         assert keys is not None
         return keys
 
     def cast_secretly(self, ballot: bytes, who: Person, choice: Any) -> None:
-        part = encrypt_vote(self.world.council.box.ballots[ballot], self.member(who), choice)
+        part = encrypt_vote(self.world.council.ballot_box.ballots[ballot], self.member(who), choice)
         body = {"ballot": ballot, "revision": 0, "choice": None, "sealed": 0}
         self.world.insert(
             self.world.draft(who.device_seed(), "ballot.cast", body, (ballot,), contents=(Content(b"", part),))

@@ -105,6 +105,6 @@ def get_certificate(hall: BallotCouncil, *, casts: bool) -> Certificate:
 
     casts: whether the certificate contains the votes.
     """
-    (ballot,) = hall.world.council.box.ballots.values()
+    (ballot,) = hall.world.council.ballot_box.ballots.values()
     envelopes: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in hall.world.said}
     return build_certificate(ballot, ballot.certified[max(ballot.certified)], envelopes.__getitem__, casts=casts)

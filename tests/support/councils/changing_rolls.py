@@ -36,7 +36,7 @@ def assert_verifiable(council: Council, envelopes: Iterable[Envelope], ballot: b
     envelopes: the council's operations.
     """
     known = {envelope.operation.id: envelope for envelope in envelopes}
-    state = council.box.ballots[ballot]
+    state = council.ballot_box.ballots[ballot]
     findings = verify_certificate(
         build_certificate(state, state.certified[max(state.certified)], known.__getitem__, casts=True)
     )

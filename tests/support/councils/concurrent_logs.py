@@ -162,8 +162,8 @@ def secret_votes(count, tellers=1):
     world, people, _ = found(count, tellers, rules=RULES)
     keys = [MemoryKeys() for _ in world.tellers]
     let_tellers_answer(world, keys)
-    named = world.council.box.keys.to_name([teller.key for teller in world.council.head.tellers])
-    ballot = world.council.box.ballots[open_ballot(world, world.founder, secret=named)]
+    named = world.council.ballot_box.keys.to_name([teller.key for teller in world.council.head.tellers])
+    ballot = world.council.ballot_box.ballots[open_ballot(world, world.founder, secret=named)]
     let_tellers_answer(world, keys)
     start, deps = len(world.said), world.council.draft((ballot.id,)).deps
     body = {"ballot": ballot.id, "revision": 0, "choice": None, "sealed": 0}

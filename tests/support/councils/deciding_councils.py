@@ -89,11 +89,11 @@ class V3World:
     def end(self, ballot: bytes) -> dict[str, Any]:
         """Let the ballot end and the teller count it; return what its result changes in the council."""
         run_tellers(self.world, self.duty, 900)
-        (certified,) = self.world.council.box.ballots[ballot].certified.values()
+        (certified,) = self.world.council.ballot_box.ballots[ballot].certified.values()
         return self.world.council.settled[certified.operation][1]
 
     def record(self, ballot: bytes) -> dict[str, Any]:
-        (certified,) = self.world.council.box.ballots[ballot].certified.values()
+        (certified,) = self.world.council.ballot_box.ballots[ballot].certified.values()
         return read_decision(certified.record)
 
 

@@ -35,7 +35,7 @@ class ChangingCouncil(SecretCouncil):
         """
         old = self.old
         old.clock = self.world.clock
-        keys = old.council.box.keys.to_name([one.key for one in self.first_tellers]) if kind == "secret" else []
+        keys = old.council.ballot_box.keys.to_name([one.key for one in self.first_tellers]) if kind == "secret" else []
         terms = {"secret": {"secret": keys}, "hidden": {"hidden": True}, "plain": {}}[kind]
         body = {"title": 0, "epoch": old.council.head.digest, "question": PLAIN, "deadline": old.clock + DAY, **terms}
         id = old.say(self.people[0], "ballot.open", body, tuple(keys), texts=("Shall we?",))
@@ -48,4 +48,4 @@ class ChangingCouncil(SecretCouncil):
         for envelope in self.old.said:
             if envelope.operation.id not in self.council:
                 self.world.insert(envelope)
-        return self.council.box.ballots[id]
+        return self.council.ballot_box.ballots[id]

@@ -37,7 +37,7 @@ def hold_pledge_round(
         cast_in_ballot(world, ballot, who, choice)
     world.clock += 600_000
     run_tellers(world, teller, 60)
-    assert world.council.box.ballots[ballot].certified
+    assert world.council.ballot_box.ballots[ballot].certified
     world.epoch()
     return f"/b/{format_operation_id(ballot)}"
 

@@ -49,7 +49,7 @@ class Network:
     @property
     def agreement(self) -> Agreement:
         """The tellers' agreement on the epoch that was next when the network started."""
-        return self.world.council.box.epoch(self.number).agreement
+        return self.world.council.ballot_box.epoch(self.number).agreement
 
     def has_epoch(self) -> bool:
         return self.world.council.head.number > self.number

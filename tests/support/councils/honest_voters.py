@@ -29,11 +29,11 @@ def try_vote(net, name, who, ballot, choice, device=0):
     """
     computer = net[name]
     council = computer.council
-    if not computer.on or ballot not in council.box.ballots:
+    if not computer.on or ballot not in council.ballot_box.ballots:
         return None
     service = MemoryService(SimpleNamespace(council=council, said=[], clock=net.now + computer.ahead))
     voter = council.head.persons().get(who.key, b"")
-    if (draft := draft_vote(service, council, council.box.ballots[ballot], voter, choice)) is None:
+    if (draft := draft_vote(service, council, council.ballot_box.ballots[ballot], voter, choice)) is None:
         return None
     body, needs = draft
     return net.say(name, who, "ballot.cast", body, *needs, device=device)

@@ -77,11 +77,11 @@ def assert_consistent(council: Council) -> None:
     }:
         later = [(posting, posting.body) for posting in app_entries if posting.body.on == app and posting.time > after]
         assert council.beside.entries(app, after) == later
-    for ballot in council.box.ballots.values():
+    for ballot in council.ballot_box.ballots.values():
         certified = ballot.certified
         assert ballot.final == (certified[max(certified)] if certified else None)
-    running = [ballot.id for ballot in council.box.ballots.values() if not ballot.certified]
-    assert council.box.running.keys() == set(running)
+    running = [ballot.id for ballot in council.ballot_box.ballots.values() if not ballot.certified]
+    assert council.ballot_box.running.keys() == set(running)
     assert rota_lists.list_active_shift_lists(council) == rota_lists._find_active_shift_lists(council)
     assert rota_lists.list_shifts(council) == rota_lists._collect_shifts(council)
     assert all(id in council for id in council.fold.replacing)
@@ -157,8 +157,8 @@ def comparable_state(council: Council) -> dict[str, Any]:
         "proposals": council.talk.data(),
         "annotations": (council.beside.said, council.beside.suggested),
         "talks": council.talks.said,
-        "ballot keys": council.box.keys.all,
-        "ballots": {id: _describe_ballot(ballot) for id, ballot in council.box.ballots.items()},
+        "ballot keys": council.ballot_box.keys.all,
+        "ballots": {id: _describe_ballot(ballot) for id, ballot in council.ballot_box.ballots.items()},
         "without effect": {id: council.without_effect[id] for id in kept if id in council.without_effect},
         "assemblies": council.assemblies.keys(),
         "times": [dag.time[row] for row in rows],

@@ -205,7 +205,7 @@ def is_cancelled(street: Street, asking: int) -> bool:
     street.vote(ballot, street.people[-1:], "yes")
     street.ask_to_withdraw(ballot, street.people[:asking])
     street.wait(HOUR)
-    return street.council.box.ballots[ballot].withdrawn()
+    return street.council.ballot_box.ballots[ballot].withdrawn()
 
 
 def count_replacing_members(charter: Charter, size: int, away: int = 0) -> int | None:

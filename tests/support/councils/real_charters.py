@@ -36,7 +36,7 @@ class TimedWitness(EarlyWitness):
 
     def received(self, operation: bytes) -> int | None:
         council = self._world.council
-        for ballot in filter(may_end_early, council.box.running.values()):
+        for ballot in filter(may_end_early, council.ballot_box.running.values()):
             if operation in (ballot.standpoints.told if ballot.endorsing else ballot.casts):
                 return min(council.time_of(operation), self._world.clock)  # A phone's clock can be ahead.
         return super().received(operation)
@@ -109,7 +109,7 @@ class Street:
             self.world.say(person, "ballot.withdraw", {"ballot": ballot}, (ballot,))
 
     def record(self, ballot: bytes) -> dict[str, Any]:
-        return read_decision(self.council.box.ballots[ballot].final.record)
+        return read_decision(self.council.ballot_box.ballots[ballot].final.record)
 
     def entry(self, ballot: bytes) -> dict[str, Any]:
         """Return what an epoch has recorded about a ballot's result."""

@@ -129,7 +129,9 @@ class SecretCouncil:
 
         keys: the tellers' ballot keys to use, by default the latest. more: other fields of the ballot.
         """
-        key_ids = self.council.box.keys.to_name([t.key for t in self.council.head.tellers]) if keys is None else keys
+        key_ids = (
+            self.council.ballot_box.keys.to_name([t.key for t in self.council.head.tellers]) if keys is None else keys
+        )
         terms = {"epoch": self.council.head.digest, "question": question, "deadline": self.world.clock + 600_000}
         body = {"title": 0, **terms, "secret": key_ids, **more}
         needs = tuple(dict.fromkeys([*key_ids, *more.get("pins", ())]))
@@ -137,7 +139,7 @@ class SecretCouncil:
         refusal = self.council.without_effect.get(ballot)
         assert refusal is None, refusal
         self.run(0)
-        opened: Ballot = self.council.box.ballots[ballot]
+        opened: Ballot = self.council.ballot_box.ballots[ballot]
         return opened
 
     def vote(self, ballot: Ballot, who: Person, choice: Any, **more: Any) -> bytes:

@@ -25,7 +25,7 @@ class Liar:
 
     def __init__(self, computer: Computer, *, attended=True, casts=(), first=0, signs_epochs=True):
         self.tasks, self.attended, self.casts, self.first, self.wake = computer.duty, attended, casts, first, None
-        self.signs_epochs, self.ballots = signs_epochs, computer.council.box.ballots
+        self.signs_epochs, self.ballots = signs_epochs, computer.ballots
         self.is_silent = False
         computer.duty, computer.start = self, lambda: None
 
@@ -52,7 +52,7 @@ class Vote(Computers):
     @property
     def copies(self):
         """The ballot on each computer that has it, by the computer's name."""
-        return {name: one.council.box.ballots[self.id] for name, one in self.all.items() if self.id in one.times}
+        return {name: one.ballots[self.id] for name, one in self.all.items() if self.id in one.times}
 
     @property
     def ballot(self):

@@ -92,7 +92,7 @@ class AdvisingCommune(AskedCommunes):
         if (self.valley.id, self.question) in self.top.council.head.seats[seat].instructions:
             self.valley.tells(0, self.question)
         self.run_until(self.hours + 1)
-        ballot = self.top.council.box.ballots[self.question]
+        ballot = self.top.council.ballot_box.ballots[self.question]
         assert ballot.final is not None
         record = read_decision(ballot.final.record)
         casts = ballot.counted(ballot.instances[record["instance"]], record["value"])

@@ -232,7 +232,7 @@ class Tier(Valley):
 
     def cast(self, ballot, choice, by):
         """Let these members' delegates vote, unless they have done so."""
-        voted = {one.voter for one in self.council.box.ballots[ballot].casts.values()}
+        voted = {one.voter for one in self.council.ballot_box.ballots[ballot].casts.values()}
         for member in (one for one in by if self.seats[one] not in voted):
             body = {"ballot": ballot, "revision": 0, "choice": choice}
             self.sign(self.get_seed(member), "ballot.cast", body, (ballot,))
@@ -248,11 +248,11 @@ class Tier(Valley):
         decide(self.communes[number], [self.communes[number].founder], effect)
 
     def is_accepted(self, ballot):
-        return ballot in self.council.box.ballots and self.council.box.ballots[ballot].accepted()
+        return ballot in self.council.ballot_box.ballots and self.council.ballot_box.ballots[ballot].accepted()
 
     def list_answer_ballots(self, question):
         """List the ballots on a question that a teller opened, and that the tellers have accepted."""
-        opened = (one for one in self.council.box.ballots.values() if one.opener is None and not one.endorsing)
+        opened = (one for one in self.council.ballot_box.ballots.values() if one.opener is None and not one.endorsing)
         return [one for one in opened if one.accepted() and one.body.effect["ballot"] == question]
 
     def find_answer(self, question, parent=0):
@@ -371,7 +371,7 @@ class Tower:
 
     def count(self, question):
         """Return what the top has counted for its last member in a vote that has ended, or None."""
-        ballot = self.top.council.box.ballots[question]
+        ballot = self.top.council.ballot_box.ballots[question]
         record = read_decision(ballot.final.record)
         casts = ballot.counted(ballot.instances[record["instance"]], record["value"])
         return next((cast.choice for cast in casts if cast.voter == self.top.seats[-1]), None)

@@ -43,7 +43,7 @@ class AnsweringTower:
         run_tellers(world, self.top.tellers, 0, "teller.accept")
 
     def list_ballots(self, place):
-        return list(self.tiers[place].world.council.box.running.values())
+        return list(self.tiers[place].world.council.ballot_box.running.values())
 
     async def pass_down(self):
         """Let each middle tier's teller do its task, with its own log and its parent's."""
@@ -59,7 +59,7 @@ class AnsweringTower:
                     nursery.start_soon(task.run)
                     await trio.testing.wait_all_tasks_blocked(0.05)
                     nursery.cancel_scope.cancel()
-                for id in [id for id in service.councils[tier.id].box.running if id not in tier.world.council]:
+                for id in [id for id in service.councils[tier.id].ballot_box.running if id not in tier.world.council]:
                     tier.world.insert(service.find_envelope(tier.id, id))
                     run_tellers(tier.world, tier.tellers, 0, "teller.accept")
 

@@ -47,7 +47,7 @@ class AskedCommunes:
         self.text = self.valley.adopt()[1]
         self.question = self.valley.ask(self.text, deadline=self.start + 7 * DAY + HOUR)
         self.id = format_operation_id(self.question)
-        self.deadline = compute_answer_deadline(self.valley.world.council.box.ballots[self.question])
+        self.deadline = compute_answer_deadline(self.valley.world.council.ballot_box.ballots[self.question])
 
     def build_answer(self, choice: str = "yes") -> dict[str, Any]:
         return {"kind": "instruct", "parent": self.valley.id, "ballot": self.question, "split": [[1, 1, choice]]}

@@ -21,7 +21,7 @@ def prove(world: World, ballot: bytes) -> SumProof:
     ballot: the council's vote on the survey.
     """
     envelopes = {one.operation.id: one for one in world.said}
-    leg = build_first_leg(world.council, envelopes.__getitem__, world.council.box.ballots[ballot])
+    leg = build_first_leg(world.council, envelopes.__getitem__, world.council.ballot_box.ballots[ballot])
     assert isinstance(leg, TraceLeg)
     assert leg.ballot is not None
     epochs = encode([list(one) for one in leg.epochs])

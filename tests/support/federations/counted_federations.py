@@ -68,7 +68,7 @@ def count_votes(federation, ballots, hours=3):
         for place in range(len(federation.below)):
             federation.tells(place, ballot)
     run_tellers(federation.world, federation.tellers, hours * 3600)
-    assert all(federation.world.council.box.ballots[id].final for id in ballots)
+    assert all(federation.world.council.ballot_box.ballots[id].final for id in ballots)
 
 
 def list_logs(*tiers):

@@ -79,7 +79,7 @@ class DelegateFederation(TieredWorld):
     def vote(self, place: int, ballot: bytes, choice: str, who: int = 0) -> None:
         """Vote as the person number `who` of the commune `below[place]`, who is its delegate."""
         body: dict[str, Any] = {"ballot": ballot, "revision": 0, "choice": choice}
-        state, contents = self.world.council.box.ballots[ballot], ()
+        state, contents = self.world.council.ballot_box.ballots[ballot], ()
         needs = [ballot]
         for earlier in state.latest(self.seats[place]):
             body |= {"revision": earlier.revision + 1, "replaces": earlier.id}

@@ -71,7 +71,7 @@ class TieredWorld:
 
     def hear(self, ballot: bytes, answers: Mapping[int, str] | None = None) -> dict[str, Any]:
         """Do as `endorse`, in a ballot that is open already."""
-        asking = self.world.council.box.ballots[ballot]
+        asking = self.world.council.ballot_box.ballots[ballot]
         assert asking.body.endorses is not None
         if answers is None:
             answers = {place: "yes" for place, seat in enumerate(self.seats) if seat in asking.roll}
@@ -172,12 +172,12 @@ class TieredWorld:
     def count(self, ballot: bytes) -> dict[str, Any]:
         """Let the council's tellers count a ballot and apply its result; return the decision that they certify."""
         run_tellers(self.world, self.tellers, 2 * WINDOW)
-        (certified,) = self.world.council.box.ballots[ballot].certified.values()
+        (certified,) = self.world.council.ballot_box.ballots[ballot].certified.values()
         return read_decision(certified.record)
 
     def came_of(self, ballot: bytes) -> dict[str, Any]:
         """Return what the result of a counted ballot changes in this council."""
-        (certified,) = self.world.council.box.ballots[ballot].certified.values()
+        (certified,) = self.world.council.ballot_box.ballots[ballot].certified.values()
         return self.world.council.settled[certified.operation][1]
 
 

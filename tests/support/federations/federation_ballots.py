@@ -95,7 +95,7 @@ class FederationBallot:
     def result(self) -> dict[str, Any]:
         """Return the certified result of the finished ballot as data; every node must derive the same."""
         run_tellers(self.parent, self.tellers, 1000)
-        (certified,) = self.parent.council.box.ballots[self.ballot].certified.values()
+        (certified,) = self.parent.council.ballot_box.ballots[self.ballot].certified.values()
         assert comparable_state(copy_council(self.parent)) == comparable_state(self.parent.council)
         return read_decision(certified.record)
 

@@ -25,7 +25,7 @@ class CedarPages:
         await self.hall.hears()
         await self.service.submit([wire(envelope) for envelope in cedar.top.said])
         councils = self.service.councils
-        return councils[cedar.council.id], councils[cedar.valley.id].box.ballots[cedar.question]
+        return councils[cedar.council.id], councils[cedar.valley.id].ballot_box.ballots[cedar.question]
 
     async def build_standing(self):
         return build_answer_standing(self.service, *await self.sync())

@@ -71,10 +71,10 @@ class Commune(SecretCouncil):
         body = {"title": 0, "epoch": self.council.head.digest, "question": PLAIN, "effect": effect}
         body["deadline"] = world.clock + DAY
         if is_secret:
-            body["secret"] = self.council.box.keys.to_name([teller.key for teller in self.council.head.tellers])
+            body["secret"] = self.council.ballot_box.keys.to_name([teller.key for teller in self.council.head.tellers])
         id = world.say(world.founder, "ballot.open", body, tuple(body.get("secret", ())), texts=("Do we answer so?",))
         self.run(0)
-        ballot = self.council.box.ballots.get(id)
+        ballot = self.council.ballot_box.ballots.get(id)
         return ballot if ballot is not None and ballot.accepted() else None
 
     def cast(self, ballot, person, choice):
@@ -143,7 +143,7 @@ class Question:
         delegate = top.people[1].device_seed()
         if history == "raced":
             asked = [top.ask(waiting, who=who, deadline=top.world.clock + DAY + HOUR) for who in (delegate, None)]
-            self.id = next(id for id in asked if top.world.council.box.ballots[id].accepted())
+            self.id = next(id for id in asked if top.world.council.ballot_box.ballots[id].accepted())
         else:
             self.id = top.ask(waiting, who=delegate if history == "hurried" else None)
         self.answered = self.id if self.parent is top else self._relay(waiting)
@@ -199,7 +199,7 @@ class Question:
         run_tellers(top.world, top.tellers, 26 * 3600)
         if self.is_approval:
             return top.came_of(self.id)["kind"] in ("in-force", "charter", "erase", "resume")
-        return read_choice(find_counted_choice(top.world.council.box.ballots[self.id], top.seats[0]))
+        return read_choice(find_counted_choice(top.world.council.ballot_box.ballots[self.id], top.seats[0]))
 
     def _vote_as_delegate(self, wish):
         for proposed, ballot in self.ballots.items():

@@ -126,7 +126,7 @@ class Cedar:
             body |= {} if effect is None else {"effect": effect(self.valley)}
             self.question = top.say(top.founder, "ballot.open", body, texts=("Buy a ferry?",))
         self.run_until(0.1)
-        self.ballot = top.council.box.ballots[self.question]
+        self.ballot = top.council.ballot_box.ballots[self.question]
 
     def start_teller(self):
         """Start Cedar's teller, on a node that has Valley's log."""

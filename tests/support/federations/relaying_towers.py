@@ -41,7 +41,7 @@ class AskingTower:
         self.ballots = {height - 1: top.ask(self.subject, deadline=self.start + 27 * DAY)}
 
     def get_ballot(self, place):
-        return self.tiers[place].world.council.box.ballots[self.ballots[place]]
+        return self.tiers[place].world.council.ballot_box.ballots[self.ballots[place]]
 
     async def send_logs(self, service, *places):
         for place in places:
@@ -64,7 +64,7 @@ class AskingTower:
         async with trio.open_nursery() as nursery:
             nursery.start_soon(task.run)
             await trio.testing.wait_all_tasks_blocked()
-            yield service.councils[self.tiers[place].id].box.running
+            yield service.councils[self.tiers[place].id].ballot_box.running
             nursery.cancel_scope.cancel()
 
     async def pass_down(self, place, *, also=(), keep=True):

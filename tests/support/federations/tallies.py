@@ -124,7 +124,7 @@ class Tree:
         opener = next(one for one in top.below if not one.below).people[0]
         id = top.world.say(opener, "ballot.open", body | more, texts=("?",), parts=parts, device=DELEGATE)
         run_tellers(top.world, self.tasks, 60)
-        self.ballot = top.council.box.ballots[id]
+        self.ballot = top.council.ballot_box.ballots[id]
         assert self.ballot.accepted(), self.ballot.declines
         return id
 

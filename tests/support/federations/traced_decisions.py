@@ -105,7 +105,7 @@ class CouncilChain:
         for person in floor.people:
             cast_in_ballot(floor.world, ballot, person, "yes")
         run_tellers(floor.world, floor.duties, 1000)
-        assert floor.world.council.box.ballots[ballot].certified
+        assert floor.world.council.ballot_box.ballots[ballot].certified
 
     def legs(self, ballot: bytes) -> list[TraceLeg]:
         """Return each council's part of the trace of a decision at the top, from the top down.
@@ -117,7 +117,7 @@ class CouncilChain:
         step: TraceStep | None = None
         for level, floor in enumerate(self.floors):
             if step is None:
-                leg = build_first_leg(floor.world.council, floor.load, top.world.council.box.ballots[ballot])
+                leg = build_first_leg(floor.world.council, floor.load, top.world.council.ballot_box.ballots[ballot])
             else:
                 leg = build_next_leg(floor.world.council, floor.load, step, self.floors[level - 1].heard(step))
             assert isinstance(leg, TraceLeg), leg

@@ -95,12 +95,12 @@ class CouncilOnNode:
 
     async def end(self, ballot: bytes) -> None:
         """Advance the clock until the ballot is counted and its result has taken effect."""
-        deadline = self.world.council.box.ballots[ballot].current.deadline
+        deadline = self.world.council.ballot_box.ballots[ballot].current.deadline
         for later in (0, 11_000, 20_000, 40_000):
             await self.settle(deadline + later)
 
     def shown(self, ballot: bytes) -> BallotAnswer:
-        return ballots.build_ballot_answer(self.service, self.council, self.council.box.ballots[ballot])
+        return ballots.build_ballot_answer(self.service, self.council, self.council.ballot_box.ballots[ballot])
 
     def shown_cast(self, ballot: bytes, who: Person) -> CastAnswer:
         votes = {vote.voter.person: vote.cast for vote in self.shown(ballot).votes}

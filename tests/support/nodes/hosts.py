@@ -224,4 +224,4 @@ def load_ballot(home: Path, world: World, ballot: str) -> Ballot:
     with closing(Store(home / "folkmoot.db", read_only=True)) as store:
         service = CouncilService(store, lambda: 0, bytes(32))
         service.load()
-        return service.get_council(world.council.id).box.ballots[parse_operation_id(ballot)]
+        return service.get_council(world.council.id).ballot_box.ballots[parse_operation_id(ballot)]

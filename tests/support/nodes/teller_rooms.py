@@ -216,7 +216,7 @@ class Room:
         id = world.say(world.founder, kind, body | fields, needs, texts=("Sell the barn?",))
         assert id not in world.council.without_effect, world.council.without_effect[id]
         await self.run(0)
-        return world.council.box.ballots[id]
+        return world.council.ballot_box.ballots[id]
 
     async def call_assembly(self) -> None:
         world = self.world

@@ -70,7 +70,7 @@ class Scene:
     async def ask(self, who, council, title):
         body = {"title": 0, "epoch": council.head.digest, "deadline": self.world.clock + 8 * DAY}
         id = await self.say(who, council, "ballot.open", body | {"question": {"rule": "majority-simple/1"}}, title)
-        await self.until(council.box.ballots[id].accepted)
+        await self.until(council.ballot_box.ballots[id].accepted)
         return id
 
     async def start_group(self, name, founder, *others, absent=()):

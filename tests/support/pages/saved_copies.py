@@ -46,6 +46,6 @@ def build_council():
     for who, choice in ((ADA, "no"), (BEN, "yes"), (CLEO, "yes")):
         world.say(who, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": choice}, (ballot,))
     run_tellers(world, teller, 0)
-    world.clock = world.council.box.ballots[ballot].current.deadline - 1000
+    world.clock = world.council.ballot_box.ballots[ballot].current.deadline - 1000
     run_tellers(world, teller, 300)
     return world

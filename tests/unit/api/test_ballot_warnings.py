@@ -60,7 +60,7 @@ class Commune(Street):
 
     def warn_of(self, name: str) -> str:
         ballot = self.ask(name)
-        return describe_reversal(self.council, self.council.box.ballots[ballot], Language())
+        return describe_reversal(self.council, self.council.ballot_box.ballots[ballot], Language())
 
 
 @pytest.mark.parametrize(
@@ -120,5 +120,5 @@ async def test_the_api_warns_of_a_recalled_key_in_renewals_and_elections(tmp_pat
     commune.decide("recall Ada")
     async with open_pages(tmp_path, commune.world) as hall:
         council = hall.node.service.councils[commune.council.id]
-        answers = [build_ballot_answer(hall.node.service, council, council.box.ballots[id]) for id in ballots]
+        answers = [build_ballot_answer(hall.node.service, council, council.ballot_box.ballots[id]) for id in ballots]
     assert ["names the old key" in " ".join(one.warnings) for one in answers] == [True, True, False]

@@ -30,7 +30,7 @@ def test_an_answer_is_a_vote_only_on_request(tmp_path, real_time_moot):
         envelopes = [one.encode() for tier in asked.tiers for one in tier.world.said]
         trio.run(CouncilService(store, lambda: 0, bytes(32)).submit, envelopes)
     with run_in_thread(home.path) as running:
-        ballots = running.node.service.councils[asked.home.id].box.ballots
+        ballots = running.node.service.councils[asked.home.id].ballot_box.ballots
 
         def answer(name, *words):
             return home.sign("--as", name, "endorse", asked.id, *words, "-c", "Cedar")

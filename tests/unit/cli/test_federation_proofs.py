@@ -39,7 +39,7 @@ def terminal(monkeypatch):
 
 def save_files(world, id):
     """Return each kind of file that shows the result of a ballot."""
-    ballot = world.council.box.ballots[id]
+    ballot = world.council.ballot_box.ballots[id]
     load = {envelope.operation.id: envelope for envelope in world.said}.__getitem__
     return {
         "log": export_log(world),

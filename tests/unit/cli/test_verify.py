@@ -326,7 +326,7 @@ def test_the_certificate_of_a_withdrawn_vote_does_not_blame_the_turnout() -> Non
     hall.world.say(ADA, "ballot.withdraw", {"ballot": id}, (id,))
     hall.wait(1000)
     hall.wait(3 * MINUTE)
-    ballot = hall.world.council.box.ballots[id]
+    ballot = hall.world.council.ballot_box.ballots[id]
     report = check_votes(build_certificate(ballot, ballot.final, hall.load, casts=True).encode(), set())
     for lines in (report.decided, report.brief.results):
         assert "This vote was withdrawn." in str(lines)

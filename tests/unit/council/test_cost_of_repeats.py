@@ -76,7 +76,7 @@ def test_an_epoch_costs_the_same_however_many_acts_are_postponed(version):
 
 def test_a_teller_answers_each_repeated_vote_on_an_agenda_item_and_accepts_only_the_first():
     repeater = Repeater("assembly.open", list_bodies())
-    ballots = [repeater.council.box.ballots[repeater.write(repeater.name)] for _ in range(3)]
+    ballots = [repeater.council.ballot_box.ballots[repeater.write(repeater.name)] for _ in range(3)]
     repeater.run_teller()
     assert ballots[0].accepted()
     assert [list(ballot.declines.values()) for ballot in ballots] == [[], ["item"], ["item"]]

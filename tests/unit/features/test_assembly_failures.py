@@ -165,7 +165,7 @@ def test_of_two_proxies_named_in_one_millisecond_the_one_who_counts_is_shown(hol
     other_id = bytes(32) if holders[0] is BEN else b"\xff" * 32
     assembly.proxies.add(dataclasses.replace(first, id=other_id, choice=us.member(holders[1])))
     us.reach(call)
-    ballot = council.box.ballots[us.open(call, 0)]
+    ballot = council.ballot_box.ballots[us.open(call, 0)]
     appointments, _ = ballot.group_by_owner(assembly.proxies.kept)
     assert find_proxy(council, assembly, us.member(DOV)) == appointments[us.member(DOV)][0].choice
 
@@ -182,7 +182,7 @@ async def test_an_item_can_be_opened_again_after_the_teller_was_replaced(tmp_pat
     async with open_pages(tmp_path, us.world) as hall:
         status, reply = await hall.press(ADA, f"{build_assembly_path(call)}/openings", {"items": [0]})
     assert status == 200, reply
-    assert us.world.council.box.ballots[us.open(call, 0)].accepted()
+    assert us.world.council.ballot_box.ballots[us.open(call, 0)].accepted()
 
 
 @pytest.mark.trio

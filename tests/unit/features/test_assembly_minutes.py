@@ -182,7 +182,7 @@ async def test_all_papers_end_a_late_vote_after_a_quarter_of_an_hour(tmp_path: P
     vote = us.open(call, 0)
     for who in EVERYONE:
         cast_in_ballot(us.world, vote, who, "yes")
-    deadline = us.world.council.box.ballots[vote].body.deadline
+    deadline = us.world.council.ballot_box.ballots[vote].body.deadline
     us.tellers[:] = [build_listening_teller(us.world)]
     us.world.clock = deadline + 40 * MINUTE
     us.wait(MINUTE)

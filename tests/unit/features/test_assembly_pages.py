@@ -95,7 +95,7 @@ async def test_an_assembly_goes_from_the_invitation_to_the_minutes(tmp_path: Pat
         await hall.hears()
         page = plain_page_text(await hall.page(DOV, f"{address}/minutes"))
         assert "Approved. 2 yes, 1 no." in page
-        record = read_decision(us.world.council.box.ballots[roof].final.record)
+        record = read_decision(us.world.council.ballot_box.ballots[roof].final.record)
         seal = compute_seal(record["council"], record["tellers"])
         for part in ("/minutes", "/sheet", f"/letters?who={format_operation_id(us.member(DOV))}"):
             assert f"Seal, for checking our proofs: {seal}" in plain_page_text(await hall.page(DOV, address + part))
@@ -121,7 +121,7 @@ async def test_twelve_items_are_decided_within_ninety_minutes(tmp_path: Path) ->
         vote = us.open(call, place, minutes=USUAL_MINUTES)
         for who in (ADA, BEN, CYD):
             cast_in_ballot(us.world, vote, who, [[0], [1]] if item is BOARD else "yes")
-        while us.world.council.box.ballots[vote].final is None:
+        while us.world.council.ballot_box.ballots[vote].final is None:
             us.wait(MINUTE)
             assert us.world.clock < end
     async with open_pages(tmp_path, us.world) as hall:
@@ -276,9 +276,9 @@ async def test_too_few_votes_lead_to_a_second_vote_with_a_lower_quorum(tmp_path:
         (draft,) = (await hall.press(ADA, f"{build_assembly_path(call)}/openings", {"items": [0]}))[1]
         council = hall.node.service.councils[us.world.council.id]
         certificate = decode(bytes.fromhex(draft["body"]), 1 << 16)["again"]
-        assert certificate in council.box.ballots[first].certificates
-        assert draft["earliest"] == council.box.ballots[first].body.deadline + 30 * MINUTE
-        result = build_ballot_result(hall.node.service, council, council.box.ballots[first])
+        assert certificate in council.ballot_box.ballots[first].certificates
+        assert draft["earliest"] == council.ballot_box.ballots[first].body.deadline + 30 * MINUTE
+        result = build_ballot_result(hall.node.service, council, council.ballot_box.ballots[first])
         assert result is not None
         assert result.outcome == "no quorum"
 

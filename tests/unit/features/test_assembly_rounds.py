@@ -230,7 +230,7 @@ async def test_second_call_covers_the_other_items_unless_the_chair_declines_it(t
     assert ("again" in first, late - soon > 25 * MINUTE) == (False, True)
     us.wait(30 * MINUTE)
     vote = us.open(call, 1, again=second["again"])
-    assert us.world.council.box.ballots[vote].accepted()
+    assert us.world.council.ballot_box.ballots[vote].accepted()
 
 
 @pytest.mark.trio
@@ -283,7 +283,7 @@ async def test_vote_on_a_text_stays_open_if_members_agree_to_another_version(tmp
         service = hall.node.service
         council = service.councils[us.world.council.id]
         assert council.head.adopted[text].version == other
-        assert is_open(service, council, council.box.ballots[vote])
+        assert is_open(service, council, council.ballot_box.ballots[vote])
 
 
 @pytest.mark.trio
@@ -343,7 +343,7 @@ async def test_one_answer_only_goes_to_simultaneous_votes_that_ask_the_same(tmp_
 
     def open_vote(item: int, **terms: Any) -> str:
         vote = us.open(call, item, **terms)
-        if not us.world.council.box.ballots[vote].accepted():  # Several tellers can accept both.
+        if not us.world.council.ballot_box.ballots[vote].accepted():  # Several tellers can accept both.
             accept_anyway(us.world, us.tellers, vote)
         return format_operation_id(vote)
 

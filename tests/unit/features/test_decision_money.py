@@ -69,7 +69,7 @@ def test_a_single_request_is_not_repeated() -> None:
 
 def test_a_program_can_sign_a_draft_and_a_second_copy_is_a_duplicate() -> None:
     c = commune_after(ROUND.removesuffix("; Ada ask_once"))
-    (ballot,) = c.council.box.ballots
+    (ballot,) = c.council.ballot_box.ballots
     (draft,) = draft_request(c.shelf, c.council, format_operation_id(ballot), "2027-01-01", 0, "EUR")
     body, _, _ = read_body("book.entry", to_builtins(draft))
     ids = [c.say("Ada", "book.entry", body.data(), ballot) for _ in range(2)]

@@ -82,7 +82,9 @@ async def test_a_month_runs_from_a_list_of_tasks_to_confirmed_hours(tmp_path: Pa
         vote_and_count(world, teller, ballot, [10, 2, 0], [20, 0, 10], [26, 4, 0])
         await hall.hears()
         assert "Share out the tasks" in await hall.page(BEN, f"/b/{format_operation_id(ballot)}")
-        opener = PEOPLE[[membership(world, who) for who in PEOPLE].index(world.council.box.ballots[ballot].opener)]
+        opener = PEOPLE[
+            [membership(world, who) for who in PEOPLE].index(world.council.ballot_box.ballots[ballot].opener)
+        ]
         assert "One press creates the rota" in await hall.page(opener)
         page = await hall.page(ADA, "/month")
         assert re.search(r"Hours from each of us: \S+ 30, \S+ 20, \S+ 12\.", page)

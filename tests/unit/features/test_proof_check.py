@@ -96,7 +96,7 @@ def certify_votes(votes: list[Vote]) -> list[Certificate]:
     run_tellers(world, tellers, 900)
     envelopes, states = (
         {envelope.operation.id: envelope for envelope in world.said},
-        map(world.council.box.ballots.get, ballots),
+        map(world.council.ballot_box.ballots.get, ballots),
     )
     proofs = [
         build_certificate(state, *state.certified.values(), envelopes.__getitem__, casts=True) for state in states
@@ -142,7 +142,7 @@ def test_weighted_marks_are_not_shown_as_pledges(tmp_path: Path) -> None:
     ballot = open_ballot(world, tellers, asked, weights=[[world.council.id, 50, 1]])
     cast_in_ballot(world, ballot, ada, [4, 0, 0])
     run_tellers(world, tellers, 900)
-    state = world.council.box.ballots[ballot]
+    state = world.council.ballot_box.ballots[ballot]
     load = {envelope.operation.id: envelope for envelope in world.said}.__getitem__
     (report,) = check_files(tmp_path, [build_certificate(state, state.final, load, casts=True).encode()])
     assert "“Easy” 200" in report

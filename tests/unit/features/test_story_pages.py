@@ -88,7 +88,7 @@ async def test_tied_days_are_both_named(tmp_path):
 
 async def test_a_member_pays_her_pledge_from_its_vote(tmp_path):
     c = commune_after(ROUND)
-    (ballot,) = c.council.box.ballots
+    (ballot,) = c.council.ballot_box.ballots
     path = f"/b/{format_operation_id(ballot)}"
     ben = c.people["Ben"].person
     async with open_pages(tmp_path, c.world) as hall:

@@ -42,7 +42,7 @@ class Surveyed:
         body = {"epoch": self.mill.council.head.digest, "question": self.question, "title": 0, "deadline": deadline}
         ballot = self.mill.say(self.people[5], "ballot.open", body, texts=(title,))
         run_tellers(self.mill, self.list_tellers(), 0)
-        assert self.mill.council.box.ballots[ballot].accepted()
+        assert self.mill.council.ballot_box.ballots[ballot].accepted()
         return ballot
 
     def answer(self):

@@ -158,7 +158,7 @@ def test_a_light_client_forgets_the_matters_of_a_council_that_has_left() -> None
 def test_a_mandate_that_is_shortened_to_before_the_deadline_cancels_the_vote(missing: int, voted: int) -> None:
     vote = FederationBallot()
     vote.says("no")
-    until = vote.parent.council.box.ballots[vote.ballot].body.deadline - missing
+    until = vote.parent.council.ballot_box.ballots[vote.ballot].body.deadline - missing
     decide(vote.child, vote.people, build_mandate(vote.child, vote.parent, vote.ben, until=until))
     vote.bring()
     vote.tells()

@@ -70,7 +70,7 @@ def test_an_uncertified_decision_has_no_trace() -> None:
     roof = get_two_levels().floors[0]
     ballot = open_ballot(roof.world, roof.duties, SIMPLE)
     council = roof.world.council
-    assert broken_rule(build_first_leg(council, roof.load, council.box.ballots[ballot])) == "trace-certified"
+    assert broken_rule(build_first_leg(council, roof.load, council.ballot_box.ballots[ballot])) == "trace-certified"
 
 
 # --- how a council reached its answer --------------------------------------------------------------
@@ -146,7 +146,7 @@ def test_a_council_without_an_instruction_has_no_leg_in_a_trace() -> None:
     ballot = open_ballot(roof.world, roof.duties, SIMPLE)
     get_two_levels().count(0, ballot)
     council = roof.world.council
-    leg = build_first_leg(council, roof.load, council.box.ballots[ballot])
+    leg = build_first_leg(council, roof.load, council.ballot_box.ballots[ballot])
     assert isinstance(leg, TraceLeg)
     step = verify_leg(None, leg)
     assert isinstance(step, TraceStep)
@@ -299,7 +299,7 @@ def test_ballot_other_than_the_deciding_one_is_refused() -> None:
     for person in base.people:
         cast_in_ballot(base.world, other, person, "yes")
     run_tellers(base.world, base.duties, 1000)
-    leg = build_first_leg(base.world.council, base.load, base.world.council.box.ballots[other])
+    leg = build_first_leg(base.world.council, base.load, base.world.council.ballot_box.ballots[other])
     assert isinstance(leg, TraceLeg)
     assert leg.ballot is not None
     fake = msgspec.to_builtins(leg.ballot, builtin_types=(bytes,))

@@ -34,7 +34,7 @@ async def test_a_lead_is_a_yes_only_where_the_top_counts_it(tmp_path, kind, coun
         running = get_endorsement(service, council, relay)
         assert running.endorsed == counts
         assert ("that is enough so far" in running.words) is counts
-        votes = SeatVotes(service, council, council.box.ballots[relay], PeopleNames(service, council))
+        votes = SeatVotes(service, council, council.ballot_box.ballots[relay], PeopleNames(service, council))
         assert votes.build(district.seats[0], []).is_lead is counts
         inside = plain_page_text(await hall.page(district.people[0], f"//c/{format_operation_id(district.id)}"))
         assert ("leading answer: Yes" in inside) is counts, inside

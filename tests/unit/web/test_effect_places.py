@@ -172,7 +172,7 @@ def propose(home, who, effect):
 
 
 async def read_page(pages, id, language):
-    path = f"/{'b' if id in pages.world.council.box.ballots else 'm'}/{format_operation_id(id)}"
+    path = f"/{'b' if id in pages.world.council.ballot_box.ballots else 'm'}/{format_operation_id(id)}"
     parts = sorted(SHOWN.findall(await pages.page(PEOPLE[2], path, language)))  # Each ballot shuffles its candidates.
     return unescape(re.sub(r"<(?!/?del)[^>]*>", "", " ".join(parts)))
 
@@ -180,8 +180,8 @@ async def read_page(pages, id, language):
 def fetch_answer(pages, id):
     service = pages.node.service
     council = service.get_council(pages.world.council.id)
-    if id in council.box.ballots:
-        return build_ballot_answer(service, council, council.box.ballots[id])
+    if id in council.ballot_box.ballots:
+        return build_ballot_answer(service, council, council.ballot_box.ballots[id])
     return build_motion_answer(service, council, PeopleNames(service, council), council.motions[id])
 
 
@@ -243,7 +243,7 @@ async def test_effects_that_differ_in_any_field_read_differently_everywhere(tmp_
     # A delegate's motion on her own recall has the title of stepping down, which a phone cannot tell from the effect.
     movers = (PEOPLE[1] if name == "recall" else who for who, name in zip(cycle(home.people), names))
     ids = [propose(home, who, effect) for who, effect in zip(movers, effects, strict=True)]
-    known = home.world.council.motions.keys() | home.world.council.box.ballots.keys()
+    known = home.world.council.motions.keys() | home.world.council.ballot_box.ballots.keys()
     assert [name for name, id in zip(names, ids, strict=True) if id not in known] == []
 
     async with open_pages(tmp_path, home.world) as pages:

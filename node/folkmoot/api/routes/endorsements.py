@@ -34,7 +34,7 @@ def one_endorsement(local: NodeDependency, council: FromPath[str], subject: From
     id = parse_subject(subject)
     own = local.get_council(council)
     answer = endorsements.get_endorsement(local.service, own, id)
-    worded = word_question(local.service, own, id, own.box.ballots.get(id))
+    worded = word_question(local.service, own, id, own.ballot_box.ballots.get(id))
     return answer if worded is None else replace(answer, relay_text=worded[1])
 
 

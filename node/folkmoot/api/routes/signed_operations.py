@@ -238,7 +238,7 @@ def _is_sealed_out_of_term(council: Council, operation: Operation) -> bool:
     It may have been signed offline before the tellers changed, or by a program that does not check this.
     """
     id = operation.body.get("ballot") if operation.kind in ("ballot.cast", "proxy.cast") else None
-    ballot = council.box.ballots.get(id) if isinstance(id, bytes) else None
+    ballot = council.ballot_box.ballots.get(id) if isinstance(id, bytes) else None
     if ballot is None or not (ballot.secret or ballot.body.hidden):
         return False
     return ballot.epoch < council.head.replaced or is_out_of_term(council, ballot)

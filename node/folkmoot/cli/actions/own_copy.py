@@ -81,7 +81,7 @@ def list_claims(checked: CheckedFile) -> list[CouncilClaims]:
 
 
 def _read_log_claims(council: "Council") -> CouncilClaims:
-    records = [ballot.final.record for ballot in council.box.ballots.values() if ballot.final is not None]
+    records = [ballot.final.record for ballot in council.ballot_box.ballots.values() if ballot.final is not None]
     return CouncilClaims(
         format_operation_id(council.id),
         council.charter.name,

@@ -97,7 +97,7 @@ def _find_question(council: Council, owner: bytes, operation: Operation) -> byte
     """
     match operation.kind, operation.body:
         case (("ballot.cast" | "proxy.cast"), {"ballot": bytes(id)}):
-            ballot = council.box.running.get(id)
+            ballot = council.ballot_box.running.get(id)
             return id if ballot is not None and ballot.accepted() else b""
         case "motion.assent", {"motion": bytes(id)}:
             return id if council.membership_of(id) != owner and id in council.pending().motions else b""

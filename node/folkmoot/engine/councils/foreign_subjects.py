@@ -16,7 +16,7 @@ def find_subject(councils: Mapping[bytes, Council], council: bytes, on: bytes) -
     counts as that question. This goes as far as the logs in `councils` show.
     """
     while (log := councils.get(council)) is not None:
-        if (ballot := log.box.ballots.get(on)) is not None:
+        if (ballot := log.ballot_box.ballots.get(on)) is not None:
             effect = read_effect(ballot.body.effect)
             if isinstance(effect, Instruct) and ballot.endorsing:
                 council = effect.parent
@@ -37,7 +37,7 @@ def find_asking_council(councils: Mapping[bytes, Council], parent: bytes, ballot
     tiers = [] if council is None else [council]
     for child in tiers:  # The list grows meanwhile.
         for one in (councils[id] for id in sorted(child.head.parents & councils.keys())):
-            found = one.box.ballots.get(ballot) if one.charter.visibility != "members" else None
+            found = one.ballot_box.ballots.get(ballot) if one.charter.visibility != "members" else None
             if found and (child is council or (found.standpoints.counts_tallies and found.body.question.options)):
                 return one
             tiers += [] if one in tiers else [one]

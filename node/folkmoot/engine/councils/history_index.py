@@ -94,7 +94,7 @@ def find_instruct_entry(council: Council, parent: bytes, ballot: bytes) -> tuple
 class _Endorsements:
     """The ids of a council's endorsement ballots by what they ask about.
 
-    changes_read: how much of `box.changed` they cover.
+    changes_read: how much of `ballot_box.changed` they cover.
     """
 
     changes_read: int = 0
@@ -109,27 +109,27 @@ _APPLICATIONS = WeakKeyDictionary[Council, CachedValue[dict[bytes, bytes]]]()
 
 def list_endorsements_about(council: Council, id: bytes | None) -> list[Ballot]:
     """List the ballots that ask to endorse the subject `id`, or that relay the parent council's ballot `id`."""
-    ballots = council.box.ballots
+    ballots = council.ballot_box.ballots
     return [ballots[one] for one in _index_ballots(council).ids.get(id, ()) if one in ballots]
 
 
 def list_instructing_ballots(council: Council, id: bytes) -> list[Ballot]:
     """List the ballots, other than relays, that decide how a council votes in its parent's ballot `id`."""
-    ballots = council.box.ballots
+    ballots = council.ballot_box.ballots
     return [ballots[one] for one in _index_ballots(council).instruction_ballots.get(id, ()) if one in ballots]
 
 
 def _index_ballots(council: Council) -> _Endorsements:
-    box = council.box
+    ballot_box = council.ballot_box
     index = _ENDORSEMENTS.setdefault(council, _Endorsements())
-    for changed in dict.fromkeys(box.changed[index.changes_read :]):
-        if (ballot := box.ballots.get(changed)) is not None and ballot.endorsing:
+    for changed in dict.fromkeys(ballot_box.changed[index.changes_read :]):
+        if (ballot := ballot_box.ballots.get(changed)) is not None and ballot.endorsing:
             index.ids.setdefault(ballot.body.endorses, {})[changed] = None
             if isinstance(effect := read_effect(ballot.body.effect), Instruct):
                 index.ids.setdefault(effect.ballot, {})[changed] = None
         elif ballot is not None and ballot.body.effect and ballot.body.effect["kind"] == "instruct":
             index.instruction_ballots.setdefault(ballot.body.effect["ballot"], {})[changed] = None
-    index.changes_read = len(box.changed)
+    index.changes_read = len(ballot_box.changed)
     return index
 
 

@@ -125,7 +125,7 @@ def list_due_answers(
         parent = councils[id]
         if not shares_debate(parent):
             continue
-        for source in parent.box.running.values() if about is None else list_running_about(parent, about):
+        for source in parent.ballot_box.running.values() if about is None else list_running_about(parent, about):
             is_asked = any(voter.seat is not None and voter.person == council.id for voter in source.roll.values())
             if is_asked and source.accepted() and can_count(parent, source):
                 deadline = source.body.deadline - ANSWER_MARGIN_MS
@@ -136,7 +136,7 @@ def list_due_answers(
 
 def list_running_about(council: Council, question: bytes) -> list[Ballot]:
     """List a council's running ballots that are this question, or that would instruct its seat on it."""
-    running = council.box.running
+    running = council.ballot_box.running
     ids = (question, *(one.id for one in list_instructing_ballots(council, question)))
     return [running[id] for id in ids if id in running]
 
@@ -178,7 +178,7 @@ def needs_standard_words(councils: Mapping[bytes, Council], council: Council, ef
         return False
     proposed = [effect]
     if (parent := councils.get(effect.parent)) is not None:
-        if (question := parent.box.ballots.get(effect.ballot)) is not None:
+        if (question := parent.ballot_box.ballots.get(effect.ballot)) is not None:
             return bool(list_whole_answers(question))
         proposed += filter(None, map(read_instruction, list_instructing_ballots(parent, effect.ballot)))
     choices = [choice for one in proposed for _, _, choice in one.split]

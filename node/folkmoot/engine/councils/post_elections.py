@@ -23,6 +23,6 @@ def read_post_election(service: CouncilSource, ballot: Ballot) -> PostElection |
 
 def list_post_elections(service: CouncilSource, council: Council) -> Iterator[tuple[Ballot, PostElection]]:
     """Yield a council's elections to posts, whether they are running, decided or void."""
-    for ballot in council.box.ballots.values():
+    for ballot in council.ballot_box.ballots.values():
         if (election := read_post_election(service, ballot)) is not None:
             yield ballot, election

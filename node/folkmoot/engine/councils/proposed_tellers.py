@@ -28,7 +28,7 @@ def list_proposed_tellers(service: CouncilService, council: Council) -> list[Tel
     # Working out which motions are open is costly, and few are about tellers.
     if any(isinstance(fact.body, Move) and is_change(fact.body.effect) for fact in council.motions.values()):
         effects += [motion.effect for motion in council.pending().motions.values()]
-    for ballot in council.box.ballots.values():
+    for ballot in council.ballot_box.ballots.values():
         if ballot.body.effect is not None and ballot.final is None:
             effects.append(read_effect(ballot.body.effect))
     effects += _list_replacements(service, council)

@@ -125,7 +125,7 @@ def find_due_words(service: CouncilSource, due: DueAnswer) -> FoundWords:
     if due.choice not in CHOICES_IN_FAVOUR:
         return FoundWords()
     parent = service.councils[due.parent]
-    source = parent.box.ballots[due.source]
+    source = parent.ballot_box.ballots[due.source]
     if read_tellers_answer(source) is not None:
         return read_carried_words(service, source)
     found = read_own_words(service, parent, source)

@@ -44,7 +44,7 @@ def find_instructed_ballot(councils: Mapping[bytes, Council], effect: object) ->
     """Return the parent's ballot that an effect answers. None if it is no instruction, or that ballot is not here."""
     if not isinstance(effect, Instruct) or effect.parent not in councils:
         return None
-    return councils[effect.parent].box.ballots.get(effect.ballot)
+    return councils[effect.parent].ballot_box.ballots.get(effect.ballot)
 
 
 def is_relay(ballot: Ballot) -> bool:

@@ -124,8 +124,8 @@ class StorageQuota:
             return False
         body = parse_body(operation)
         assert isinstance(body, CastBody)
-        ballot = self._council.box.ballots[body.ballot]
-        is_running = ballot.id in self._council.box.running and ballot.accepted()
+        ballot = self._council.ballot_box.ballots[body.ballot]
+        is_running = ballot.id in self._council.ballot_box.running and ballot.accepted()
         if not is_running or not (ballot.secret or ballot.body.hidden):
             return False
         if isinstance(body, CastProxy) and isinstance(ballot, ItemBallot):

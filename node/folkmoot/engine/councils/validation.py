@@ -172,7 +172,7 @@ class OperationValidator:
         stored = self._stored.get(envelope.operation.council)
         if stored is None or envelope.operation.id in stored.council:
             return None
-        return find_needed_proof(stored.council.box.ballots, envelope)
+        return find_needed_proof(stored.council.ballot_box.ballots, envelope)
 
     def _insert_simple(
         self, operations: Sequence[IncomingOperation], start: int, source: bytes | None, change: UnsavedChange
@@ -474,7 +474,7 @@ def _is_unsealed_vote(council: Council, operation: Operation) -> bool:
     if operation.kind != "ballot.cast" or operation.body.get("choice") is None:
         return False
     ballot_id = operation.body.get("ballot")  # The body is not validated yet, so this can have any type.
-    ballot = council.box.ballots.get(ballot_id) if isinstance(ballot_id, bytes) else None
+    ballot = council.ballot_box.ballots.get(ballot_id) if isinstance(ballot_id, bytes) else None
     return ballot is not None and ballot.secret
 
 

@@ -23,7 +23,7 @@ def load_verified_votes(store: Store, council: Council) -> None:
     """Load into a council which of its encrypted votes are known to be valid, so that they are not verified again."""
     raw = store.load_fact(_get_fact_name(council.id)) or b""
     for offset in range(0, len(raw), _ENTRY_BYTES):
-        council.box.checked[raw[offset : offset + 32]] = raw[offset + 32] == 1
+        council.ballot_box.checked[raw[offset : offset + 32]] = raw[offset + 32] == 1
 
 
 def save_verified_votes(
@@ -34,7 +34,7 @@ def save_verified_votes(
     events: (council id, its new events).
     """
     for council, new_events in events:
-        checked = councils[council].box.checked
+        checked = councils[council].ballot_box.checked
         if checked and any(
             isinstance(event, OperationAdded) and event.kind == "teller.certify" for event in new_events
         ):

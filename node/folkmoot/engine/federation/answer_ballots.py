@@ -136,7 +136,7 @@ class AnswerBallots(TellerTask[_Errand]):
         texts = [TIER_TITLE]
         if (words := found.words) is not None:
             parent = self._service.councils[due.parent]
-            source = parent.box.ballots[due.source]
+            source = parent.ballot_box.ballots[due.source]
             if due.source == due.question and source.body.effect is not None and self.write_sheet is not None:
                 words = words._replace(sheet=self.write_sheet(parent, source))
             texts.append(format_words(words))

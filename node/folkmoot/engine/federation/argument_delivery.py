@@ -191,9 +191,9 @@ class ArgumentCarrier(TellerTask[_Copy]):
         if about.council != parent.id and about.council not in parent.head.parents:
             return False
         top = self._service.councils.get(about.council)
-        if top is not None and (about.on in top.talk.proposals or about.on in top.box.ballots):
+        if top is not None and (about.on in top.talk.proposals or about.on in top.ballot_box.ballots):
             return True
-        return any(find_subject({parent.id: parent}, parent.id, id) == about for id in parent.box.ballots)
+        return any(find_subject({parent.id: parent}, parent.id, id) == about for id in parent.ballot_box.ballots)
 
     def _read_words(self, council: Council, argument: Argument) -> bytes | None:
         """Return an argument's text, or None if it has not arrived or is too long."""

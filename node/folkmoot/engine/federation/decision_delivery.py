@@ -61,7 +61,7 @@ class DecisionCarrier(TellerTask[_Trace]):
         delivered = {ballot for id, ballot in council.fold.brought.items() if id in self._sufficient}
         for parent_id in sorted(council.head.parents & self._service.councils.keys()):
             parent = self._service.councils[parent_id]
-            decided = {ballot.id for ballot in parent.box.ballots.values() if ballot.certified}
+            decided = {ballot.id for ballot in parent.ballot_box.ballots.values() if ballot.certified}
             brought = tracing.index_brought(parent).keys() - parent.head.parents  # These name addresses, not ballots.
             for ballot in sorted((decided | brought) - delivered):
                 if (trace := _Trace(council.id, parent_id, ballot)) not in self._attempt_times:
@@ -116,7 +116,7 @@ class DecisionCarrier(TellerTask[_Trace]):
                     outcome,
                 )
             return not isinstance(outcome, Accepted)
-        return ballot in parent.box.ballots and not is_awaited
+        return ballot in parent.ballot_box.ballots and not is_awaited
 
 
 def _has_counted_vote(parent: Council, child: Council, step: TraceStep) -> bool:

@@ -161,7 +161,7 @@ def _list_uncounted(council: Council) -> list[Ballot]:
     replaced = council.head.replaced
     return [
         ballot
-        for ballot in council.box.running.values()
+        for ballot in council.ballot_box.running.values()
         if ballot.endorsing and not ballot.refused() and ballot.epoch >= replaced
     ]
 
@@ -306,7 +306,7 @@ class EndorsementBallots(TellerTask[_Question]):
 
     def _find_relayed(self, question: _Question) -> Ballot | None:
         ids = question.parent_ballot
-        return None if ids is None else self._service.councils[ids[0]].box.ballots[ids[1]]
+        return None if ids is None else self._service.councils[ids[0]].ballot_box.ballots[ids[1]]
 
     def _awaits_text(self, question: _Question) -> bool:
         """Return whether a relay still waits for its words. That takes at most a tenth of the time that is left."""
@@ -408,7 +408,7 @@ def _needs_repeating(service: CouncilService, council: Council, ballot: Ballot) 
             return entry["why"] in _OUTDATED_BALLOT
         is_idle = has_idle_result(VisitorView(service), council, ballot)
         if isinstance(reply, EndorsementReply) and (is_idle or not reply.given):
-            requests = council.box.relay_requests.values()
+            requests = council.ballot_box.relay_requests.values()
             effect = read_effect(ballot.body.effect)
             return any(epoch >= number and read_effect(body.effect) == effect for epoch, body in requests)
     return False

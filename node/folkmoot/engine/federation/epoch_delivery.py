@@ -231,7 +231,7 @@ class EpochCarrier:
         else:
             turns = 1 + len(own_nodes) + jitter * len(parent.head.tellers)
         now = self._service.clock()
-        remaining_ms = [ballot.current.deadline - now for ballot in parent.box.running.values()]
+        remaining_ms = [ballot.current.deadline - now for ballot in parent.ballot_box.running.values()]
         return min([turns * self._patience, *(ms / 1000 / _DEADLINE_FRACTION for ms in remaining_ms if ms > 0)])
 
     def _find_keys(self, parent: Council) -> tuple[bytes, bytes] | None:

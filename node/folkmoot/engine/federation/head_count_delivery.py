@@ -109,7 +109,7 @@ class HeadCountCarrier(TellerTask[_Report]):
 
     def _list_recent_ballots(self, parent: Council) -> Iterator[Ballot]:
         oldest = self._service.clock() - _REPORTING_MS
-        for ballot in parent.box.ballots.values():
+        for ballot in parent.ballot_box.ballots.values():
             if ballot.final is not None and ballot.final.time > oldest and _may_report(parent, ballot, self._start):
                 yield ballot
 

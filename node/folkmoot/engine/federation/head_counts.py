@@ -95,7 +95,7 @@ def find_deciding_ballot(council: Council, entry: InstructEntry | LeadEntry) -> 
     """Return the council's own ballot whose result is this entry. None if members' assents led to it."""
     if "record" not in entry:
         return None
-    ballots = reversed(council.box.ballots.values())
+    ballots = reversed(council.ballot_box.ballots.values())
     return next((one for one in ballots if one.final and digest(one.final.record) == entry["record"]), None)
 
 

@@ -32,7 +32,7 @@ def list_questions_above(councils: Mapping[bytes, Council], council: Council) ->
     """Yield the running ballots that ask a council, and those with lists whose tallies its parents pass on."""
     for parent in sorted(council.head.parents & councils.keys()):
         for asking, child in _list_tiers_above(councils, councils[parent], council):
-            for ballot in asking.box.running.values():
+            for ballot in asking.ballot_box.running.values():
                 if not ballot.accepted() or not _is_asked(asking, ballot, child):
                     continue
                 if sends_tallies(council) and _asks_for_lists(ballot):

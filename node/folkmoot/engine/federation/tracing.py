@@ -163,7 +163,7 @@ def list_trace_paths(service: CouncilSource, council: Council, ballot: bytes) ->
 
     ballot: the id of a ballot of `council` itself, or of a council above it.
     """
-    own_ballot = council.box.ballots.get(ballot)
+    own_ballot = council.ballot_box.ballots.get(ballot)
     first = (
         None if own_ballot is None else build_first_leg(council, build_operation_loader(service, council), own_ballot)
     )

@@ -149,10 +149,10 @@ class _PeerState:
 
 def _is_deciding(council: Council, now: int) -> bool:
     """Return whether an epoch is proposed, or a ballot is unanswered, near its deadline or past it. now: ms."""
-    epoch = council.box.epochs.get(council.head.digest)
+    epoch = council.ballot_box.epochs.get(council.head.digest)
     if epoch is not None and epoch.agreement.proposals:
         return True
-    for ballot in council.box.running.values():
+    for ballot in council.ballot_box.running.values():
         if ballot.refused() or ballot.epoch < council.head.replaced:
             continue
         if not ballot.accepted() or ballot.current.deadline <= now + RECENT_MS:

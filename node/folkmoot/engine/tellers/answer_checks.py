@@ -72,7 +72,7 @@ def check_answer_terms(service: CouncilService, ballot: Ballot) -> bool | None:
     effect = read_instruction(ballot)
     assert effect is not None
     now = service.clock()
-    if effect.parent not in council.head.parents or effect.ballot in council.box.ballots:
+    if effect.parent not in council.head.parents or effect.ballot in council.ballot_box.ballots:
         return False
     deadlines = list_answer_deadlines(view.councils, council, effect.parent, effect.ballot, now)
     if deadlines and (ballot.body.deadline not in deadlines or now > ballot.body.deadline - REPORT_MARGIN_MS):
@@ -129,7 +129,7 @@ def _check_words(view: VisitorView, ballot: Ballot, due: DueAnswer) -> bool | No
 def _is_copy(view: VisitorView, due: DueAnswer, carried: QuestionWords, expected: QuestionWords | None) -> bool:
     if due.source != due.question:
         return carried == expected
-    question = view.councils[due.parent].box.ballots[due.question]
+    question = view.councils[due.parent].ballot_box.ballots[due.question]
     return carried._replace(sheet="") == expected and _has_true_sheet(carried, question)
 
 

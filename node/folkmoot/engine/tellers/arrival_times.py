@@ -31,7 +31,7 @@ class ArrivalTimes:
         self._key = key
         self._times: dict[bytes, int] = {}  # Those that were read from the database, or corrected.
         self._latest = store.find_latest_receipt()  # The latest time that the clock has shown.
-        self._read_changes: dict[bytes, int] = {}  # Council without a gap -> how much of `box.changed` was read.
+        self._read_changes: dict[bytes, int] = {}  # Council without a gap -> how much of `ballot_box.changed` was read.
 
     def find(self, operation: bytes) -> int | None:
         """Return when an operation arrived, or None if it has no time."""
@@ -67,16 +67,20 @@ class ArrivalTimes:
 
     def complete(self, council: Council, now: int) -> None:
         """Apply both bounds to what is new in a council. Call this only while the clock is trusted."""
-        box = council.box
+        ballot_box = council.ballot_box
         if council.id in self._read_changes:
-            changed = set(box.changed[self._read_changes[council.id] :])
-            ballots = [box.ballots[id] for id in changed if id in box.ballots]
+            changed = set(ballot_box.changed[self._read_changes[council.id] :])
+            ballots = [ballot_box.ballots[id] for id in changed if id in ballot_box.ballots]
         else:
             self._fill_gaps(council, now)
             # A ballot that ended before the open ones began says nothing about their deadlines.
-            since = max(now - _LONGEST_OVERLAP_MS, min(map(council.time_of, box.running), default=now))
-            ballots = [one for one in box.ballots.values() if one.id in box.running or one.current.deadline >= since]
-        self._read_changes[council.id] = len(box.changed)
+            since = max(now - _LONGEST_OVERLAP_MS, min(map(council.time_of, ballot_box.running), default=now))
+            ballots = [
+                one
+                for one in ballot_box.ballots.values()
+                if one.id in ballot_box.running or one.current.deadline >= since
+            ]
+        self._read_changes[council.id] = len(ballot_box.changed)
         self._apply_own_times(council, ballots)
 
     def _fill_gaps(self, council: Council, now: int) -> None:

@@ -13,7 +13,7 @@ def find_closing_time(service: CouncilService, parent_id: bytes, question: bytes
     parent = service.councils.get(parent_id)
     if parent is None or not parent.entitled(service.node):
         return 0
-    if question not in parent.box.ballots and not list_instructing_ballots(parent, question):
+    if question not in parent.ballot_box.ballots and not list_instructing_ballots(parent, question):
         return 0  # This copy of the log may be behind.
     running = (one for one in list_running_about(parent, question) if can_count(parent, one))
     return min((_find_earliest_close(parent, one) for one in running), default=None)

@@ -308,7 +308,7 @@ class LastMinute:
 
     def _forget_ended(self) -> None:
         councils = self._service.councils.values()
-        for id in [id for id in self._record.ballots if not any(id in one.box.running for one in councils)]:
+        for id in [id for id in self._record.ballots if not any(id in one.ballot_box.running for one in councils)]:
             del self._record.ballots[id]
 
     def _report_waits(self, closings: list[Closing]) -> None:
@@ -323,7 +323,7 @@ class LastMinute:
 
     def _list_overdue(self) -> set[bytes]:
         """Return the ballots whose overtime pages show, whoever counts them. No operation marks its start or end."""
-        running = (one for council in self._service.councils.values() for one in council.box.running.values())
+        running = (one for council in self._service.councils.values() for one in council.ballot_box.running.values())
         due = [one for one in running if one.current.deadline <= self._service.clock()]
         if not due:
             return set()
@@ -334,7 +334,9 @@ class LastMinute:
 
     def _list_ballots(self) -> Iterator[tuple[Council, Ballot]]:
         for council in self._service.councils.values():
-            yield from ((council, one) for one in council.box.running.values() if self._is_counting(council, one))
+            yield from (
+                (council, one) for one in council.ballot_box.running.values() if self._is_counting(council, one)
+            )
 
     def _is_counting(self, council: Council, ballot: Ballot) -> bool:
         """Return whether this node's teller has yet to close the current attempt of an accepted ballot."""

@@ -71,7 +71,7 @@ class ParentGuard:
         if not self._is_guarding(council):
             return []
         child = self._service.get_council(council)
-        agreed = child.box.epochs.get(child.head.digest)
+        agreed = child.ballot_box.epochs.get(child.head.digest)
         return [
             lost
             for lost in list_lost_epochs(self._service, child)

@@ -527,7 +527,7 @@ class Teller(OperationObserver):
         """
         return (
             self._is_teller_of(council)
-            or any(self.key in ballot.tellers for ballot in council.box.running.values())
+            or any(self.key in ballot.tellers for ballot in council.ballot_box.running.values())
             or self._has_ballot_keys(council)
         )
 
@@ -540,7 +540,8 @@ class Teller(OperationObserver):
         if key_file is None or key_file.is_empty():
             return False
         return any(
-            teller == self.key and key_file.secret(key) is not None for teller, key in council.box.keys.all.values()
+            teller == self.key and key_file.secret(key) is not None
+            for teller, key in council.ballot_box.keys.all.values()
         )
 
     def _sign_action(self, council: bytes, action: TellerAction) -> bytes:

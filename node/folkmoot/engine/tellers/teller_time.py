@@ -142,7 +142,9 @@ class TellerTime:
         A clock that has drifted, or two phones in the wrong time zone, must not stop a council for weeks.
         """
         now = self._service.clock()
-        return ahead > DAY_MS or any(now - ahead < one.current.deadline <= now for one in council.box.running.values())
+        return ahead > DAY_MS or any(
+            now - ahead < one.current.deadline <= now for one in council.ballot_box.running.values()
+        )
 
     def _is_awaiting_date(self, council: Council) -> bool:
         """Return whether a ballot of a sole teller would still be open if its days off were only a wrong clock."""
@@ -159,7 +161,7 @@ class TellerTime:
 
     def _list_own_ballots(self, council: Council) -> list[Ballot]:
         """Return the running ballots that this teller counts alone."""
-        return [one for one in council.box.running.values() if one.tellers == (self._key,) and one.accepted()]
+        return [one for one in council.ballot_box.running.values() if one.tellers == (self._key,) and one.accepted()]
 
     def _find_beginning(self, ballot: Ballot) -> int:
         """Return when a ballot, or its current extension, began at the earliest, in ms since 1970."""
@@ -274,7 +276,7 @@ class TellerTime:
         head = council.head
         teams = {tuple(teller.key for teller in head.tellers)}
         if head.former or not any(teller.key == self._key for teller in head.tellers):
-            teams |= {ballot.tellers for ballot in council.box.running.values() if ballot.accepted()}
+            teams |= {ballot.tellers for ballot in council.ballot_box.running.values() if ballot.accepted()}
         keys = {key for team in teams if self._key in team for key in team} or head.serving()
         return set(head.map_teller_nodes(keys - {self._key}).values())
 
@@ -374,7 +376,13 @@ def _list_deciding_operations(council: Council, ballot: Ballot) -> list[bytes]:
     """List the operations whose arrival before a ballot's deadline decides which of its votes count."""
     departures = [id for causes, _ in council.parted().values() for id in causes]
     appointments = ballot.proxies.kept if isinstance(ballot, ItemBallot) else ()
-    return [*ballot.list_votes(), *appointments, *departures, *council.box.revocations, *council.box.rekeyed]
+    return [
+        *ballot.list_votes(),
+        *appointments,
+        *departures,
+        *council.ballot_box.revocations,
+        *council.ballot_box.rekeyed,
+    ]
 
 
 def _find_owner(council: Council, node: bytes) -> Membership | None:

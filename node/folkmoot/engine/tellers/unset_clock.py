@@ -30,7 +30,7 @@ class UnsetClock:
         self._arrivals: dict[bytes, dict[bytes, int]] = defaultdict(dict)  # Council -> operation -> uptime.
         now = clock()
         for council in () if clock.is_synchronised() else councils:
-            deadlines = [ballot.current.deadline for ballot in council.box.running.values() if ballot.accepted()]
+            deadlines = [ballot.current.deadline for ballot in council.ballot_box.running.values() if ballot.accepted()]
             if coming := [deadline for deadline in deadlines if deadline > now]:
                 self._deadlines[council.id] = min(coming)
 

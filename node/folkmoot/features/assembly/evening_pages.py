@@ -268,7 +268,7 @@ class ProxyDraft(Struct, frozen=True):
 @post("/c/{council:str}/b/{ballot:str}/proxy/{owner:str}", status_code=200, sync_to_thread=False)
 def draft_proxy_vote(visit: VisitDependency, ballot: FromPath[str], owner: FromPath[str]) -> ProxyDraft:
     """Return the fields of the vote that the signed-in member casts as the proxy of the member `owner`."""
-    item_ballot = visit.council.box.ballots.get(parse_operation_id(ballot))
+    item_ballot = visit.council.ballot_box.ballots.get(parse_operation_id(ballot))
     member = Membership(parse_operation_id(owner))
     if not isinstance(item_ballot, ItemBallot):
         raise Refused("ballot", "That vote is not part of an assembly.")

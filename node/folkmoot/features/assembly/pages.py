@@ -162,7 +162,7 @@ def build_invitation(visit: Visit, assembly: Assembly, reader: Reader) -> dict[s
     state = find_notice_state(council, assembly, reader.now)
     callers = queries.list_callers(council, assembly)
     rules = queries.get_rules(council, assembly)
-    missing = council.box.assemblies.count_missing_callers(assembly)
+    missing = council.ballot_box.assemblies.count_missing_callers(assembly)
     voters = queries.list_voters(council)
     is_caller = assembly.caller == visit.me
     return {

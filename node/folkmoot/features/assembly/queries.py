@@ -171,7 +171,7 @@ def list_callers(council: Council, assembly: Assembly) -> frozenset[bytes]:
 
 def needs_support(council: Council, assembly: Assembly) -> bool:
     """Return whether more members have to support the call for an assembly before it is valid."""
-    return council.box.assemblies.count_missing_callers(assembly) > 0 and not build_notice(council, assembly).ids
+    return council.ballot_box.assemblies.count_missing_callers(assembly) > 0 and not build_notice(council, assembly).ids
 
 
 def count_needed_callers(council: Council, me: Membership) -> int:
@@ -249,7 +249,7 @@ def _build_item(
     shown = _choose_shown(votes, states)
     state: ItemState = "waiting" if shown is None else states[shown.id]
     text = title_text(service, council, assembly.id, title)
-    progress = council.box.assemblies.get_progress(assembly, index) if assembly.convened else None
+    progress = council.ballot_box.assemblies.get_progress(assembly, index) if assembly.convened else None
     name = None if text is None else collapse_spaces(text)
     status = ItemStatus(index, item, name, tuple(votes), shown, state, progress=progress)
     is_adopted = state == "decided" and shown is not None and not is_voted_down(shown)

@@ -43,7 +43,7 @@ class _AssemblyStream(PageStream):
         if queries.get_stage(assembly, public.service.clock()) != "on":
             return []
         items = queries.list_items(public.service, council, assembly)
-        running = [ballot for ballot in assembly.votes.values() if ballot.id in council.box.running]
+        running = [ballot for ballot in assembly.votes.values() if ballot.id in council.ballot_box.running]
         votes = _preview_votes(public, assembly, items, is_wall=self.is_wall)
         return [votes, *(preview_turnout(public, ballot) for ballot in running)]
 

@@ -22,6 +22,6 @@ async def build_item_text(visit: Visit, announced: bytes, version: bytes, ballot
 
     ballot: the id of the vote on it.
     """
-    vote = None if ballot is None else visit.council.box.ballots[parse_operation_id(ballot)]
+    vote = None if ballot is None else visit.council.ballot_box.ballots[parse_operation_id(ballot)]
     found = None if version == announced else await compare_in_thread(visit.service, visit.council, announced, version)
     return ItemText(make_impersonal(await build_change(visit, version, vote)), found)

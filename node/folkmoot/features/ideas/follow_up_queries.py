@@ -34,7 +34,7 @@ def list_follow_ups(service: CouncilSource, council: Council, ask: bytes) -> lis
     ask: the question's id.
     """
     dag = council.dag
-    ballots = council.box.ballots
+    ballots = council.ballot_box.ballots
     question = dag.rows[ask]
     ideas = {dag.rows[id] for id in get_question(council, ask).ideas}
     derived = [
@@ -57,7 +57,7 @@ def _index_by_dependency(council: Council) -> dict[int, list[bytes]]:
     """Map each operation's position in the log to the ids of the proposals and ballots that build directly on it."""
     dag = council.dag
     index = dict[int, list[bytes]]()
-    for id in (*council.talk.proposals, *council.box.ballots):
+    for id in (*council.talk.proposals, *council.ballot_box.ballots):
         for row in dag.deps(dag.rows[id]):
             index.setdefault(row, []).append(id)
     return index

@@ -158,7 +158,7 @@ def _build_point(
     id = parse_operation_id(item.id)
     language = reader.language
     about = item.id
-    page = f"{'b' if id in council.box.ballots else 'm'}/{item.id}"
+    page = f"{'b' if id in council.ballot_box.ballots else 'm'}/{item.id}"
     author = None
     if (proposal := council.talk.proposals.get(id)) is not None:
         # A decision that is looked at again is the text in force, even if someone proposes another.
@@ -168,7 +168,7 @@ def _build_point(
         author = names.person(version.author)
         page = f"p/{item.id}?text={about}"
     if kind == "vote":
-        until = describe_until(find_standing(service, council, council.box.ballots[id]), language, reader.now)
+        until = describe_until(find_standing(service, council, council.ballot_box.ballots[id]), language, reader.now)
         status = language.gettext("You can vote %(until)s.", until=until)
     elif kind == "again":
         status = language.gettext("We wanted to look at this again. Is it still right?")

@@ -88,7 +88,7 @@ def _list_sources(council: Council, meeting: Meeting, decided: list[DecidedAnswe
         yield from ({one.id} for one in council.beside.about(note.id) if isinstance(one.body, Hide))
     for decision in decided:
         if decision.sort == "ballot":
-            yield set(council.box.ballots[parse_operation_id(decision.id)].certificates)
+            yield set(council.ballot_box.ballots[parse_operation_id(decision.id)].certificates)
         elif decision.epoch is not None:
             yield {council.branch.links[decision.epoch].operation}
         if decision.deed is not None and decision.on is not None:

@@ -74,8 +74,8 @@ class MeetingStart:
         if sort != "text" or proposal is None:
             return id if id in self.late else None
         for version in proposal.versions:
-            for ballot in self._council.box.adopting.get(version, ()):
-                if (end := self._find_late_end(self._council.box.ballots[ballot])) is not None:
+            for ballot in self._council.ballot_box.adopting.get(version, ()):
+                if (end := self._find_late_end(self._council.ballot_box.ballots[ballot])) is not None:
                     return end
         if returns := self.late.intersection(self._list_returns(proposal)):
             return min(returns, key=self._council.dag.rows.__getitem__)
@@ -167,7 +167,7 @@ class MeetingStart:
                 yield id, "join"
         for id in self._list_uninvited():
             yield id, "join"
-        for ballot in council.box.ballots.values():
+        for ballot in council.ballot_box.ballots.values():
             if self._was_open(ballot):
                 yield ballot.id, "vote"
                 if ballot.id in self.late and ballot.adopts in council.talk.proposal_of:

@@ -304,8 +304,8 @@ def find_topic_title(service: CouncilSource, council: Council, names: PeopleName
     proposal = talk.proposals.get(talk.proposal_of.get(id, b""))
     if proposal is not None:
         return proposal_title(service, council, proposal, proposal.versions[id])
-    if id in council.box.ballots:
-        return find_ballot_title(service, council, council.box.ballots[id])
+    if id in council.ballot_box.ballots:
+        return find_ballot_title(service, council, council.ballot_box.ballots[id])
     operation = council.meetings.said.get(id)
     if operation is not None and isinstance(operation.body, Point):
         return collapse_spaces(title_text(service, council, id, operation.body.title) or "") or None

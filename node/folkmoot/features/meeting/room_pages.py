@@ -165,7 +165,7 @@ def _find_change(visit: Visit, point: CurrentAgendaItem | None) -> ChangeView | 
     """Return the change that the text or vote under discussion would make, the same for everyone in the room."""
     if point is None or point.decided or point.over or point.sort not in ("text", "vote"):
         return None
-    ballot = visit.council.box.ballots.get(id := parse_operation_id(point.about))
+    ballot = visit.council.ballot_box.ballots.get(id := parse_operation_id(point.about))
     text = (ballot and ballot.adopts) or id
     if text not in visit.council.talk.proposal_of:
         return None

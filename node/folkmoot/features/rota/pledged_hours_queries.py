@@ -28,13 +28,15 @@ def list_hours_ballots(council: Council) -> list[tuple[Ballot, PledgeQuestion, t
     Each comes with its question, and with the first and last day of the period. Secret ballots are left out, because no
     one knows who gives how much. So are periods that no rota can cover.
     """
-    return [(council.box.ballots[id], question, days) for _, id, question, days in _list_hours_questions(council)]
+    return [
+        (council.ballot_box.ballots[id], question, days) for _, id, question, days in _list_hours_questions(council)
+    ]
 
 
 @cached_by_proposals_and_ballots
 def _list_hours_questions(council: Council) -> list[tuple[int, bytes, PledgeQuestion, tuple[date, date]]]:
     rows = []
-    for ballot in council.box.ballots.values():
+    for ballot in council.ballot_box.ballots.values():
         if ballot not in _QUESTION_CACHE:
             _QUESTION_CACHE[ballot] = (
                 None if ballot.secret else read_pledge_question(get_ballot_question(ballot.body, ballot.charter))

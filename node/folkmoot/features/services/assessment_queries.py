@@ -47,7 +47,7 @@ def map_versions(council: Council) -> Mapping[bytes, Mapping[bytes, BranchEpoch]
 @cached_by_proposals_and_ballots
 def _map_pinning_ballots(council: Council) -> Mapping[bytes, set[bytes]]:
     ballots = defaultdict[bytes, set[bytes]](set)
-    for ballot in council.box.ballots.values():
+    for ballot in council.ballot_box.ballots.values():
         if len(ballot.body.pins) == 1 and ballot.body.effect is None and not ballot.endorsing:
             ballots[ballot.body.pins[0]].add(ballot.id)
     return ballots
@@ -67,7 +67,7 @@ def _list_plain_ballots(council: Council, version: bytes) -> list[Ballot]:
     Those from before it came into force are left out, or its author could try versions until a lot suited her.
     """
     start = map_versions(council).get(council.talk.proposal_of.get(version, b""), {}).get(version)
-    pinning = (council.box.ballots[id] for id in _map_pinning_ballots(council).get(version, ()))
+    pinning = (council.ballot_box.ballots[id] for id in _map_pinning_ballots(council).get(version, ()))
     ballots = [
         ballot
         for ballot in pinning

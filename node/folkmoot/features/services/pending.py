@@ -29,7 +29,7 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         due = max(day_start(it.terms.review, snapshot.zone), council.time_of(start.operation))
         asked = {parse_operation_id(one.membership or "") for one in it.waiting if it.step == "assess"}
         requests = [ActionRequest("assess", asked, due)] if asked else []
-        results = [council.box.ballots[parse_operation_id(ballot)].final for ballot in it.terms.ballots]
+        results = [council.ballot_box.ballots[parse_operation_id(ballot)].final for ballot in it.terms.ballots]
         if results:
             time = min(snapshot.now, max(result.time for result in results if result))
             requests.append(ActionRequest("assess", snapshot.members - asked, time, fresh=True, says=_GRADED))

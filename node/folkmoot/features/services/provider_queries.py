@@ -34,7 +34,7 @@ def list_providers_before(council: Council, names: PeopleNames, draw: Ballot, te
     reason, members whose names were erased are included.
     """
     versions = council.talk.proposals[council.talk.proposal_of[draw.body.pins[0]]].versions
-    adopting = (ballot for version in versions for ballot in council.box.adopting.get(version, ()))
+    adopting = (ballot for version in versions for ballot in council.ballot_box.adopting.get(version, ()))
     volunteers = {
         one.author
         for one in council.beside.about(*versions, *adopting)

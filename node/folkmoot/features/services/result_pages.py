@@ -30,7 +30,7 @@ def _build_result(visit: Visit, id: bytes) -> ServiceResult | None:
     council = visit.council
     names = visit.names
     language = get_reader(visit).language
-    ballot = council.box.ballots.get(id)
+    ballot = council.ballot_box.ballots.get(id)
     if ballot is None or (found := find_pinned_terms(visit.service, council, ballot)) is None:
         return None
     version, terms = found

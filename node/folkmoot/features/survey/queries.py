@@ -217,7 +217,7 @@ class _Inquiry:
         If there are several, it is the latest with a result that can be sent, or else the running one with the most
         voters, or else the latest.
         """
-        matches = sorted(filter(self._can_answer, self.child.box.ballots.values()), key=self._rank, reverse=True)
+        matches = sorted(filter(self._can_answer, self.child.ballot_box.ballots.values()), key=self._rank, reverse=True)
         if len(matches) < 2:
             return next(iter(matches), None)
         return next((ballot for ballot in matches if self._find_sendable_sums(ballot)), matches[0])

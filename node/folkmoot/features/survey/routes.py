@@ -53,11 +53,11 @@ def survey_proof(
     parent = local.get_council(council)
     id = parse_operation_id(ballot)
     statements = queries.read_statements(local.service, parent, queries.get_survey(parent, parse_operation_id(survey)))
-    child = next((one for one in local.service.councils.values() if id in one.box.ballots), None)
+    child = next((one for one in local.service.councils.values() if id in one.ballot_box.ballots), None)
     proof = (
         None
         if child is None or statements is None
-        else queries.build_proof(local.service, child, child.box.ballots[id], statements)
+        else queries.build_proof(local.service, child, child.ballot_box.ballots[id], statements)
     )
     if proof is None:
         raise Refused(

@@ -211,7 +211,7 @@ def list_open_contributions(
     answers = []
     for charges in groups:
         first = charges[0]
-        ballot = council.box.ballots.get(first.ballot or b"")
+        ballot = council.ballot_box.ballots.get(first.ballot or b"")
         household = normalize_name(first.household)
         on = first.entry.id if ballot is None else ballot.id
         is_secret = ballot is not None and bool(ballot.secret)
@@ -251,7 +251,7 @@ def list_fund_debts(council: Council, names: PeopleNames) -> list[FundDebt]:
     debtors = Debtors(council, names)
     by_debtor = defaultdict[tuple[Membership | None, str], list[Charge]](list)
     for charge in chain.from_iterable(groups):
-        ballot = council.box.ballots.get(charge.ballot or b"")
+        ballot = council.ballot_box.ballots.get(charge.ballot or b"")
         who = None if ballot is not None and ballot.secret else debtors.find(charge)
         by_debtor[who if who in council.head.members else None, charge.entry.body.unit].append(charge)
     return [

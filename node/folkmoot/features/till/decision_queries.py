@@ -33,7 +33,7 @@ _MAX_CHOICES: Final = 30
 
 def is_decided(council: Council, names: PeopleNames, decision: bytes) -> bool:
     """Return whether a proposal was adopted, or a ballot approved or chose something."""
-    if (ballot := council.box.ballots.get(decision)) is None:
+    if (ballot := council.ballot_box.ballots.get(decision)) is None:
         return council.adopted(decision) is not None
     result = build_result_line(council, names, ballot)
     return result is not None and result.is_decision
@@ -41,7 +41,7 @@ def is_decided(council: Council, names: PeopleNames, decision: bytes) -> bool:
 
 def format_decision_title(service: CouncilSource, council: Council, names: PeopleNames, decision: bytes) -> str:
     """Return the title of a ballot, or of a proposal's adopted version."""
-    if (ballot := council.box.ballots.get(decision)) is not None:
+    if (ballot := council.ballot_box.ballots.get(decision)) is not None:
         return find_ballot_title(service, council, ballot) or names.language.gettext("A vote")
     adopted = council.adopted(decision)
     return format_version_title(service, council, decision if adopted is None else adopted.version)
@@ -66,7 +66,7 @@ def _is_budget(ballot: Ballot) -> bool:
 def _sum_allocations(service: CouncilSource, council: Council, names: PeopleNames, decision: bytes) -> dict[str, int]:
     """Map currencies to what a decision allocates: its own amount if it has one, else the money set aside for it."""
     sums = dict(_sum_by_unit(get_spending(council).set_aside.get(decision, ())))
-    if (ballot := council.box.ballots.get(decision)) is None:
+    if (ballot := council.ballot_box.ballots.get(decision)) is None:
         if stated := hooks.find_allocation.find(service.faults, service, council, decision):
             sums[stated[1]] = stated[0]
     elif _is_budget(ballot) and (unit := find_fund_currency(council)):
@@ -96,7 +96,7 @@ def build_decision_money(
 ) -> DecisionMoney:
     """Return the sums of a decision, as `find_decision` names it, and its latest `most` entries, or all."""
     spending = get_spending(council)
-    ballot = council.box.ballots.get(decision)
+    ballot = council.ballot_box.ballots.get(decision)
     charges = [] if ballot is None else group_charges(council).get(decision, [])
     credits = [
         (Part(*one), charge.household) for charge in charges for one in charge.credits if moves_money(one.entry.body)
@@ -184,7 +184,7 @@ def list_decision_choices(
 
 
 def _allows_spending(service: CouncilSource, council: Council, names: PeopleNames, decision: bytes | None) -> bool:
-    ballot = council.box.ballots.get(decision or b"")
+    ballot = council.ballot_box.ballots.get(decision or b"")
     if ballot is None:
         return True
     if ballot.drawn or elects_people(ballot.body):

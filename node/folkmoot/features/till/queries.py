@@ -352,7 +352,7 @@ class _AnswerBuilder:
         return "correction" if find_reversed_entry(self._book, entry) else "payment"
 
     def _build_decision(self, id: bytes) -> DecisionNamed:
-        ballot = self._council.box.ballots.get(id)
+        ballot = self._council.ballot_box.ballots.get(id)
         title = (
             format_version_title(self._service, self._council, id)
             if ballot is None

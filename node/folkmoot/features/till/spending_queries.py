@@ -36,7 +36,7 @@ class Spending(NamedTuple):
 
 def find_decision(council: Council, id: bytes | None) -> bytes | None:
     """Return the proposal or ballot that an id names. Versions, and votes to adopt them, count as their proposal."""
-    ballot = council.box.ballots.get(id or b"")
+    ballot = council.ballot_box.ballots.get(id or b"")
     if ballot is None:
         return council.talk.proposal_of.get(id or b"")
     return council.talk.proposal_of.get(ballot.adopts or ballot.body.endorses or b"", ballot.id)

@@ -104,7 +104,7 @@ def has_work_between(service: CouncilSource, council: Council, first: date, last
 def _list_rating_ballots(council: Council) -> list[Ballot]:
     return [
         ballot
-        for ballot in reversed(council.box.ballots.values())
+        for ballot in reversed(council.ballot_box.ballots.values())
         if ballot.body.question.rule == VOTE_RULE and ballot.certified
     ]
 
@@ -168,7 +168,7 @@ def draft_share(
     amount: in the smallest coin of the currency `unit`.
     days: the first and the last day whose hours count.
     """
-    vote = council.box.ballots.get(parse_operation_id(ballot))
+    vote = council.ballot_box.ballots.get(parse_operation_id(ballot))
     ratings = (
         None if vote is None or vote.body.question.rule != VOTE_RULE else _find_task_ratings(service, council, vote)
     )
@@ -287,7 +287,7 @@ def _list_agreed_shares(service: CouncilSource, council: Council, names: PeopleN
 
 def _is_rating_ballot(council: Council, id: str) -> bool:
     try:
-        ballot = council.box.ballots.get(parse_operation_id(id))
+        ballot = council.ballot_box.ballots.get(parse_operation_id(id))
     except Malformed:
         return False
     return ballot is not None and ballot.body.question.rule == VOTE_RULE

@@ -49,7 +49,7 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
         is_undone=id in list_corrected_entries(council),
         decision=decision
         and (
-            f"{'b' if decision in council.box.ballots else 'p'}/{format_operation_id(decision)}",
+            f"{'b' if decision in council.ballot_box.ballots else 'p'}/{format_operation_id(decision)}",
             format_decision_title(visit.service, council, visit.names, decision),
         ),
         decisions=list_decision_choices(visit.service, council, visit.names) if can_name else [],

@@ -60,7 +60,7 @@ def _list_contribution_items(snapshot: CouncilSnapshot, treasurers: MemberSet) -
     unit = find_usual_currency(snapshot.council)
     can = {"book.entry": treasurers}
     for pledge in list_pledges(snapshot.service, snapshot.council, snapshot.names, unit):
-        ballot = snapshot.council.box.ballots[parse_operation_id(pledge.ballot)]
+        ballot = snapshot.council.ballot_box.ballots[parse_operation_id(pledge.ballot)]
         deadline = find_standing(snapshot.service, snapshot.council, ballot).end
         # Without any money in the accounts, the round may have been about hours. The page still offers it.
         requests = (

@@ -65,7 +65,7 @@ def list_pledges(service: CouncilSource, council: Council, names: PeopleNames, u
         will be used.
     """
     since = service.clock() - _OFFERED_FOR
-    recent = [vote for vote in council.box.ballots.values() if vote.body.deadline >= since]
+    recent = [vote for vote in council.ballot_box.ballots.values() if vote.body.deadline >= since]
     rounds = [vote for vote in recent if (question := find_pledge_question(vote)) is not None and question.days is None]
     billed = {
         entry.body.on
@@ -155,7 +155,7 @@ def list_contributors(council: Council, names: PeopleNames) -> Iterator[tuple[Me
 
 def _list_pledgers(council: Council) -> frozenset[Membership]:
     """Return the members who promised an amount in a non-secret ballot that led to requests for payment."""
-    ballots = council.box.ballots
+    ballots = council.ballot_box.ballots
     rounds = [
         ballots[on]
         for entry in list_monthly_requests(council)
@@ -169,7 +169,7 @@ def list_anonymous_accounts(council: Council) -> frozenset[str]:
 
     Payments for them are recorded without names.
     """
-    secret = {ballot.id for ballot in council.box.ballots.values() if ballot.secret}
+    secret = {ballot.id for ballot in council.ballot_box.ballots.values() if ballot.secret}
     accounts: set[str] = set()
     for entry in council.book.entries():
         if entry.body.heading == CONTRIBUTIONS_HEADING and entry.body.on in secret:

@@ -150,7 +150,9 @@ class RoomTasks:
     def _is_cut_off(self) -> bool:
         """Return whether a vote in overtime waits until the host can be reached."""
         service = self._node.service
-        ballots = ((council, one) for council in service.councils.values() for one in council.box.running.values())
+        ballots = (
+            (council, one) for council in service.councils.values() for one in council.ballot_box.running.values()
+        )
         waits = (service.find_count_wait(council, ballot) for council, ballot in ballots)
         return any(wait is not None and wait.reason == "connection" for wait in waits)
 
@@ -168,7 +170,7 @@ class RoomTasks:
         for council in self._node.service.councils.values():
             yield from (
                 ballot.current.deadline
-                for ballot in council.box.running.values()
+                for ballot in council.ballot_box.running.values()
                 if ballot.current.deadline <= now and not ballot.withdrawn() and not lacks_keys(ballot)
             )
 

@@ -43,7 +43,7 @@ def find_next_end(councils: Iterable[Council], now: int) -> int | None:
 
     Times are in ms since 1970.
     """
-    ends = (ballot.current.deadline for council in councils for ballot in council.box.running.values())
+    ends = (ballot.current.deadline for council in councils for ballot in council.ballot_box.running.values())
     return min((end for end in ends if end > now), default=None)
 
 

@@ -148,7 +148,7 @@ def _describe_text(service: CouncilSource, council: Council, names: PeopleNames,
 
 def _describe_vote(service: CouncilSource, council: Council, names: PeopleNames, effect: DecisionEntry) -> str:
     language = names.language
-    vote = describe_ballot(service, council, council.box.ballots.get(effect["ballot"]))
+    vote = describe_ballot(service, council, council.ballot_box.ballots.get(effect["ballot"]))
     if "committee" in effect:
         committee = format_committee_name(effect["committee"], language)
         return language.gettext("%(vote)s was decided by %(committee)s", vote=vote, committee=committee)
@@ -158,7 +158,7 @@ def _describe_vote(service: CouncilSource, council: Council, names: PeopleNames,
 def _describe_lapse(service: CouncilSource, council: Council, names: PeopleNames, effect: LapseEntry) -> str:
     language = names.language
     if "ballot" in effect:
-        subject = describe_ballot(service, council, council.box.ballots.get(effect["ballot"]))
+        subject = describe_ballot(service, council, council.ballot_box.ballots.get(effect["ballot"]))
     else:
         motion = council.motions.get(effect["reason"])
         subject = (

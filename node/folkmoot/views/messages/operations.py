@@ -171,8 +171,8 @@ def describe_operation(
             return get_title(target)
         if (suggestion := council.beside.suggestion(target)) is not None:
             return f"a suggestion for {get_title(suggestion.on)}"
-        if target in council.box.ballots:
-            return describe_ballot(service, council, council.box.ballots[target])
+        if target in council.ballot_box.ballots:
+            return describe_ballot(service, council, council.ballot_box.ballots[target])
         if target in council.anchors.said:
             return "a question of a common council"
         if target in council.motions:
@@ -215,8 +215,8 @@ def describe_operation(
             return f"{name} invited {uses} {'person' if uses == 1 else 'people'}"
     target = getattr(body, "on", b"")
     target_name = (
-        describe_ballot(service, council, council.box.ballots[target])
-        if target in council.box.ballots
+        describe_ballot(service, council, council.ballot_box.ballots[target])
+        if target in council.ballot_box.ballots
         else get_title(target)
     )
     texts = _get_texts(kind)

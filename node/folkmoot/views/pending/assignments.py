@@ -83,7 +83,7 @@ def _build_decision_item(snapshot: CouncilSnapshot, decision: bytes) -> PendingI
     """
     service = snapshot.service
     council = snapshot.council
-    ballot = council.box.ballots.get(decision)
+    ballot = council.ballot_box.ballots.get(decision)
     if ballot is not None:
         can = {"talk.deed": snapshot.members}
         return PendingItem(format_operation_id(decision), title=find_ballot_title(service, council, ballot), can=can)

@@ -182,7 +182,7 @@ def _get_voter_statuses(facts: BallotFacts, *voters: bytes) -> dict[bytes, _Vote
 def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     service = snapshot.service
     council = snapshot.council
-    for ballot in council.box.running.values():
+    for ballot in council.ballot_box.running.values():
         if ballot.drawn or ballot.endorsing or is_part_of_question(service, council, ballot):
             continue
         if is_step_of_question(service, council, ballot):
@@ -285,7 +285,7 @@ def _build_unopened_item(snapshot: CouncilSnapshot, ballot: Ballot, end: int) ->
     members = snapshot.voters & {ballot.opener} or snapshot.voters
     retries = [
         other
-        for other in snapshot.council.box.running.values()
+        for other in snapshot.council.ballot_box.running.values()
         if other.opener in members and _is_repeated_question(snapshot, other, ballot)
     ]
     request = ActionRequest("unopened", [] if retries else members, end, ballot.opener)
@@ -297,7 +297,9 @@ def _build_lost_item(snapshot: CouncilSnapshot, ballot: Ballot) -> PendingItem:
     council = snapshot.council
     dag = snapshot.council.dag
     later = (
-        one for one in council.box.ballots.values() if dag.depth[dag.rows[one.id]] > dag.depth[dag.rows[ballot.id]]
+        one
+        for one in council.ballot_box.ballots.values()
+        if dag.depth[dag.rows[one.id]] > dag.depth[dag.rows[ballot.id]]
     )
     if any(_is_repeated_question(snapshot, one, ballot) for one in later):
         return PendingItem(format_operation_id(ballot.id), ())

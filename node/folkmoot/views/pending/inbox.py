@@ -130,7 +130,7 @@ def _build_inbox_item(
 
 def _get_item_page(council: Council, id: bytes) -> str:
     """Return the path of the page of a ballot, proposal or motion, relative to the council's URL, such as `b/ID`."""
-    if id in council.box.ballots:
+    if id in council.ballot_box.ballots:
         prefix = "b"
     elif id in council.talk.proposals:
         prefix = "p"

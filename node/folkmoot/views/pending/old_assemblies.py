@@ -18,7 +18,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     council = snapshot.council
     for id, epoch in map_outdated_results(council).items():
         if (end := find_alarm_end(council, epoch)) is None or not snapshot.has_passed(end):
-            title = find_ballot_title(snapshot.service, council, council.box.ballots[id])
+            title = find_ballot_title(snapshot.service, council, council.ballot_box.ballots[id])
             request = ActionRequest("old-assembly", snapshot.members, words=title or "…")
             headline = snapshot.names.language.gettext("An unexpected result")
             yield PendingItem(format_operation_id(id), (request,), headline, is_optional=True)

@@ -117,7 +117,7 @@ def _ask_for_endorsement(snapshot: CouncilSnapshot, asked: AskedAnswer) -> Itera
     text = asked.endorsement
     assert text.ballot is not None
     parent = snapshot.service.councils[parse_operation_id(text.council)]
-    above = parent.box.ballots[parse_operation_id(text.ballot)]
+    above = parent.ballot_box.ballots[parse_operation_id(text.ballot)]
     window = find_answer_window(snapshot.service, council, above)
     if window is None or snapshot.has_voting_ended(window):
         return
@@ -182,7 +182,7 @@ def _list_missing_delegates(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     }
     handled |= {one.effect.parent for one in council.head.pending.values() if isinstance(one.effect, Mandated)}
     # No one has to volunteer while a vote to choose the delegate is open.
-    for ballot in council.box.running.values():
+    for ballot in council.ballot_box.running.values():
         effect = read_effect(ballot.body.effect)
         if isinstance(effect, Mandated | ElectDelegates) and is_open(service, council, ballot):
             handled.add(effect.parent)

@@ -207,7 +207,7 @@ class _QuietProposals:
         council = self._council
         if id in self._erased or id in self._active or len(proposal.versions) > 1 or proposal.withdrawn:
             return None
-        if id in council.beside.suggested or council.box.adopting.get(id) or self._needed <= 1:
+        if id in council.beside.suggested or council.ballot_box.adopting.get(id) or self._needed <= 1:
             return None
         if is_reserved(council, id) or id in council.beside.drafted:
             return None
@@ -343,9 +343,9 @@ def _list_done(wording: Wording) -> MemberSet:
 
 def _list_answered(snapshot: CouncilSnapshot, wording: Wording) -> MemberSet:
     """Return the members who agree to a wording, objected to it, or voted on it."""
-    box = snapshot.council.box
+    ballot_box = snapshot.council.ballot_box
     yes = _list_agreed(wording)
-    ballots = (box.ballots[id] for version in wording.ids for id in box.adopting.get(version, ()))
+    ballots = (ballot_box.ballots[id] for version in wording.ids for id in ballot_box.adopting.get(version, ()))
     return yes | _list_objectors(snapshot, wording) | {cast.voter for one in ballots for cast in one.casts.values()}
 
 

@@ -134,7 +134,9 @@ def _describe_effect(
 
 
 def _describe_vote(service: CouncilSource, home: Council, question: Question) -> Question:
-    ballot = build_ballot_answer(service, home, home.box.ballots[parse_operation_id(question.id)], voter=NO_VOTER)
+    ballot = build_ballot_answer(
+        service, home, home.ballot_box.ballots[parse_operation_id(question.id)], voter=NO_VOTER
+    )
     words = (*(one.text for one in ballot.texts), ballot.effect_words, ballot.text)
     question = replace(
         question,
@@ -169,8 +171,8 @@ def _describe_above(service: CouncilSource, home: Council, question: Question, i
         return _add_rule(question, item.route.question)
     else:
         id = parse_operation_id(item.id)
-        origin = next(one for one in service.councils.values() if id in one.box.ballots)
-        ballot = origin.box.ballots[id]
+        origin = next(one for one in service.councils.values() if id in one.ballot_box.ballots)
+        ballot = origin.ballot_box.ballots[id]
         rule = build_question(build_shown_question(PeopleNames(service, origin), ballot), len(ballot.roll))
         parent = item.through or format_operation_id(origin.id)
     if step == "tier vote":
@@ -182,7 +184,9 @@ def _describe_above(service: CouncilSource, home: Council, question: Question, i
 
 def _list_further_signatures(service: CouncilSource, home: Council, approval: bytes) -> list[str]:
     """Say what is signed together with an answer to the ballot `approval`."""
-    above = next(one.box.ballots[approval] for one in service.councils.values() if approval in one.box.ballots)
+    above = next(
+        one.ballot_box.ballots[approval] for one in service.councils.values() if approval in one.ballot_box.ballots
+    )
     running = list_answer_ballots(service, home, above)
     lines = [_ALSO_VOTES] if running or needs_answer_ballot(service, home, above, running) else []
     return lines if find_implied_answer(service, above) is None else [*lines, IMPLIED_ANSWER]

@@ -77,7 +77,9 @@ def list_assent_notes(service: CouncilSource, council: Council, me: bytes) -> li
     Notes on running ballots are left out, since the ballots' own answers say more.
     """
     snapshot = CouncilSnapshot(service, council, me=Membership(me))
-    ended = [note for note in list_vote_notes(snapshot) if parse_operation_id(note.id) not in council.box.running]
+    ended = [
+        note for note in list_vote_notes(snapshot) if parse_operation_id(note.id) not in council.ballot_box.running
+    ]
     above = (*list_advice_notes(snapshot), *list_delivery_notes(snapshot), *list_tally_notes(snapshot))
     return [
         TurnAnswer(
@@ -118,7 +120,7 @@ def _describe_question(snapshot: CouncilSnapshot, motion: bytes) -> tuple[str, P
     parent = (
         find_asking_council(service.councils, effect.parent, effect.ballot) if isinstance(effect, Instruct) else None
     )
-    if isinstance(effect, Instruct) and parent is not None and (ballot := parent.box.ballots.get(effect.ballot)):
+    if isinstance(effect, Instruct) and parent is not None and (ballot := parent.ballot_box.ballots.get(effect.ballot)):
         id = format_operation_id(ballot.id)
         window = find_answer_window(service, council, ballot)
         end = find_standing(service, parent, ballot).end if window is None or window.route is None else window.end

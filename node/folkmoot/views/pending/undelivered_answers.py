@@ -79,7 +79,7 @@ def _list_lost_tallies(snapshot: CouncilSnapshot, expiry: NoticeExpiry) -> Itera
     home = snapshot.council
     questions = {question for _, question in group_instructions(home)} if sends_tallies(home) else set()
     for origin in list_councils_above(service, home) if questions else ():
-        for ballot in (origin.box.ballots[id] for id in sorted(questions & origin.box.ballots.keys())):
+        for ballot in (origin.ballot_box.ballots[id] for id in sorted(questions & origin.ballot_box.ballots.keys())):
             if ballot.final is None or expiry.has_expired(get_arrival(service, origin, ballot.final.operation)):
                 continue
             if find_standing(service, origin, ballot).phase == "failed":

@@ -57,8 +57,8 @@ def _list_unfollowed(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
     expiry = NoticeExpiry(snapshot, me)
     for origin, answering in list_tiers_above(service, home):
         parent = origin if answering is home else answering
-        recent = islice(reversed(origin.box.ballots.items()), _RECENT_BALLOTS)
-        for id, ballot in {**origin.box.running, **dict(recent)}.items():
+        recent = islice(reversed(origin.ballot_box.ballots.items()), _RECENT_BALLOTS)
+        for id, ballot in {**origin.ballot_box.running, **dict(recent)}.items():
             if ballot.endorsing or (ballot.final and expiry.has_expired(origin.time_of(ballot.final.operation))):
                 continue
             is_answered = (parent.id, id) in group_instructions(home) or list_instructing_ballots(home, id)

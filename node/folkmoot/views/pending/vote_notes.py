@@ -105,8 +105,8 @@ def _list_recent_ballots(snapshot: CouncilSnapshot, council: Council, expiry: No
     """Yield the ballots that are undecided, or whose end the reader may not have seen.
     Their pages keep notes for good.
     """
-    recent = islice(reversed(council.box.ballots.items()), _RECENT_BALLOTS)
-    for ballot in {**council.box.running, **dict(recent)}.values():
+    recent = islice(reversed(council.ballot_box.ballots.items()), _RECENT_BALLOTS)
+    for ballot in {**council.ballot_box.running, **dict(recent)}.values():
         if ballot.endorsing:
             continue
         if ballot.final is not None:

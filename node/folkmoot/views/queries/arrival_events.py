@@ -86,7 +86,7 @@ def _build_ballot_event(service: CouncilService, council: Council, operation: Op
     """Return an extra event if an operation with an effect has opened a ballot or certified its result, else None."""
     id = operation.id
     kind = operation.kind
-    ballots = council.box.ballots
+    ballots = council.ballot_box.ballots
     names = PeopleNames(service, council)
     if kind in ("ballot.open", "assembly.open") and id in ballots:
         line = build_ballot_line(service, council, names, ballots[id])

@@ -52,7 +52,7 @@ def cached_by_epochs(compute: Callable[[Council], T]) -> Callable[[Council], T]:
 
 def cached_by_results(compute: Callable[[Council], T]) -> Callable[[Council], T]:
     """Decorator: cache a function of a council until a ballot's signed result arrives or may have been discarded."""
-    return cache_value(compute, lambda council: (council.box.results,))
+    return cache_value(compute, lambda council: (council.ballot_box.results,))
 
 
 def cached_by_subject(
@@ -76,7 +76,9 @@ def cached_by_texts(compute: Callable[[Council], T]) -> Callable[[Council], T]:
 def cached_by_proposals_and_ballots(compute: Callable[[Council], T]) -> Callable[[Council], T]:
     """Decorator: cache a function of a council until a proposal or a ballot is added or discarded."""
     # Discarding a ballot increases `results`, so the key changes even if another ballot is added at the same time.
-    return cache_value(compute, lambda council: (council.talk.changes, council.box.results, len(council.box.ballots)))
+    return cache_value(
+        compute, lambda council: (council.talk.changes, council.ballot_box.results, len(council.ballot_box.ballots))
+    )
 
 
 def cached_by_motions(compute: Callable[[Council], T]) -> Callable[[Council], T]:

@@ -155,7 +155,7 @@ class _Comparison:
         """Return whether the copy has a result, lacks it, has a different one, or knows that others counted then."""
         if result.record in self._recorded:
             return "here"
-        ballot = self._council.box.ballots.get(parse_operation_id(result.ballot))
+        ballot = self._council.ballot_box.ballots.get(parse_operation_id(result.ballot))
         signed = [] if ballot is None else [certified.record for _, certified in ballot.certificates.values()]
         finals = {digest(one).hex() for one in signed if read_decision(one)["outcome"] not in _NOT_FINAL}
         if finals - {result.record}:

@@ -138,7 +138,7 @@ def list_open_votes(service: CouncilSource, council: Council) -> list[Ballot]:
     A council cannot move to another computer while it has any. Ballots that have failed are left out, since they
     decide nothing and may never get a signed result.
     """
-    return [one for one in council.box.running.values() if is_undecided(service, council, one)]
+    return [one for one in council.ballot_box.running.values() if is_undecided(service, council, one)]
 
 
 def skips_groups(service: CouncilSource, council: Council, tellers: set[bytes]) -> bool:

@@ -69,7 +69,7 @@ def is_impersonal_proposal(council: Council, proposal: Proposal) -> bool:
 
 def list_impersonal_ballots(council: Council, names: PeopleNames) -> list[Ballot]:
     """List the running ballots that are not about individual members, the earliest deadline first."""
-    ballots = [ballot for ballot in council.box.running.values() if is_impersonal_ballot(council, names, ballot)]
+    ballots = [ballot for ballot in council.ballot_box.running.values() if is_impersonal_ballot(council, names, ballot)]
     return sorted(ballots, key=lambda ballot: (ballot.current.deadline, ballot.id))
 
 
@@ -91,7 +91,7 @@ def list_impersonal_decisions(
         id = parse_operation_id(decision.id)
         if decision.title is None or decision.sort == "motion":
             continue
-        if decision.sort == "ballot" and not is_impersonal_ballot(council, names, council.box.ballots[id]):
+        if decision.sort == "ballot" and not is_impersonal_ballot(council, names, council.ballot_box.ballots[id]):
             continue
         if decision.sort == "proposal" and not is_impersonal_proposal(council, council.talk.proposals[id]):
             continue
@@ -105,7 +105,7 @@ def is_impersonal_item(council: Council, names: PeopleNames, id: bytes) -> bool:
 
     id: the id of a ballot, a proposal, or a version of a proposal's text.
     """
-    ballot = council.box.ballots.get(id)
+    ballot = council.ballot_box.ballots.get(id)
     proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, id))
     if ballot is not None:
         return is_impersonal_ballot(council, names, ballot)

@@ -36,7 +36,7 @@ def reason_without_effect(service: CouncilSource, council: Council, id: bytes) -
             "The person who signed this is no longer a member, or that device was removed, before other members received it. "
             "If you are still a member, do it again on another device."
         )
-    ballot = council.box.ballots.get(operation.body["ballot"]) if operation.kind == "ballot.cast" else None
+    ballot = council.ballot_box.ballots.get(operation.body["ballot"]) if operation.kind == "ballot.cast" else None
     if ballot is not None:
         return _describe_uncounted_vote(service, council, ballot, id)
     if operation.kind == "motion.assent" and _is_spent_assent(council, id, operation.body["motion"]):

@@ -99,7 +99,7 @@ def list_news(
 
 def _list_unopened_votes(service: CouncilSource, council: Council, me: bytes, since: int) -> Iterator[NewsAnswer]:
     """Yield a news item for each ballot that the member `me` started after `since` (ms) and the tellers declined."""
-    for ballot in council.box.running.values():
+    for ballot in council.ballot_box.running.values():
         if ballot.opener != me or not find_standing(service, council, ballot).never_opened:
             continue
         if (time := signed_at(service, council, ballot.id)) > since:

@@ -205,8 +205,8 @@ def resolve_operation(
 
 def _is_open(service: CouncilSource, council: Council, id: bytes) -> bool:
     """Return whether a proposal or a ballot can still be decided."""
-    if id in council.box.ballots:
-        return is_undecided(service, council, council.box.ballots[id])
+    if id in council.ballot_box.ballots:
+        return is_undecided(service, council, council.ballot_box.ballots[id])
     proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, b""))
     return proposal is not None and not council.withdrawn(proposal.id) and proposal.id not in council.head.adopted
 
@@ -249,7 +249,7 @@ def _find_by_title(
     titles = [
         (id, title)
         for id, title in all_titles
-        if id not in council.talks.said and (kind is None or (id in council.box.ballots) == (kind == "ballot"))
+        if id not in council.talks.said and (kind is None or (id in council.ballot_box.ballots) == (kind == "ballot"))
     ]
     matches = _match_titles(titles, query)
     if not matches and normalized_name(query) in LATEST_WORDS:
@@ -279,7 +279,7 @@ def _match_titles(titles: list[tuple[bytes, str]], query: str) -> set[bytes]:
 
 
 def _get_titled_kind(council: Council, id: bytes) -> str:
-    if id in council.box.ballots:
+    if id in council.ballot_box.ballots:
         return "ballot.open"
     if id in council.talks.said:
         return "talk.open"
@@ -295,7 +295,7 @@ def find_title(service: CouncilSource, council: Council, id: bytes) -> str | Non
     if (anchor := council.anchors.said.get(id)) is not None:
         item = find_item_above(service, council, anchor.body.on)
         return None if item is None else find_title(service, item.council, item.id)
-    if (ballot := council.box.ballots.get(id)) is not None:
+    if (ballot := council.ballot_box.ballots.get(id)) is not None:
         return find_ballot_title(service, council, ballot)
     if (talk := council.talks.said.get(id)) is not None:
         return load_title(service, council, id, talk.body.title)
@@ -316,7 +316,7 @@ def _list_titles(service: CouncilSource, council: Council) -> Iterator[tuple[byt
     for proposal in council.talk.proposals.values():
         for version in () if proposal.id in suggestions else proposal.versions.values():
             yield proposal.id, load_title(service, council, version.id, version.body.title) or ""
-    for ballot in council.box.ballots.values():
+    for ballot in council.ballot_box.ballots.values():
         yield ballot.id, find_ballot_title(service, council, ballot) or ""
     for talk in council.talks.said.values():
         yield talk.id, load_title(service, council, talk.id, talk.body.title) or ""

@@ -74,7 +74,7 @@ class ReportBuilder:
         self._questions = dict[bytes, dict[bytes, FederationQuestion]]()
         self._endorsements = dict[tuple[bytes, bytes], list[Ballot]]()
         for council in (home, *self._above):
-            for ballot in council.box.ballots.values():
+            for ballot in council.ballot_box.ballots.values():
                 if proposal := council.talk.proposal_of.get(ballot.body.endorses or b""):
                     self._endorsements.setdefault((council.id, proposal), []).append(ballot)
 
@@ -151,7 +151,7 @@ class ReportBuilder:
         return _Source(council, None, self._find_question(council, id))
 
     def _find_ballot_in(self, council: Council, row: DecidedAnswer) -> Ballot | None:
-        return council.box.ballots.get(parse_operation_id(row.id)) or self._find_endorsement(council, row)
+        return council.ballot_box.ballots.get(parse_operation_id(row.id)) or self._find_endorsement(council, row)
 
     def _find_question(self, council: Council, id: bytes) -> FederationQuestion | None:
         """Return the question of a version, motion or ballot. The first call for a council reads its whole history."""

@@ -61,13 +61,13 @@ def _follow_operation(service: CouncilSource, council: Council, id: bytes) -> Pr
     body = envelope.operation.body
     is_valid = id not in council.without_effect and council.dag.is_kept(council.dag.rows[id])
     if is_valid and kind in ("ballot.cast", "proxy.cast"):
-        return build_vote_progress(service, council, council.box.ballots[body["ballot"]], id)
+        return build_vote_progress(service, council, council.ballot_box.ballots[body["ballot"]], id)
     if is_valid and kind == "motion.assent":
         return _follow_operation(service, council, body["motion"])
     if (reason := reason_without_effect(service, council, id)) is not None:
         return ProgressAnswer.failed("without-effect", f"This was recorded, but has no effect: {reason}")
-    if id in council.box.ballots:
-        return build_ballot_progress(service, council, council.box.ballots[id])
+    if id in council.ballot_box.ballots:
+        return build_ballot_progress(service, council, council.ballot_box.ballots[id])
     if id in council.motions:
         return _follow_motion(service, council, id)
     if id in council.talk.proposal_of:
@@ -171,7 +171,7 @@ def _follow_version(service: CouncilSource, council: Council, id: bytes) -> Prog
     if coming != adopted:
         return _UNRECORDED
     effect = Adopt(proposal.id, id, None if adopted is None else adopted.version, adopted.matter if adopted else "")
-    is_voted_on = any(ballot in council.box.running for ballot in council.box.adopting.get(id, ()))
+    is_voted_on = any(ballot in council.ballot_box.running for ballot in council.ballot_box.adopting.get(id, ()))
     if (reason := find_obsolete_reason(council, effect, by_vote=is_voted_on)) is not None:
         return ProgressAnswer.failed("lapsed", f"This text cannot be adopted: {describe_failure(reason)}.")
     if not is_voted_on and QuestionOutcomes(service, council).find(id).stage == "refused":

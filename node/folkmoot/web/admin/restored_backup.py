@@ -186,7 +186,7 @@ def list_unopenable_ballots(visit: Visit) -> list[UnopenableBallot]:
         return []
     return [
         UnopenableBallot(find_ballot_title(service, visit.council, ballot), visit.get_page_path(ballot.id))
-        for ballot in visit.council.box.running.values()
+        for ballot in visit.council.ballot_box.running.values()
         if ballot.secret
         and visit.hall.local.service.teller in ballot.tellers
         and len(ballot.tellers) <= ballot.charter.profile().q

@@ -146,7 +146,7 @@ def find_rules_vote(service: CouncilSource, council: Council, charter: Charter) 
     Under the usual charter, more than half of the members must agree to admit a newcomer.
     """
     usual = _build_usual_rules(charter)
-    for ballot in council.box.running.values():
+    for ballot in council.ballot_box.running.values():
         # The opener's request alone only ends it if no one else has voted.
         is_taken_back = ballot.called_off() is not None and not ballot.votes_of_others()
         if read_effect(ballot.body.effect) == usual and not is_taken_back and is_undecided(service, council, ballot):
@@ -179,7 +179,7 @@ def _has_begun(council: Council, charter: Charter) -> bool:
     has_motions = any(
         not isinstance(getattr(motion.body, "effect", None), Admit) for motion in council.motions.values()
     )
-    has_ballots = any(read_effect(ballot.body.effect) != usual for ballot in council.box.ballots.values())
+    has_ballots = any(read_effect(ballot.body.effect) != usual for ballot in council.ballot_box.ballots.values())
     has_texts = council.talk.proposals or council.talk.thread
     return bool(has_motions or has_ballots or has_texts or council.assemblies or hooks.find_activity.ask(council))
 
@@ -188,7 +188,7 @@ def _build_rules_vote(visit: Visit, charter: Charter, vote: Ballot | None, age: 
     effect = _build_usual_rules(charter)
     is_founder = bytes(visit.me) == visit.council.id
     now = visit.hall.local.clock()
-    opens = is_founder and not visit.council.box.ballots
+    opens = is_founder and not visit.council.ballot_box.ballots
     return RulesVote(
         effect=encode(effect.data()).hex(),
         hours=max(VOTE_HOURS, ceil((charter.durations.notice + get_notice_margin(charter)) / 3600) + 1),

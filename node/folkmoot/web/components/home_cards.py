@@ -196,7 +196,7 @@ def _build_card(visit: Visit, item_visit: Visit, item: TurnAnswer, *, has_form: 
     if item.kind in _ANSWERS_ABOVE:
         extension = describe_extension_above(item_visit.service, item_visit.council, parse_operation_id(item.id))
         text = text if extension is None else f"{extension} {text}"
-    ballot = item_visit.council.box.ballots.get(parse_operation_id(item.id)) if item.kind in _VOTES else None
+    ballot = item_visit.council.ballot_box.ballots.get(parse_operation_id(item.id)) if item.kind in _VOTES else None
     if ballot is not None and ballot.body.committee is not None:
         text = f"{ballot.body.committee}: {text}"
     title = question or _choose_title(item, form)

@@ -27,7 +27,7 @@ def list_lost_votes(visit: Visit) -> list[LostVote] | None:
     rescue = find_past_rescue(visit.hall.local.service, council.id)
     if rescue is None or visit.service.clock() - rescue[0] >= _NOTICE_MS:
         return None
-    lapsed = (council.box.ballots[id] for id in list_lapsing(council, council.head.replaced - 1))
+    lapsed = (council.ballot_box.ballots[id] for id in list_lapsing(council, council.head.replaced - 1))
     return [
         LostVote(find_ballot_title(visit.service, council, ballot), visit.get_page_path(ballot.id))
         for ballot in lapsed
@@ -48,5 +48,5 @@ def is_asked_again(visit: Visit, ballot: Ballot) -> bool:
         and not find_standing(service, council, other).never_opened
         and other.body.effect == ballot.body.effect
         and find_ballot_title(service, council, other) == title
-        for other in council.box.ballots.values()
+        for other in council.ballot_box.ballots.values()
     )

@@ -139,7 +139,7 @@ def list_effect_rows(visit: Visit, terms: Sequence[str]) -> Iterator[SearchRow]:
         if entry["kind"] == "referred" and not (outcome := outcomes.find(ballots[0] if ballots else reason)).is_open:
             words = label_stage(outcome.stage, outcome.setback, language)
         if ballots:
-            yield _add_rows(_build_ballot_row(visit, council.box.ballots[ballots[0]], title), wording, terms)
+            yield _add_rows(_build_ballot_row(visit, council.ballot_box.ballots[ballots[0]], title), wording, terms)
         else:
             page = f"m/{format_operation_id(reason)}" if reason in council.motions else "decided"
             yield _add_rows(SearchRow(DECIDED, title, f"{visit.path}/{page}", "decided", words, time), wording, terms)
@@ -160,7 +160,7 @@ def _add_rows(row: SearchRow, wording: EffectWording, terms: Sequence[str]) -> S
 def _map_ballots(council: Council) -> dict[bytes, list[bytes]]:
     """Map each certificate, and each version of a text, to the counted ballots that have it or were about it."""
     ballots = dict[bytes, list[bytes]]()
-    for id, ballot in council.box.ballots.items():
+    for id, ballot in council.ballot_box.ballots.items():
         for key in (*ballot.certificates, ballot.adopts) if ballot.final is not None else ():
             if key is not None:
                 ballots.setdefault(key, []).append(id)
@@ -194,7 +194,7 @@ def list_text_rows(visit: Visit, results: Sequence[SearchResult]) -> Iterator[Se
     versions = QuestionOutcomes(service, council)
     for one in results:
         row = _build_text_row(visit, one)
-        ballot = council.box.ballots.get(one.id)
+        ballot = council.ballot_box.ballots.get(one.id)
         if ballot is not None and is_helper_ballot(service, council, ballot):
             continue
         if ballot is not None and ballot.final is not None:
@@ -207,7 +207,7 @@ def list_text_rows(visit: Visit, results: Sequence[SearchResult]) -> Iterator[Se
             yield row._replace(outcome=outcomes[row.address])
         else:
             yield row
-        for vote in map(council.box.ballots.__getitem__, _map_ballots(council).get(one.id, ())):
+        for vote in map(council.ballot_box.ballots.__getitem__, _map_ballots(council).get(one.id, ())):
             yield _build_ballot_row(visit, vote, find_ballot_title(service, council, vote) or row.title)
 
 

@@ -53,7 +53,7 @@ def _get_page_title(service: CouncilSource, council: Council, decision: bytes, l
 
     decision: the id of a ballot, or of a version of a proposal.
     """
-    ballot = council.box.ballots.get(decision)
+    ballot = council.ballot_box.ballots.get(decision)
     if ballot is not None:
         return decision, find_ballot_title(service, council, ballot) or language.gettext("A vote")
     proposal = council.talk.proposals[council.talk.proposal_of[decision]]

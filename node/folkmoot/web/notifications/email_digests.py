@@ -137,7 +137,7 @@ def _list_asked_changes(service: VisitorView, item: TurnAnswer, me: bytes) -> li
     if match is None or item.kind in ("carried", "overlap"):
         return []
     id = parse_operation_id(match[2] or match[1])
-    if (ballot := council.box.ballots.get(id)) is not None:
+    if (ballot := council.ballot_box.ballots.get(id)) is not None:
         version = ballot.adopts
     else:
         version = id if match[2] else find_current_text(council, council.talk.proposals[id]).version.id

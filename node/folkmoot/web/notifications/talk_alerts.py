@@ -185,7 +185,7 @@ def _get_path(council: Council, topic: bytes, event: DiscussionEvent) -> str:
     id = format_operation_id(event.id)
     if topic in council.anchors.said:
         return f"{path}/question/{format_operation_id(council.anchors.said[topic].body.on)}#{id}"
-    for letter, topics in (("t", council.talks.said), ("p", council.talk.proposals), ("b", council.box.ballots)):
+    for letter, topics in (("t", council.talks.said), ("p", council.talk.proposals), ("b", council.ballot_box.ballots)):
         if topic in topics:
             return f"{path}/{letter}/{format_operation_id(topic)}{f'#{id}' if event.is_personal else ''}"
     return f"{path}/w/{id}"

@@ -148,7 +148,7 @@ def serve_ballot_events(
 class _BallotStream(PageStream):
     def list_previews(self, public: Visit) -> list[Preview]:
         ballot = ballots.get_ballot(public.council, self.subject)
-        if ballot.id in public.council.box.running:
+        if ballot.id in public.council.ballot_box.running:
             return [preview_turnout(public, ballot)]
         version = (len(ballot.certified), len(public.council.branch.links))  # An epoch makes a result final.
         return [Preview("result", version, public, "ballot_result.html", partial(_build_result_head, public, ballot))]

@@ -58,7 +58,7 @@ def show_committee(
 
 
 def _list_ballots(visit: Visit, name: str) -> list[BallotLine]:
-    own = (one for one in visit.council.box.ballots.values() if one.body.committee == name)
+    own = (one for one in visit.council.ballot_box.ballots.values() if one.body.committee == name)
     lines = (ballots.build_ballot_line(visit.service, visit.council, visit.names, one) for one in own)
     return sorted(lines, key=lambda line: (line.deadline, line.ballot))
 

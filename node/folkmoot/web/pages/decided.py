@@ -171,7 +171,7 @@ def _build_decision(visit: Visit, decision: bytes) -> _Decision:
     service = visit.service
     council = visit.council
     reader = get_reader(visit)
-    ballot = council.box.ballots.get(decision)
+    ballot = council.ballot_box.ballots.get(decision)
     if ballot is None:
         proposal = council.talk.proposals[council.talk.proposal_of[decision]]
         text = council.head.in_force(proposal.id)

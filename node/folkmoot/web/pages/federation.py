@@ -187,7 +187,7 @@ async def _fetch_other_debates(visit: Visit, parent: bytes) -> list[AskedLine]:
 
 def _list_own_questions(council: Council) -> Iterator[bytes]:
     """Yield the ids of a federation's ballots, and of those above that it has passed on to its communes."""
-    for ballot in council.box.ballots.values():
+    for ballot in council.ballot_box.ballots.values():
         yield ballot.id
         if ballot.endorsing and isinstance(effect := read_effect(ballot.body.effect), Instruct):
             yield effect.ballot

@@ -48,7 +48,7 @@ def _find_record(visit: Visit, id: bytes) -> dict[str, Any]:
             return {"naming": naming}
         return next(({"value": value} for value in _list_values(visit) if digest(encode(value)) == id), {})
     shown = [envelope.operation.body.get("title")]
-    if (ballot := council.box.ballots.get(id)) is not None and read_tellers_answer(ballot) is not None:
+    if (ballot := council.ballot_box.ballots.get(id)) is not None and read_tellers_answer(ballot) is not None:
         shown.append(ballot.body.text)  # It has the title of the question.
     contents = [
         content or visit.service.find_attachment(council.id, id, index) if index in shown else None
@@ -101,7 +101,7 @@ def _list_subjects(visit: Visit, parent: Council, ballot: Ballot) -> Iterator[_R
     effect = ballot.body.effect or {}
     if ballot.endorsing and effect:
         top = visit.service.councils.get(effect["parent"])
-        original = None if top is None else top.box.ballots.get(effect["ballot"])
+        original = None if top is None else top.ballot_box.ballots.get(effect["ballot"])
         if top is None or original is None or original.body.endorses != ballot.body.endorses:
             return
         origin = top

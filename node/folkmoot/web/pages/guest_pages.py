@@ -203,7 +203,7 @@ def _show_proposal(guest: Guest, id: bytes) -> Response[Any] | None:
 
 
 def _find_ballot(guest: Guest, id: bytes) -> Ballot | None:
-    ballot = guest.council.box.ballots.get(id)
+    ballot = guest.council.ballot_box.ballots.get(id)
     return ballot if ballot is not None and is_impersonal_ballot(guest.council, guest.names, ballot) else None
 
 

@@ -274,7 +274,9 @@ def _offer_vote(visit: Visit, answer: MotionAnswer | None, effect: object) -> Vo
     """Offer a ballot on new keys whose motion only lacks shares, unless one is running or the reader cannot open it."""
     if answer is None or answer.state != "open" or not answer.lacks_shares or not isinstance(effect, Rekey):
         return None
-    ballots = [ballot for ballot in visit.council.box.running.values() if read_effect(ballot.body.effect) == effect]
+    ballots = [
+        ballot for ballot in visit.council.ballot_box.running.values() if read_effect(ballot.body.effect) == effect
+    ]
     if not can_open_ballot(visit) or any(is_undecided(visit.service, visit.council, ballot) for ballot in ballots):
         return None
     # The extra day is for the ballot to reach the tellers.

@@ -114,7 +114,7 @@ async def show_paper_ballots(visit: VisitDependency, voter: FromPath[str]) -> Re
     member = get_voter(visit, voter)
     reader = get_reader(visit)
     papers = []
-    for ballot in list(visit.council.box.running.values()):
+    for ballot in list(visit.council.ballot_box.running.values()):
         if member not in ballot.roll or ballot.drawn or not is_open(visit.service, visit.council, ballot):
             continue
         if ballot.secret and is_barred(ballot, member):

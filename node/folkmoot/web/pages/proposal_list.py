@@ -102,7 +102,9 @@ def show_proposals(visit: VisitDependency, after: FromQuery[int] = 0) -> Respons
             return len(positions)
         if topic.messages is not None:
             ids = [id for id in topic.messages if read_visible(visit, id) is not None]
-        elif message := last.get(find_discussion(council, topic.id) if topic.id in council.box.ballots else topic.id):
+        elif message := last.get(
+            find_discussion(council, topic.id) if topic.id in council.ballot_box.ballots else topic.id
+        ):
             ids = [message]
         else:
             ids = [
@@ -130,7 +132,7 @@ def _list_votes(visit: Visit) -> Iterator[_Topic]:
     service = visit.service
     council = visit.council
     for line in ballots.list_running_ballots(service, council):
-        ballot = council.box.ballots[parse_operation_id(line.ballot)]
+        ballot = council.ballot_box.ballots[parse_operation_id(line.ballot)]
         if not is_running(line, get_reader(visit).now) or is_spare_endorsement(council, ballot):
             continue
         if not is_step_of_question(service, council, ballot):
@@ -150,7 +152,7 @@ def _list_votes_above(visit: Visit) -> Iterator[_Topic]:
     for seat in list_seat_standings(service, council, running=True):
         line = seat.ballot
         parent = service.councils[parse_operation_id(seat.parent)]
-        ballot = parent.box.ballots[parse_operation_id(line.ballot)]
+        ballot = parent.ballot_box.ballots[parse_operation_id(line.ballot)]
         if line.phase != "open" or line.part_of or ballot.id in passed or is_spare_endorsement(parent, ballot):
             continue
         window = find_answer_window(service, council, ballot)
@@ -358,8 +360,8 @@ def _list_talks(visit: Visit, last: Mapping[bytes, bytes]) -> Iterator[_Topic]:
     for talk in council.talks.said.values():
         if council.talk.thread.get(talk.id) or talk.body.title not in council.erased(talk.id):
             yield _Topic(talk.id, partial(_build_talk_row, visit, talk))
-    for id in last.keys() & council.box.ballots.keys():
-        if (result := council.box.ballots[id].final) is not None and council.time_of(last[id]) > result.time:
+    for id in last.keys() & council.ballot_box.ballots.keys():
+        if (result := council.ballot_box.ballots[id].final) is not None and council.time_of(last[id]) > result.time:
             yield _Topic(id, partial(_build_decided_row, visit, id))
 
 

@@ -188,7 +188,7 @@ def _parse_subject(subject: str) -> bytes:
 def _resolve_subject(visit: Visit, id: bytes) -> bytes:
     """Return the original question in place of a middle tier's ballot on one answer to it, and otherwise `id`."""
     councils = filter(None, map(visit.service.councils.get, (visit.council.id, *visit.council.head.parents)))
-    ballot = next((one.box.ballots[id] for one in councils if id in one.box.ballots), None)
+    ballot = next((one.ballot_box.ballots[id] for one in councils if id in one.ballot_box.ballots), None)
     tier = None if ballot is None else find_original_question(visit.service, visit.council, ballot)
     return id if tier is None else tier.above.id
 
@@ -324,7 +324,7 @@ async def _describe_passed(visit: Visit, question: PassedQuestion) -> dict[str, 
     origin = question.way.origin
     if origin is not None and find_item_above(service, visit.council, question.id) is not None:
         # Members who may read the original also get its files, and what its texts would change.
-        ballot = origin.box.ballots[question.id]
+        ballot = origin.ballot_box.ballots[question.id]
         texts = await list_parent_texts(visit, origin, ballot)
         values |= {"original": build_ballot_answer(service, origin, ballot, voter=NO_VOTER), "texts": texts}
         if ballot.adopts is None:
@@ -358,7 +358,7 @@ def _list_passed_counts(visit: Visit, question: PassedQuestion, *, is_readable: 
     if (
         is_readable
         and origin is not None
-        and (top := build_head_counts(service, origin, origin.box.ballots[question.id]))
+        and (top := build_head_counts(service, origin, origin.ballot_box.ballots[question.id]))
     ):
         # The reader's own middle tier has a section of its own.
         own = format_operation_id(middle.id)

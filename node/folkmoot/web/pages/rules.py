@@ -118,7 +118,7 @@ def _build_step(visit: Visit, council: Council, names: PeopleNames, revision: Re
     if motion := council.motions.get(entry.get("reason", b"")):
         mover = motion.membership
         page = f"m/{format_operation_id(motion.id)}"
-    elif ballot := council.box.ballots.get(entry.get("ballot", b"")):
+    elif ballot := council.ballot_box.ballots.get(entry.get("ballot", b"")):
         mover = ballot.opener
         page = f"b/{format_operation_id(ballot.id)}"
     changes = word_changes(revision.before, revision.after, language, partial(get_name, names))

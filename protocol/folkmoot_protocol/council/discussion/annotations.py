@@ -96,12 +96,12 @@ class Annotations(Subject[AnnotationBody]):
     def __init__(
         self,
         talk: Discussion,
-        box: BallotBox,
+        ballot_box: BallotBox,
         meetings: Threads[Any, Any, Any] | None = None,
         talks: Talks | None = None,
     ) -> None:
         self._talk = talk
-        self._box = box
+        self._ballot_box = ballot_box
         self.hideable: list[Threads[Any, Any, Any] | Talks | Passes] = [
             one for one in (meetings, talks) if one is not None
         ]
@@ -142,7 +142,7 @@ class Annotations(Subject[AnnotationBody]):
         if body.on not in deps:
             return Refusal("beside-on", "the operation that it refers to is not among its deps.")
         is_version = body.on in self._talk.proposal_of
-        ballot = self._box.ballots.get(body.on)
+        ballot = self._ballot_box.ballots.get(body.on)
         match body:
             case Touch() if not is_version and (ballot is None or is_about_people(ballot)):
                 return Refusal(

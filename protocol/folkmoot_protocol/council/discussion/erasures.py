@@ -38,7 +38,7 @@ class Erasures:
         dag: Dag,
         branch: Branch,
         talk: Discussion,
-        box: BallotBox,
+        ballot_box: BallotBox,
         coming: Callable[[], Mapping[bytes, AdoptedText]],
         membership_of: Callable[[bytes], Membership | None],
     ) -> None:
@@ -46,7 +46,7 @@ class Erasures:
         self._dag = dag
         self._branch = branch
         self._talk = talk
-        self._box = box
+        self._ballot_box = ballot_box
         self._coming = coming
 
     def erased(self, operation: bytes) -> frozenset[int]:
@@ -90,7 +90,7 @@ class Erasures:
                 if any(index in indexes and time >= announced.get(index, 0) for time, indexes in timed_erasures)
             )
         retained = find_retained_attachments(
-            self._talk.proposals[proposal], operation, self._branch.head, self._box.ballots, links
+            self._talk.proposals[proposal], operation, self._branch.head, self._ballot_box.ballots, links
         )
         erasures = self._talk.erasures[operation].items()
         erased_too_late = set()
@@ -124,7 +124,7 @@ class Erasures:
 
         Only assemblies whose invitation a teller has confirmed are included.
         """
-        for assembly in self._box.assemblies.all.values():
+        for assembly in self._ballot_box.assemblies.all.values():
             if assembly.confirmed and assembly.body.begins - assembly.time <= MAX_TEXT_PINNING:
                 yield from (
                     (assembly, position, item.version) for position, item in enumerate(assembly.agenda) if item.version
@@ -140,7 +140,7 @@ class Erasures:
         epoch = self._branch.links[state.number].operation
         is_later = self._dag.time[self._dag.rows[epoch]] >= assembly.ends and self._membership_of(epoch) is None
         if assembly.convened:
-            return is_later or self._box.assemblies.get_progress(assembly, position, state.number).is_finished
+            return is_later or self._ballot_box.assemblies.get_progress(assembly, position, state.number).is_finished
         return is_later or any(item[:2] == (assembly.id, position) for item in state.items)
 
     def list_released_versions(self, before: EpochState) -> list[bytes]:
@@ -157,9 +157,9 @@ class Erasures:
         ]
 
     def _is_pinned(self, operation: bytes) -> bool:
-        if operation in self._box.assemblies.all:
-            return bool(self._box.assemblies.all[operation].confirmed)
-        ballot = self._box.ballots.get(operation)
+        if operation in self._ballot_box.assemblies.all:
+            return bool(self._ballot_box.assemblies.all[operation].confirmed)
+        ballot = self._ballot_box.ballots.get(operation)
         if ballot is not None:
             return ballot.accepted() and not ballot.withdrawn()  # The question is kept as long as the result.
         proposal = self._talk.proposal_of.get(operation)
@@ -168,7 +168,7 @@ class Erasures:
         head = self._branch.head
         adopted = [head.adopted.get(proposal), head.in_force(proposal)]
         if head.charter.behaviour.ballots_protect_texts:
-            undecided = (ballot for id, ballot in self._box.ballots.items() if id not in head.decided)
+            undecided = (ballot for id, ballot in self._ballot_box.ballots.items() if id not in head.decided)
             if any(find_proposed_text(ballot) == operation and can_still_adopt(ballot) for ballot in undecided):
                 return True
         if head.charter.behaviour.decisions_in_sequence:

@@ -27,14 +27,14 @@ class NameErasures:
         branch: Branch,
         talk: Discussion,
         talks: Talks,
-        box: BallotBox,
+        ballot_box: BallotBox,
         beside: Annotations,
         erased: Callable[[bytes], frozenset[int]],
     ) -> None:
         self._branch = branch
         self._talk = talk
         self._talks = talks
-        self._box = box
+        self._ballot_box = ballot_box
         self._beside = beside
         self._erased = erased
 
@@ -63,7 +63,7 @@ class NameErasures:
         if (proposal := self._talk.proposal_of.get(operation)) is not None:
             files = self._talk.proposals[proposal].versions[operation].body.files
             return not self._erased(operation).isdisjoint(files or ())
-        if (ballot := self._box.ballots.get(operation)) is not None:
+        if (ballot := self._ballot_box.ballots.get(operation)) is not None:
             return bool(self._erased(operation) - {ballot.body.title, ballot.body.text})
         decided = {index for target, index in self._branch.head.erased if target == operation}
         if (comment := self._talk.remarks.get(operation)) is not None:

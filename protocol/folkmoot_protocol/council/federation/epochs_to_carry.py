@@ -137,7 +137,7 @@ def list_unreported_standpoints(parent: CoreCouncil, now: int) -> Iterator[tuple
 
     now: the current time, ms.
     """
-    for ballot in parent.box.running.values():
+    for ballot in parent.ballot_box.running.values():
         # Tellers that are rarely on may agree on a further extension only after its end.
         # A report has to be there by then.
         may_continue = ballot.profile.f > 0 and ballot.current.number > 0 and ballot.current.decided() is None

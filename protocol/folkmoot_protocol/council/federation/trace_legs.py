@@ -138,7 +138,7 @@ def _build_effect_leg(
     """
     ballots = [
         ballot
-        for ballot in council.box.ballots.values()
+        for ballot in council.ballot_box.ballots.values()
         if effect.get("record") in [digest(proof.record) for proof in ballot.certified.values()]
     ]
     return _build_leg(

@@ -66,7 +66,7 @@ def _find_active_shift_lists(council: Council) -> list[ActiveShiftList]:
         effects = council.branch.links[text.epoch].effects
         adopted = (active for active in effects if active["kind"] == "adopt" and active["version"] == body.on)
         rules = council.charters[text.epoch - 1].behaviour
-        decisions = (list_deciding_operations(effect, rules, council.box.ballots) for effect in adopted)
+        decisions = (list_deciding_operations(effect, rules, council.ballot_box.ballots) for effect in adopted)
         if any(all(council.dag.builds_on(id, [operation.id]) for id in deciding) for deciding in decisions):
             by_version[body.on] = ActiveShiftList(operation, body, text.epoch, *get_shift_list_period(body))
     ordered = sorted(

@@ -147,7 +147,7 @@ class AcceptanceTasks:
         No one might then be left to count a ballot that this teller accepts now. Its own vote is ignored if a quorum
         abandoned that round of the agreement (precommitted `NIL_VALUE`), unless the replacement can be proposed again.
         """
-        agreed = self.council.box.epochs.get(self.council.head.digest)
+        agreed = self.council.ballot_box.epochs.get(self.council.head.digest)
         if agreed is None:
             return False
         agreement = agreed.agreement

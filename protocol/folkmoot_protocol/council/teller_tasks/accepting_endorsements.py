@@ -54,7 +54,7 @@ def find_endorsement_fault(
         return "asked"
     # Tellers can ask at the same moment. If each then declined the other's ballot, neither might run.
     counts = Ballot.accepted if ballot.opener is None else is_accepted
-    running = (other for other in council.box.promised.values() if not other.certificates)
+    running = (other for other in council.ballot_box.promised.values() if not other.certificates)
     rivals = (other for other in running if _has_precedence(other, ballot) and counts(other))
     return "asked" if any(_is_asking(council, other, now) for other in rivals) else ""
 
@@ -93,7 +93,7 @@ def compute_duplicate_wait(council: CoreCouncil, ballot: Ballot) -> int:
     distance = GATHERING_TIME + margin if is_long else margin
     ends = [
         other.current.deadline + margin
-        for other in council.box.running.values()
+        for other in council.ballot_box.running.values()
         if (other.body.endorses, other.body.effect) == (ballot.body.endorses, ballot.body.effect)
         and abs(other.body.deadline - ballot.body.deadline) < distance
         and other.accepted()

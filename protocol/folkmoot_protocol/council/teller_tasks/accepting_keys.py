@@ -31,7 +31,7 @@ def is_teller_left_out(council: CoreCouncil, ballot: Ballot, now: int) -> bool:
     now: the teller's clock, ms.
     """
     assert ballot.votes is not None
-    register = council.box.keys
+    register = council.ballot_box.keys
     rows = council.dag.rows
     named = ballot.votes.keys
     ready = {
@@ -50,6 +50,10 @@ def is_teller_left_out(council: CoreCouncil, ballot: Ballot, now: int) -> bool:
 
 def _list_earlier(council: CoreCouncil, key: bytes, ballot: Ballot) -> list[Ballot]:
     """Return the ballots that name a key and arrived before `ballot`."""
-    box = council.box
+    ballot_box = council.ballot_box
     rows = council.dag.rows
-    return [box.ballots[id] for id in box.keys.ballots_of(key) if id in box.ballots and rows[id] < rows[ballot.id]]
+    return [
+        ballot_box.ballots[id]
+        for id in ballot_box.keys.ballots_of(key)
+        if id in ballot_box.ballots and rows[id] < rows[ballot.id]
+    ]

@@ -39,7 +39,7 @@ def find_lot_fault(
     if not can_fill_by_lot(effect.office, occupied, state.charter.ballots.openers):
         return "lot"
     own_count = 0
-    for other in council.box.promised.values():
+    for other in council.ballot_box.promised.values():
         if not other.drawn or other.body.deadline > body.deadline + _LOT_PERIOD or not is_accepted(other):
             continue
         if isinstance(rival := read_effect(other.body.effect), Elect):

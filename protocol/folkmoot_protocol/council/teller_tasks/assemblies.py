@@ -81,13 +81,13 @@ class AssemblyTasks:
 
     def _list_calls_within_quota(self, now: int) -> set[bytes]:
         """Return the calls of the members for whom this teller has confirmed fewer than `_MAX_CALLS` future ones."""
-        box = self.council.box
-        if self._results != box.results:  # The log may have dropped calls or confirmations.
-            self._results = box.results
+        ballot_box = self.council.ballot_box
+        if self._results != ballot_box.results:  # The log may have dropped calls or confirmations.
+            self._results = ballot_box.results
             self._calls = {}
             self._confirmed = {}
-        new_count = len(box.assemblies.all) - sum(map(len, self._calls.values()))
-        for assembly in islice(reversed(box.assemblies.all.values()), new_count):
+        new_count = len(ballot_box.assemblies.all) - sum(map(len, self._calls.values()))
+        for assembly in islice(reversed(ballot_box.assemblies.all.values()), new_count):
             self._calls.setdefault(assembly.caller, []).append(assembly)
         found: set[bytes] = set()
         for caller, calls in self._calls.items():
@@ -105,7 +105,7 @@ class AssemblyTasks:
             return False
         if assembly.convened != self.council.charter.behaviour.assemblies_convened:
             return False
-        if assembly.cancelled or self.council.box.assemblies.count_missing_callers(assembly):
+        if assembly.cancelled or self.council.ballot_box.assemblies.count_missing_callers(assembly):
             return False
         return all(self.surroundings.has_words(*text) for text in self._list_call_texts(assembly))
 
@@ -222,7 +222,7 @@ class AssemblyTasks:
             for other in assembly.votes.values()
         ):
             return True
-        assemblies = self.council.box.assemblies
+        assemblies = self.council.ballot_box.assemblies
         if ballot.earlier is None:
             return bool(assemblies.list_results(assembly, ballot.item, self.council.head.number))
         return assemblies.has_unprocessed_count(assembly, ballot.body.item, ballot.epoch)

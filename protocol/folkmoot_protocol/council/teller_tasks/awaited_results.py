@@ -31,7 +31,7 @@ def find_hold_end(council: CoreCouncil, key: bytes, record: ComposedEpoch, now: 
         return None
     if not kinds.isdisjoint(_URGENT_KINDS) or record.state.history.waiting:  # A removal may wait behind a full epoch.
         return None
-    closes = (_get_close_time(ballot, key) for ballot in council.box.running.values() if _awaits_result(ballot))
+    closes = (_get_close_time(ballot, key) for ballot in council.ballot_box.running.values() if _awaits_result(ballot))
     return max((at + DAY_MS for at in closes if at <= now < at + DAY_MS), default=None)
 
 

@@ -60,7 +60,7 @@ class BallotQueues:
         """Return, in any order, those that a teller accepted, and the `quota` most urgent of each queue."""
         self._refresh(self._now)
         first = (id for queue in self._queues.values() for _, _, id in queue[:quota])
-        return [self._council.box.running[id] for id in chain(*self._accepted_by_holder.values(), first)]
+        return [self._council.ballot_box.running[id] for id in chain(*self._accepted_by_holder.values(), first)]
 
     def iterate(self, now: int, is_promised: Callable[[Ballot], bool]) -> Iterator[Ballot]:
         """Yield the ballots that this teller has to accept, decline or count, the earliest deadline first.
@@ -75,7 +75,7 @@ class BallotQueues:
         full_holders: set[Hashable] = set()
         index = 0
         while index < len(self._offered_ballots):
-            ballot = self._council.box.running[self._offered_ballots[index][2]]
+            ballot = self._council.ballot_box.running[self._offered_ballots[index][2]]
             holder, urgency = self._places[ballot.id]
             if is_promised(ballot):
                 yield ballot
@@ -101,28 +101,28 @@ class BallotQueues:
         """Return whether a holder's quota allows so many further open ballots."""
         max_accepted = MAX_MEMBER_BALLOTS - extra_ballots
         accepted = self._accepted_by_holder[holder]
-        ballots = (self._council.box.running[id] for id in accepted)
+        ballots = (self._council.ballot_box.running[id] for id in accepted)
         is_open = (self._now < ballot.current.deadline and is_promised(ballot) for ballot in ballots)
         return len(accepted) <= max_accepted or sum(is_open) <= max_accepted
 
     def _refresh(self, now: int) -> None:
-        box = self._council.box
+        ballot_box = self._council.ballot_box
         head = self._council.head
-        changed = set(box.changed[self._read :])
+        changed = set(ballot_box.changed[self._read :])
         if head.replaced != self._replaced:
-            changed |= box.running.keys()
+            changed |= ballot_box.running.keys()
         if head.number != self._epoch or now < self._now:
             changed |= self._suspension_ends.keys()
         changed.update(id for _, id in self._alarms[: self._alarms.bisect_left((now + 1, b""))])
-        self._read = len(box.changed)
+        self._read = len(ballot_box.changed)
         self._replaced = head.replaced
         self._epoch = head.number
         self._now = now
         for id in changed:
             if id in self._places:
                 self._remove(id)
-            if id in box.running:
-                self._add(box.running[id])
+            if id in ballot_box.running:
+                self._add(ballot_box.running[id])
 
     def _remove(self, id: bytes) -> None:
         holder, urgency = self._places.pop(id)

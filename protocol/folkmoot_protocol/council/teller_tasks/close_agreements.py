@@ -65,7 +65,7 @@ class CloseAgreements:
 
     def forget_ended(self) -> None:
         """Drop the progress in ballots that have ended."""
-        for key in [key for key in self.runs if key[0] not in self.council.box.running]:
+        for key in [key for key in self.runs if key[0] not in self.council.ballot_box.running]:
             del self.runs[key]
 
     def vote(self, ballot: Ballot, instance: CloseAttempt, now: int) -> TellerAction | DeferredWork | None:

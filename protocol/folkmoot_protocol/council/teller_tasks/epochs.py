@@ -163,12 +163,14 @@ class EpochTasks:
         In a later epoch, the door would count the newcomers against these, although they could not vote in them.
         """
         charter = self.council.charter
-        box = self.council.box
-        ended = [box.ballots[one["ballot"]] for one in record.effects if one["kind"] == "admit" and "ballot" in one]
+        ballot_box = self.council.ballot_box
+        ended = [
+            ballot_box.ballots[one["ballot"]] for one in record.effects if one["kind"] == "admit" and "ballot" in one
+        ]
         if not ended or not charter.behaviour.one_door:
             return False
         end = ended[0].body.deadline
-        others = (ballot for ballot in box.running.values() if ballot.accepted())
+        others = (ballot for ballot in ballot_box.running.values() if ballot.accepted())
         if not any(abs(ballot.body.deadline - end) <= _RESULTS_PAUSE for ballot in others):
             return False
         if self._counting is None or self._counting.number != record.number:
@@ -206,7 +208,7 @@ class EpochTasks:
 
     def _advance_agreement(self, now: int) -> TellerAction | None:
         council = self.council
-        agreed = council.box.epoch(council.head.number)
+        agreed = council.ballot_box.epoch(council.head.number)
         agreement = agreed.agreement
         if self._step is None or self._step.agreement is not agreement:
             self._step = AgreementProgress(
@@ -300,7 +302,7 @@ class EpochTasks:
         )
         until = since + self.council.charter.durations.grace * 1000
         if now > until or all(
-            self._is_acceptance_included(ballot, record, now) for ballot in self.council.box.running.values()
+            self._is_acceptance_included(ballot, record, now) for ballot in self.council.ballot_box.running.values()
         ):
             return False
         self.sleep_until(until + 1)

@@ -51,8 +51,10 @@ def _list_timely(
     council: CoreCouncil, ballot: Ballot, received: Callable[[bytes], int | None], deadline: int
 ) -> Set[bytes]:
     """Return the ids of the votes, reports and proxies that arrived in time, unless their device may be revoked."""
-    revoked = {body.device for body in council.box.revocations.values()}
-    revoked.update(device for members in council.box.rekeyed.values() for _, devices in members for device in devices)
+    revoked = {body.device for body in council.ballot_box.revocations.values()}
+    revoked.update(
+        device for members in council.ballot_box.rekeyed.values() for _, devices in members for device in devices
+    )
     ids = (*ballot.list_votes(), *(ballot.proxies.kept if isinstance(ballot, ItemBallot) else ()))
     timely = (id for id in ids if ballot.seen.get(id) or (received(id) or deadline) < deadline)
     return {id for id in timely if id in ballot.standpoints.told or ballot.cast(id).device not in revoked}

@@ -144,7 +144,7 @@ class OpeningTasks:
 
         passed: a time that has certainly passed, ms. Only ballots that are over by then lose their keys.
         """
-        register = self.council.box.keys
+        register = self.council.ballot_box.keys
         head = self.council.head
         if self.keys is None or not (register.all or head.charter.secret):
             return
@@ -166,7 +166,7 @@ class OpeningTasks:
                 secret, self._fresh = create_ballot_key(self.council.id + self.key, self.keys.chance)
                 self.keys.keep(self._fresh[:32], secret)
             yield TellerAction("teller.key", {"key": self._fresh[:32], "proof": self._fresh[32:]})
-        for ballot in filter(None, map(self.council.box.running.get, keyless)):
+        for ballot in filter(None, map(self.council.ballot_box.running.get, keyless)):
             if self._must_report_loss(ballot, passed):
                 yield TellerAction("teller.decline", {"ballot": ballot.id, "rule": LOST_KEY_RULE}, (ballot.id,))
 
@@ -188,7 +188,7 @@ class OpeningTasks:
         Once the key protects the votes of an accepted ballot, no one can prolong its life by naming it in a much later
         ballot.
         """
-        ballots = [self.council.box.ballots[id] for id in ids if id in self.council.box.ballots]
+        ballots = [self.council.ballot_box.ballots[id] for id in ids if id in self.council.ballot_box.ballots]
         own = self._list_accepted(ids)
         ends = [ballot.body.deadline for ballot in ballots if ballot in own or ballot.accepted()]
         if not ends:
@@ -218,7 +218,9 @@ class OpeningTasks:
 
         ids: the ids of the ballots.
         """
-        ballots = [self.council.box.ballots[ballot] for ballot in ids if ballot in self.council.box.ballots]
+        ballots = [
+            self.council.ballot_box.ballots[ballot] for ballot in ids if ballot in self.council.ballot_box.ballots
+        ]
         return [ballot for ballot in ballots if any(teller == self.key for teller, _ in ballot.accepts.values())]
 
     def serves(self, votes: SecretVotes, now: int) -> bool:
@@ -231,8 +233,8 @@ class OpeningTasks:
         """
         if self.keys is None or self.keys.secret(votes.keys[self.key]) is None:
             return False
-        others = self._list_accepted(self.council.box.keys.ballots_of(votes.keys[self.key]))
-        ballot = self.council.box.ballots[votes.ballot]
+        others = self._list_accepted(self.council.ballot_box.keys.ballots_of(votes.keys[self.key]))
+        ballot = self.council.ballot_box.ballots[votes.ballot]
         return all(can_share_key(other, ballot, now) for other in others if other is not ballot)
 
     def spared(self, ballot: Ballot, now: int) -> bool:
@@ -244,8 +246,12 @@ class OpeningTasks:
         now: the teller's clock, ms.
         """
         assert ballot.votes is not None
-        ids = self.council.box.keys.ballots_of(ballot.votes.keys[self.key])
-        others = [self.council.box.ballots[id] for id in ids if id in self.council.box.ballots and id != ballot.id]
+        ids = self.council.ballot_box.keys.ballots_of(ballot.votes.keys[self.key])
+        others = [
+            self.council.ballot_box.ballots[id]
+            for id in ids
+            if id in self.council.ballot_box.ballots and id != ballot.id
+        ]
         return all(other.current.deadline <= now for other in others)
 
     # --- opening --------------------------------------------------------------------------------

@@ -51,7 +51,7 @@ def list_approvals_elsewhere(council: CoreCouncil, ballot: Ballot) -> set[Member
     """
     if not ballot.endorsing:
         return set()
-    duplicates = [other for other in council.box.ballots.values() if _is_duplicate(council, ballot, other)]
+    duplicates = [other for other in council.ballot_box.ballots.values() if _is_duplicate(council, ballot, other)]
     if any(one.final is not None and is_decision_adopted(read_decision(one.final.record)) for one in duplicates):
         return set()
     seats = ballot.roll.keys() & council.head.seats.keys()

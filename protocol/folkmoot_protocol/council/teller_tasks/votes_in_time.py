@@ -263,18 +263,18 @@ class VotesInTime:
         before: leave out the owners' revocations that were both signed and received from this time on, ms.
         """
         revoked = set()
-        for id, body in self.council.box.revocations.items():
+        for id, body in self.council.ballot_box.revocations.items():
             times = [self.surroundings.received(id)]
-            if before is not None and min(self.council.box.revoked[id], times[0] or 0) >= before:
+            if before is not None and min(self.council.ballot_box.revoked[id], times[0] or 0) >= before:
                 continue
             # A secret ballot lists late votes too, and one list is enough.
             if ballot.votes is not None or self.trusts_revocation_times:
-                times.append(self.council.box.revoked[id])
+                times.append(self.council.ballot_box.revoked[id])
             if any(at is not None and at < instance.deadline for at in times) and self._is_signed_by_owner(
                 ballot, id, body
             ):
                 revoked.add((body.membership, body.device))
-        rekeyed = self.council.box.rekeyed.items() if ballot.charter.behaviour.tellers_omit_former_voters else ()
+        rekeyed = self.council.ballot_box.rekeyed.items() if ballot.charter.behaviour.tellers_omit_former_voters else ()
         for epoch, members in rekeyed:
             received_at = self.surroundings.received(epoch)
             if received_at is not None and received_at < instance.deadline:

@@ -21,7 +21,7 @@ __all__ = ["is_next_epoch_withheld", "is_withheld", "list_ballots_out_of_term"]
 
 def is_withheld(council: CoreCouncil, record: ComposedEpoch) -> bool:
     """Return whether honest tellers refuse to propose, vote for or sign `record` as the council's next epoch."""
-    ballots = council.box.ballots
+    ballots = council.ballot_box.ballots
     return any(
         _is_takeover(council, ballots[effect["ballot"]], effect["reason"])
         for effect in record.effects
@@ -46,7 +46,7 @@ def list_ballots_out_of_term(council: CoreCouncil) -> list[Ballot]:
     There are none under rules with a door, where they lapse. Those that were opened before the members last appointed
     tellers by their signatures are left out.
     """
-    certified = (ballot for ballot in council.box.ballots.values() if ballot.certificates)
+    certified = (ballot for ballot in council.ballot_box.ballots.values() if ballot.certificates)
     return sorted(
         (ballot for ballot in certified if lacks_acceptance_in_term(council, ballot)), key=lambda ballot: ballot.id
     )

@@ -12,7 +12,7 @@ class OmittingLiar:
 
     def __init__(self, computer: Computer, ballot: bytes, avoided: bytes) -> None:
         self._tasks = computer.duty
-        self._ballot = computer.council.box.ballots[ballot]
+        self._ballot = computer.council.ballot_box.ballots[ballot]
         self._avoided = avoided
 
     @property

@@ -162,7 +162,7 @@ class _Run:
             diary.repetitions.append(describe_result(net.council, net.id))
 
     def _is_over(self) -> bool:
-        ballot = self._net.council.box.ballots[self._net.id]
+        ballot = self._net.council.ballot_box.ballots[self._net.id]
         self._note_extension(ballot)
         if self._net.ballot.final is not None:
             self._note_end()

@@ -95,7 +95,7 @@ class Village(Scene, Vote):
         body["question"] = {"rule": "majority-simple/1"}
         needs = []
         if self.secret:
-            body["secret"] = self.council.box.keys.to_name([one.key for one in head.tellers])
+            body["secret"] = self.council.ballot_box.keys.to_name([one.key for one in head.tellers])
             needs += body["secret"]
         if "assembly" in self._kind:
             kind = "assembly.open"

@@ -283,7 +283,7 @@ def test_a_missed_quorum_or_a_changed_text_is_no_second_decision() -> None:
 def test_a_teller_lists_no_vote_that_arrived_after_the_deadline() -> None:
     evening = AssemblyEvening([*LINES, "0 20:12 Dov votes accounts no"])
     teller = evening["t0"]
-    ballot = teller.council.box.ballots[evening.get_ballot("accounts").id]
+    ballot = teller.council.ballot_box.ballots[evening.get_ballot("accounts").id]
     *timely, late = ballot.casts
     assert ballot.casts[late].voter == evening.member["Dov"]
     assert set(teller.duty._ballots._time.casts(ballot, ballot.current)) == {*timely, *ballot.proxy_votes}

@@ -122,7 +122,7 @@ def test_each_story_has_its_expected_results(
     other = count_in_another_order(evening, seed)
     assert {item: evening.describe(item, other) for item in story.results} == story.results
     assert comparable_state(other) == comparable_state(evening.council)
-    names = [name for name, openings in evening.votes.items() if openings[-1] in evening.council.box.ballots]
+    names = [name for name, openings in evening.votes.items() if openings[-1] in evening.council.ballot_box.ballots]
     proofs = [certify(evening, name) for name in names if evening.get_ballot(name).final is not None]
     assert [verify_certificate(read_certificate(proof.encode())).refusal for proof in proofs] == [None] * len(proofs)
 

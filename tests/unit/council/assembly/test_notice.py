@@ -94,6 +94,6 @@ def test_a_future_dated_call_is_confirmed_once_its_time_is_reached() -> None:
 def test_past_among_gives_the_same_result_without_search_past() -> None:
     world = AssemblyCouncil().world
     *earlier, middle, last = (one.operation.id for one in world.said)
-    lookup = world.council.box.assemblies._ask
+    lookup = world.council.ballot_box.assemblies._ask
     for one in (lookup, replace(lookup, search_past=None)):
         assert one.past_among([middle], [earlier[0], middle, last]) == {earlier[0], middle}

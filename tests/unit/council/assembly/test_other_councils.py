@@ -32,13 +32,13 @@ def test_a_council_that_gets_a_seat_has_no_part_in_an_assembly() -> None:
     parent.insert(call)
     run_tellers(parent, tellers, 60)
     known = council.head.digest, tuple(council.heads())
-    running = council.box.ballots[open_item(parent, call.operation.id, 0, *known)]
+    running = council.ballot_box.ballots[open_item(parent, call.operation.id, 0, *known)]
     run_tellers(parent, tellers, 1)
 
     joined = seat_council(parent, *found_test_commune("mill"))
     envelope = parent.draft(seed("node", "mill 0"), "seat.tell", {"ballot": running.id, "seat": joined}, (running.id,))
     parent.insert(envelope)
-    outdated = council.box.ballots[open_item(parent, call.operation.id, 1, *known)]
+    outdated = council.ballot_box.ballots[open_item(parent, call.operation.id, 1, *known)]
     for who in VALLEY:
         cast_in_ballot(parent, running.id, who, "yes")
     run_tellers(parent, tellers, 1000)

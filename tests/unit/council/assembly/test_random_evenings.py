@@ -77,7 +77,7 @@ def test_a_dishonest_and_an_offline_teller_change_no_result(first: int) -> None:
         lines = random_events(rng)
         evening = AssemblyEvening(lines, "4", seed, proxies=rng.randint(0, 3), quorum=["at_least", 1, 4])
         assert comparable_state(count_in_another_order(evening, seed)) == comparable_state(evening.council), lines
-        for ballot in evening.council.box.ballots.values():
+        for ballot in evening.council.ballot_box.ballots.values():
             assert isinstance(ballot, ItemBallot)
             assert ballot.final is not None, lines
             proof = build_certificate(ballot, ballot.final, make_lookup(evening), casts=True)

@@ -166,9 +166,9 @@ def check_notices(evening: AssemblyEvening) -> None:
 
 def test_a_close_lists_who_may_vote_for_whom(evening: AssemblyEvening) -> None:
     board, council = evening.votes["board"][0], evening.council
-    teller, accept = evening["t0"].seed, next(iter(council.box.ballots[board].accepts))
+    teller, accept = evening["t0"].seed, next(iter(council.ballot_box.ballots[board].accepts))
     assert teller is not None
-    nonce = evening["t0"].duty._ballots._compute_nonce(council.box.ballots[board], 0)
+    nonce = evening["t0"].duty._ballots._compute_nonce(council.ballot_box.ballots[board], 0)
     plain = {"ballot": board, "instance": 0, "casts": 0, "nonce": nonce, "at": evening.now, "attended": True}
     for lists, rule in (([[], []], "casts"), ([[], [], [board]], "close-gives"), ([[], [], []], None)):
         close = evening.tell("t0", teller, "teller.close", plain, accept, part=encode(lists))
@@ -267,7 +267,7 @@ def test_a_proxy_votes_only_for_her_member_and_within_her_share() -> None:
     vote = {"ballot": board, "revision": 0, "choice": [[0]], "for": member["Olga"]}
     assert evening.attempt("Ben", "proxy.cast", vote | {"for": member["Eve"]}, board, give) == "cast-proxy"
     assert evening.attempt("Ben", "proxy.cast", vote, board, give) is None
-    ballot = evening.council.box.ballots[board]
+    ballot = evening.council.ballot_box.ballots[board]
     (bens,) = ballot.proxy_votes
     assert evening.attempt("Dov", "proxy.give", plain | {"to": member["Cleo"]}, call) is None
     *_, dovs = ballot.proxies.kept

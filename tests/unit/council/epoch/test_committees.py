@@ -84,11 +84,11 @@ class CommitteeCouncil:
     def certify(self, ballot: bytes) -> dict[str, Any]:
         """Let the ballot end, and return what its result changes in the council."""
         run_tellers(self.world, self.duty, 700)
-        certified = self.world.council.box.ballots[ballot].certified[0]
+        certified = self.world.council.ballot_box.ballots[ballot].certified[0]
         return self.world.council.settled[certified.operation][1]
 
     def record(self, ballot: bytes) -> dict[str, Any]:
-        return read_decision(self.world.council.box.ballots[ballot].certified[0].record)
+        return read_decision(self.world.council.ballot_box.ballots[ballot].certified[0].record)
 
     @property
     def state(self) -> Any:
@@ -183,7 +183,7 @@ def test_only_committee_members_vote_in_its_ballots(lane: CommitteeCouncil) -> N
     record = lane.record(ballot)
     assert record["committee"] == [ROADS, REMIT]
     assert (record["people"], record["voted"], record["result"]["elected"]) == (3, 3, [0])
-    assert record["roll"] == compute_roll_digest(lane.world.council.box.ballots[ballot].whole)
+    assert record["roll"] == compute_roll_digest(lane.world.council.ballot_box.ballots[ballot].whole)
     assert ["resolved", [[ballot, ROADS]]] in [list(item) for item in lane.world.council.data().items()]
 
 
@@ -312,7 +312,7 @@ def test_a_certificate_says_that_a_committee_decided(lane: CommitteeCouncil) -> 
     ballot = lane.ballot("Ben")
     lane.cast(ballot, Ben="yes", Cyd="yes")
     lane.certify(ballot)
-    folded = lane.world.council.box.ballots[ballot]
+    folded = lane.world.council.ballot_box.ballots[ballot]
     envelopes: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in lane.world.said}
     proofs = [
         build_certificate(folded, folded.certified[0], envelopes.__getitem__, casts=casts) for casts in (True, False)

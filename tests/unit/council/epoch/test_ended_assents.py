@@ -168,7 +168,7 @@ def test_older_rules_take_over_decisions_that_wait_for_an_epoch(street: V3World)
     decide(world, people, charter_change(world, rules=["folkmoot/3"]))
     assert sign_due_changes(world) == ["charter"]
     ballot = street.vote(None, **PLAIN)
-    assert ballot in world.council.box.ballots
+    assert ballot in world.council.ballot_box.ballots
     assert membership(world, people[0])
 
 
@@ -210,7 +210,7 @@ def test_a_duplicate_certificate_has_no_effect(street: V3World) -> None:
     ballot = street.vote(cashier_effect(street, "Ben"))
     street.say(ballot, "yes", "yes", "yes", "yes")
     assert street.end(ballot)["kind"] == "office"
-    (certified,) = world.council.box.ballots[ballot].certified.values()
+    (certified,) = world.council.ballot_box.ballots[ballot].certified.values()
     (first,) = [envelope for envelope in world.said if envelope.operation.id == certified.operation]
     operation = first.operation
     again = world.draft(world.teller.seed, operation.kind, operation.body, contents=first.contents, deps=operation.deps)

@@ -111,7 +111,7 @@ class Board:
             node = seed("node", child.teller.name)
             self.world.insert(self.world.draft(node, "seat.tell", report, (ballot,)))
         run_tellers(self.world, self.duty, 700)
-        self.ballot = self.world.council.box.ballots[ballot]
+        self.ballot = self.world.council.ballot_box.ballots[ballot]
         (certified,) = self.ballot.certified.values()
         return read_decision(certified.record), self.world.council.settled[certified.operation][1]["kind"]
 

@@ -78,7 +78,7 @@ def test_a_commune_seated_before_the_ballot_is_asked(awake: bool) -> None:
     ballot = top.ask(version)
     while top.world.epoch():
         pass
-    assert seat in top.world.council.box.ballots[ballot].roll
+    assert seat in top.world.council.ballot_box.ballots[ballot].roll
     assert top.count(ballot)["people"] == 3
     assert_converges(top.world)
 
@@ -88,7 +88,7 @@ def test_a_suspended_commune_is_not_asked() -> None:
     _, version = top.adopt()
     top.decide({"kind": "suspend", "seat": top.seats[0], "suspended": True})
     ballot = top.ask(version)
-    assert top.seats[0] not in top.world.council.box.ballots[ballot].roll
+    assert top.seats[0] not in top.world.council.ballot_box.ballots[ballot].roll
     assert top.count(ballot)["people"] == 2
 
 
@@ -106,7 +106,7 @@ def test_a_commune_that_returned_is_asked_as_before(answers: bool) -> None:
     decide(mill.world, mill.people, {"kind": "join", "parent": top.id})
     again = submit_application(top.world, top.world.founder, mill.world)
     top.decide({"kind": "seat", "application": again}, again)
-    assert again in top.world.council.box.ballots[ballot].roll
+    assert again in top.world.council.ballot_box.ballots[ballot].roll
     record = top.count(ballot)
     assert (record["people"], record["voted"]) == (3, 1 + answers)
     assert_converges(top.world)

@@ -190,7 +190,7 @@ def test_the_later_answer_of_a_council_counts_with_its_reason() -> None:
     ballot = top.ask(version)
     top.answer(0, ballot, "yes")
     top.answer(0, ballot, "no", why="Too dear.")
-    (shown,) = top.world.council.box.ballots[ballot].obedience().values()
+    (shown,) = top.world.council.ballot_box.ballots[ballot].obedience().values()
     assert shown.point.instruction is not None
     assert shown.point.instruction.why == "Too dear."
     assert top.count(ballot)["result"]["rounds"][0]["answers"][1] == ["no", 3]
@@ -216,7 +216,7 @@ def test_the_councils_with_a_seat_at_the_opening_are_asked() -> None:
     assert get_version_in_force(top, proposal) == version
     _, second = top.adopt(proposal)
     later = top.ask(second)
-    assert top.world.council.box.ballots[later].roll.keys() == {top.seats[2]}
+    assert top.world.council.ballot_box.ballots[later].roll.keys() == {top.seats[2]}
 
 
 def test_a_question_without_member_councils_is_refused() -> None:
@@ -260,10 +260,10 @@ def test_tellers_accept_an_endorsement_ballot_only_with_enough_notice() -> None:
     top = found_federation(found_commune("mill"), endorsement={**MORE_THAN_HALF, "notice": 86_400})
     _, version = top.adopt()
     ballot = top.ask(version)
-    (rule,) = top.world.council.box.ballots[ballot].declines.values()
+    (rule,) = top.world.council.ballot_box.ballots[ballot].declines.values()
     assert rule == "notice"
     later = top.ask(version, deadline=top.world.clock + 90_000_000)
-    assert top.world.council.box.ballots[later].accepted()
+    assert top.world.council.ballot_box.ballots[later].accepted()
 
 
 # --- outdated ballots ---------------------------------------------------------------------------

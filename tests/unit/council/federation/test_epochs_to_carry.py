@@ -204,7 +204,7 @@ def test_a_recall_alone_is_delivered_and_cancels_the_delegates_vote(version: str
     valley.tells()
     assert list_unreported(valley) == []
     run_tellers(valley.parent, valley.tellers, 10_000)
-    certified = valley.parent.council.box.ballots[valley.ballot].certified
+    certified = valley.parent.council.ballot_box.ballots[valley.ballot].certified
     assert read_decision(certified[max(certified)].record)["voted"] == 0
 
 

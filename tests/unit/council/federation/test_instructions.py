@@ -62,7 +62,7 @@ def test_a_council_may_instruct_by_a_ballot_of_its_own() -> None:
     for person in valley.people:
         cast_in_ballot(valley.child, own, person, "yes")
     run_tellers(valley.child, tellers, 700)
-    (certified,) = valley.child.council.box.ballots[own].certified.values()
+    (certified,) = valley.child.council.ballot_box.ballots[own].certified.values()
     (instruction,) = read_record(epochs_of(valley.child.council, valley.child.said)[-1][0]).effects
     assert (instruction["ballot"], instruction["record"]) == (valley.ballot, digest(certified.record))
     valley.bring()
@@ -75,7 +75,7 @@ def test_an_instruction_delivered_by_several_counts_once() -> None:
     first = valley.instruct(split=YES)
     second = valley.tells(VALLEY[1].device_seed())
     third = valley.tells(valley.parent.teller.seed)
-    points = valley.parent.council.box.ballots[valley.ballot].standpoints
+    points = valley.parent.council.ballot_box.ballots[valley.ballot].standpoints
     assert points.told.keys() == {first, second, third}
     assert len(points.named([first, second, third, NOTHING])) == 2
     assert valley.answers() == {"voted": 5, "yes": 1, "no": 4}
@@ -173,7 +173,7 @@ class LateReceiver:
 def test_a_delegates_many_votes_do_not_displace_an_instruction() -> None:
     valley = FederationBallot()
     last = valley.says("no")
-    ballot = valley.parent.council.box.ballots[valley.ballot]
+    ballot = valley.parent.council.ballot_box.ballots[valley.ballot]
     for revision in range(1, ballot.share):
         last = valley.says("no", revision=revision, replaces=last)
     valley.instruct(split=YES)
@@ -184,7 +184,7 @@ def test_a_ballot_with_seats_has_a_certificate_without_evidence() -> None:
     valley = FederationBallot()
     valley.instruct(split=YES)
     valley.answers()
-    ballot = valley.parent.council.box.ballots[valley.ballot]
+    ballot = valley.parent.council.ballot_box.ballots[valley.ballot]
     by_id: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in valley.parent.said}
     proof = build_certificate(ballot, ballot.certified[0], by_id.__getitem__, casts=True)
     assert (proof.roll, proof.casts) == (None, None)
@@ -221,7 +221,7 @@ def test_a_seat_that_left_gets_no_more_instructions() -> None:
 
 def get_verdict(sitting: FederationBallot) -> tuple[str, list[Any]]:
     """Return the verdict on whether the delegate voted as his council decided, and his choices that contradict it."""
-    (report,) = sitting.parent.council.box.ballots[sitting.ballot].obedience().values()
+    (report,) = sitting.parent.council.ballot_box.ballots[sitting.ballot].obedience().values()
     assert {cast.id for cast in report.against} <= {cast.id for cast in report.said}
     return report.verdict, [cast.choice for cast in report.against]
 
@@ -230,7 +230,7 @@ def get_verdict(sitting: FederationBallot) -> tuple[str, list[Any]]:
 @pytest.mark.usefixtures("each_version")
 def test_all_members_see_whether_a_delegate_followed_the_instruction() -> None:
     sitting = FederationBallot()
-    ballot = sitting.parent.council.box.ballots[sitting.ballot]
+    ballot = sitting.parent.council.ballot_box.ballots[sitting.ballot]
     assert ballot.obedience() == {}
     sitting.tells()
     assert get_verdict(sitting) == ("silent", [])
@@ -255,7 +255,7 @@ def test_a_vote_in_place_of_a_discarded_one_changes_the_verdict() -> None:
     sitting.instruct(split=YES)
     vote = sitting.says("no")
     assert get_verdict(sitting) == ("differs", ["no"])
-    sitting.parent.council.box.discard(vote, sitting.ballot)
+    sitting.parent.council.ballot_box.discard(vote, sitting.ballot)
     sitting.says("yes")
     assert get_verdict(sitting) == ("as told", [])
 
@@ -275,7 +275,9 @@ def test_after_certification_only_votes_that_were_on_time_are_shown() -> None:
             ]
         assert get_verdict(sitting) == ("silent", [])
         sitting.answers()
-        verdicts = [one.verdict for one in sitting.parent.council.box.ballots[sitting.ballot].obedience().values()]
+        verdicts = [
+            one.verdict for one in sitting.parent.council.ballot_box.ballots[sitting.ballot].obedience().values()
+        ]
         assert verdicts == ([] if late else ["silent"])
 
 
@@ -283,7 +285,7 @@ def test_after_certification_only_votes_that_were_on_time_are_shown() -> None:
 def test_a_lapsed_ballot_lists_no_votes() -> None:
     sitting = FederationBallot()
     sitting.instruct(split=YES)
-    ballot = sitting.parent.council.box.ballots[sitting.ballot]
+    ballot = sitting.parent.council.ballot_box.ballots[sitting.ballot]
     assert ballot.listed() is None
     while not ballot.certified:
         # The teller misses every deadline.
@@ -349,13 +351,13 @@ def test_the_oldest_instruction_is_dropped_at_the_limit() -> None:
 def test_standpoints_are_dropped_with_the_operations_that_delivered_them() -> None:
     valley = FederationBallot()
     delivery = valley.instruct(split=YES)
-    points = valley.parent.council.box.ballots[valley.ballot].standpoints
+    points = valley.parent.council.ballot_box.ballots[valley.ballot].standpoints
     assert points.told.keys() == {delivery}
     point = points.of(delivery)
     assert point is not None
     assert points.telling(point.seat, point.number) == [delivery]
     assert points.telling(point.seat, point.number + 1) == []
-    valley.parent.council.box.discard(delivery, valley.ballot)
+    valley.parent.council.ballot_box.discard(delivery, valley.ballot)
     assert not points.told
     assert points.of(delivery) is not None
     assert points.of(NOTHING) is None
@@ -370,4 +372,4 @@ def test_some_rules_decline_a_ballot_if_a_seat_is_suspended_before_tellers_see_i
     decide(world, VALLEY, {"kind": "suspend", "seat": valley.seat, "suspended": True})
     run_tellers(world, valley.tellers, 30)
     is_accepted = each_version.ballots_follow_roll and not each_version.delegates_only_propose
-    assert world.council.box.ballots[ballot].accepted() is is_accepted
+    assert world.council.ballot_box.ballots[ballot].accepted() is is_accepted

@@ -205,7 +205,7 @@ def ask(valley, subject, *, by_delegate=False, lasts=DAY + 60_000):
     """Return the ballot, or None if the teller does not accept it."""
     who = valley.people[1].device_seed() if by_delegate else None
     ballot = valley.ask(subject, who=who, deadline=valley.world.clock + lasts)
-    return ballot if valley.world.council.box.ballots[ballot].accepted() else None
+    return ballot if valley.world.council.ballot_box.ballots[ballot].accepted() else None
 
 
 def hear(valley, ballot, number, choice="yes"):
@@ -216,7 +216,9 @@ def hear(valley, ballot, number, choice="yes"):
         valley.bring(place)
         valley.tells(place, ballot)
     if ballot:
-        valley.world.clock = max(valley.world.clock, valley.world.council.box.ballots[ballot].body.deadline - 60_000)
+        valley.world.clock = max(
+            valley.world.clock, valley.world.council.ballot_box.ballots[ballot].body.deadline - 60_000
+        )
         valley.count(ballot)
     return ballot is not None and valley.came_of(ballot)["kind"] == "in-force"
 

@@ -146,7 +146,7 @@ def test_a_delegate_votes_only_in_ballots_that_end_within_her_mandate() -> None:
         }
         ballot = parent.say(VALLEY[0], "ballot.open", body, texts=("Shall we?",))
         cast = parent.say(ben, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, (ballot,), device=5)
-        assert (parent.council.box.ballots[ballot].casts.keys() == {cast}) is not late
+        assert (parent.council.ballot_box.ballots[ballot].casts.keys() == {cast}) is not late
         if late:
             assert parent.council.without_effect[cast].rule == "cast-mandate"
             assert parent.council.without_effect.keys() == {cast}

@@ -26,7 +26,7 @@ def test_a_text_binds_and_asks_only_councils_that_handed_its_matter_up() -> None
     proposal, version = top.adopt(matter=ROADS)
     assert top.world.council.data()["adopted"] == [[proposal, version, head.number + 1, ROADS]]
     ballot = top.ask(version)
-    assert top.world.council.box.ballots[ballot].roll.keys() == {top.seats[0]}
+    assert top.world.council.ballot_box.ballots[ballot].roll.keys() == {top.seats[0]}
     top.answer(0, ballot, "yes")
     top.count(ballot)
     assert top.world.council.head.in_force(proposal) is not None

@@ -108,7 +108,7 @@ def test_a_replaced_answer_cannot_be_reported_at_the_last_moment(reported, stale
     top.tells(0, ballot)
     assert list(list_unreported_standpoints(world.council, world.clock)) == []
 
-    world.clock = world.council.box.ballots[ballot].body.deadline - 1100
+    world.clock = world.council.ballot_box.ballots[ballot].body.deadline - 1100
     body = {"ballot": ballot, "seat": top.seats[0]}
     world.say(top.people[1], "seat.tell", body, deps=tuple(sorted((ballot, with_stale))))
     top.count(ballot)

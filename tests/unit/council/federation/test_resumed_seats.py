@@ -51,7 +51,9 @@ def test_new_instruction_overrides_the_delegate_and_the_lost_one_whatever_its_nu
     valley.tells()
     assert not is_unreported(valley)
     assert (
-        parent.council.box.ballots[valley.ballot].obedience()[seat].point.is_read_from(parent.council.head.seats[seat])
+        parent.council.ballot_box.ballots[valley.ballot]
+        .obedience()[seat]
+        .point.is_read_from(parent.council.head.seats[seat])
     )
     assert valley.answers() == {"voted": 5, "no": 5}
 
@@ -135,7 +137,7 @@ def test_trace_crosses_a_resumed_seat_but_proves_no_lost_instruction():
     chain = CouncilChain(ChainLevel("valley"), ChainLevel("mill"))
     valley, mill = chain.floors
     restored = back_up(mill.world)
-    lost = valley.world.council.box.ballots[chain.decide()[0]]
+    lost = valley.world.council.ballot_box.ballots[chain.decide()[0]]
     mill.world = restored
     decide(restored, mill.people, build_resume(valley.world, valley.seat))
     assert follow(valley.world, restored, valley.seat)

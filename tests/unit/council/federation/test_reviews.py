@@ -31,7 +31,7 @@ def test_a_reviewers_seat_never_votes_or_counts(valley: ReviewedFederation) -> N
     top.bring(2)
     proposal, version = top.adopt()
     ballot = valley.ask(version)
-    assert valley.seat not in top.world.council.box.ballots[ballot].roll
+    assert valley.seat not in top.world.council.ballot_box.ballots[ballot].roll
     valley.coalition.decide({"kind": "instruct", "parent": top.id, "ballot": ballot, "split": [[1, 1, "no"]]})
     top.bring(2)
     assert top.world.council.without_effect[top.tells(2, ballot)].rule == "tell-seat"
@@ -41,7 +41,7 @@ def test_a_reviewers_seat_never_votes_or_counts(valley: ReviewedFederation) -> N
     own = top.world.say(ben, "ballot.open", {"title": 0, **terms}, texts=("Us?",), device=5)
     assert top.world.council.without_effect[own].rule == "ballot-supporters"
     plain = top.world.say(VALLEY[0], "ballot.open", {"title": 0, **terms}, texts=("Them?",))
-    assert len(top.world.council.box.ballots[plain].roll) == len(valley.state.members) - 1
+    assert len(top.world.council.ballot_box.ballots[plain].roll) == len(valley.state.members) - 1
     cast = top.world.say(ben, "ballot.cast", {"ballot": plain, "revision": 0, "choice": "no"}, (plain,), device=5)
     assert top.world.council.without_effect[cast].rule == "cast-mandate"
     motion = top.world.move(VALLEY[0], {"kind": "remove", "membership": top.seats[0]})
@@ -149,7 +149,7 @@ def test_a_text_gets_one_second_reading_with_its_minimum_time(valley: ReviewedFe
 
     # Tellers enforce the minimum time for a second reading, and a text gets only one.
     hasty = valley.ask(version)
-    assert set(valley.top.world.council.box.ballots[hasty].declines.values()) == {"notice"}
+    assert set(valley.top.world.council.ballot_box.ballots[hasty].declines.values()) == {"notice"}
     valley.says("stay", version, "And the meadow.")
     assert "stayed" not in valley.last()
     assert valley.endorse(version, deadline=SPAN + 1)["kind"] == "in-force"

@@ -119,7 +119,7 @@ def test_the_openers_clock_does_not_move_the_closing_time(lasts, margin, shift):
     id = top.world.say(mill.people[0], "ballot.open", body, texts=("?",), device=DELEGATE)
     top.world.clock -= shift
     run_tellers(top.world, tree.tasks, 60)
-    tree.ballot = top.council.box.ballots[id]
+    tree.ballot = top.council.ballot_box.ballots[id]
     assert abs(tree.ballot.body.deadline - margin - tree.closing) < 60_000
 
 

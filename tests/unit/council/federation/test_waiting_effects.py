@@ -50,7 +50,7 @@ def test_only_the_endorsement_of_an_instruction_is_due_in_a_parent(valley):
     council = valley.world.council
     instruct = {"kind": "instruct", "parent": LAND, "ballot": bytes(32), "split": [[1, 1, "yes"]]}
     ballots = [valley.ask(valley.decide(effect)["subject"]) for effect in (JOIN, instruct)]
-    assert [is_due_above(council, council.box.ballots[id]) for id in ballots] == [False, True]
+    assert [is_due_above(council, council.ballot_box.ballots[id]) for id in ballots] == [False, True]
 
 
 def test_a_saved_state_continues_with_what_waits(valley):
@@ -142,9 +142,9 @@ def test_a_delegates_vote_is_traced_to_the_endorsement_of_her_mandate(valley, or
         cast_in_ballot(land.world, ballot, who, "yes")
     land.count(ballot)
     top, log = land.world.council, index_log(land.world)
-    step = verify_leg(None, build_first_leg(top, log.get, top.box.ballots[ballot]))
+    step = verify_leg(None, build_first_leg(top, log.get, top.ballot_box.ballots[ballot]))
     step = verify_leg(step, build_next_leg(valley.world.council, index_log(valley.world).get, step, [log[vote]]))
-    assert valley.world.council.box.ballots[step.decided.ballot].body.endorses == subjects[1]
+    assert valley.world.council.ballot_box.ballots[step.decided.ballot].body.endorses == subjects[1]
     mill = valley.below[0].world
     assert verify_leg(step, build_next_leg(mill.council, index_log(mill).get, step)).line.council == mill.council.id
 

@@ -50,10 +50,10 @@ def drop_a_certificate(halls):
     world, people, tellers, ballot = begin(halls, hidden=True)
     stays, *others = tellers.nodes
     replacement = sign_replacement_by(world, people, "1", stays.teller)
-    tellers.run(900, others, lambda node, action: world.council.box.ballots[ballot].final is not None)
+    tellers.run(900, others, lambda node, action: world.council.ballot_box.ballots[ballot].final is not None)
     world.insert(replacement)
     assert world.council.head.replaced
-    assert world.council.box.ballots[ballot].final is None
+    assert world.council.ballot_box.ballots[ballot].final is None
 
     stays.restart()
     tellers.deliver([stays])  # It gets the certificate, and then the replacement.
@@ -67,7 +67,7 @@ def test_a_dropped_certificate_of_a_hidden_ballot_does_not_stop_the_teller():
 def drop_a_message(kind):
     """The members exchange one of four tellers. Its last message arrives just before the replacement."""
     world, people, tellers, ballot = begin(HALLS, hidden=False)
-    proposer = world.council.box.ballots[ballot].current.agreement.proposer(0)
+    proposer = world.council.ballot_box.ballots[ballot].current.agreement.proposer(0)
     leaves = next(node for node in tellers.nodes if node.key != proposer)
     stay = [node for node in tellers.nodes if node is not leaves]
     replacement = sign_replacement_by(world, people, "4", *(node.teller for node in stay), Teller("school"))

@@ -167,7 +167,7 @@ def test_a_ballot_ends_if_one_teller_was_off_and_the_members_replace_another():
     def start(*tellers):
         return [TellerTasks(world.council, teller.seed, PunctualWitness()) for teller in tellers]
 
-    ballot = world.council.box.ballots[open_ballot(world, start(lost, *staying), PLAIN)]
+    ballot = world.council.ballot_box.ballots[open_ballot(world, start(lost, *staying), PLAIN)]
     for person in people:
         cast_in_ballot(world, ballot.id, person, "yes")
     world.tellers = (*staying, late, Teller("inn"))

@@ -33,7 +33,7 @@ def request_early_close(hall: BallotCouncil, who: Person, ballot: bytes, **more:
 
 
 def has_ended(hall: BallotCouncil, ballot: bytes) -> bool:
-    return bool(hall.world.council.box.ballots[ballot].certified)
+    return bool(hall.world.council.ballot_box.ballots[ballot].certified)
 
 
 @pytest.mark.slow
@@ -43,7 +43,7 @@ def test_a_ballot_ends_ten_minutes_after_the_last_vote(
 ) -> None:
     hall = make_council(profile, tellers)
     proposal, ballot = open_adoption_ballot(hall)
-    vote = hall.world.council.box.ballots[ballot]
+    vote = hall.world.council.ballot_box.ballots[ballot]
     request_early_close(hall, ADA, ballot)
     hall.until(hall.now + 1000)
     assert vote.ends_early()
@@ -94,7 +94,7 @@ def test_only_the_opener_requests_an_early_close_before_others_vote() -> None:
     hall.cast(ADA, ballot, "yes")
     hall.cast(CYD, ballot, "yes")
     hall.until(hall.now + 30 * MINUTE)
-    assert not hall.world.council.box.ballots[ballot].heeding
+    assert not hall.world.council.ballot_box.ballots[ballot].heeding
     assert not has_ended(hall, ballot)
 
 
@@ -158,8 +158,8 @@ def test_a_member_with_a_lost_phone_is_waited_for() -> None:
     hall.until(hall.now + 15 * MINUTE)
     assert not has_ended(hall, ballot)
     council = hall.world.council
-    assert has_every_answer(council, council.box.ballots[ballot], set())
-    assert not has_every_answer(council, council.box.ballots[ballot], {(cyd, CYD.device())})
+    assert has_every_answer(council, council.ballot_box.ballots[ballot], set())
+    assert not has_every_answer(council, council.ballot_box.ballots[ballot], {(cyd, CYD.device())})
 
 
 @pytest.mark.usefixtures("each_version")
@@ -172,7 +172,7 @@ def test_a_ballot_ends_early_under_all_rules() -> None:
     hall.until(hall.now + 15 * MINUTE)
     assert has_ended(hall, ballot)
     withdraw(hall, ADA, ballot)
-    vote = hall.world.council.box.ballots[ballot]
+    vote = hall.world.council.ballot_box.ballots[ballot]
     assert vote.withdrawals
     assert not vote.withdrawn(), "the opener cannot pass an early result off as a withdrawal"
 

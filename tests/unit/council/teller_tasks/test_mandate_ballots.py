@@ -21,7 +21,7 @@ def test_only_a_false_consent_is_declined(is_election, first, subject, rules):
     if is_election:
         effect |= {"kind": "elect-delegates", "candidates": [*effect.pop("delegates"), None]}
         question = {"rule": "approval/1", "options": ["One", "Two", "No one"]}
-    ballot = us.council.box.ballots[open_ballot(us, start_tellers(us), question, effect=effect)]
+    ballot = us.council.ballot_box.ballots[open_ballot(us, start_tellers(us), question, effect=effect)]
     assert [*ballot.declines.values()] == rules
     assert ballot.accepted() == (not rules)
 
@@ -35,4 +35,4 @@ def test_no_early_end_lets_a_term_exceed_the_limit(found, days, ends_early):
     ballot = open_ballot(us, tellers, PLAIN, effect=us.term(ADA, days=days, shift=10), deadline=us.clock + 10 * DAY)
     us.say(ADA, "ballot.early", {"ballot": ballot}, (ballot,))
     run_tellers(us, tellers, 5)
-    assert us.council.box.ballots[ballot].ends_early() == ends_early
+    assert us.council.ballot_box.ballots[ballot].ends_early() == ends_early

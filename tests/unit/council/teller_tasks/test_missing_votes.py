@@ -26,7 +26,7 @@ class Vote:
         if removes:
             body["effect"] = {"kind": "remove", "membership": membership(world, self.people[4])}
         id = world.say(world.founder, "ballot.open", body | {"question": question}, texts=("Sell the barn?",))
-        self.ballot = world.council.box.ballots[id]
+        self.ballot = world.council.ballot_box.ballots[id]
         self.casts = [cast_in_ballot(world, id, who, answer) for who, answer in zip(self.people, answers, strict=False)]
 
     def is_undecided(self, late: bytes = b"") -> bool:
@@ -86,5 +86,5 @@ def test_a_lead_can_still_change(is_approval: bool, answers: int, is_undecided: 
     question.answer(range(answers), "yes")
     question.report()
     council = question.top.world.council
-    assert can_missing_votes_decide(council, council.box.ballots[question.id], lambda _: 1, 2) == is_undecided
+    assert can_missing_votes_decide(council, council.ballot_box.ballots[question.id], lambda _: 1, 2) == is_undecided
     assert question.count() in ("yes", True)

@@ -157,13 +157,13 @@ def test_a_teller_with_a_wrong_clock_signs_nothing_that_depends_on_it(hall: Ball
     hall.until(hall.now + SECOND)
     hall.cast(ADA, ballot, "yes")
     tasks.astray = True
-    hall.now = hall.world.council.box.ballots[ballot].body.deadline - SECOND
+    hall.now = hall.world.council.ballot_box.ballots[ballot].body.deadline - SECOND
     assert tasks.poll(hall.now) is None
     hall.now += 2 * SECOND
     assert tasks.poll(hall.now) is None
     # The others count without it. It still takes part in steps that do not depend on the time.
     hall.until(hall.now + HOUR)
-    stored = hall.world.council.box.ballots[ballot]
+    stored = hall.world.council.ballot_box.ballots[ballot]
     assert stored.certified[0].round == 0
     assert {close.teller for close in stored.instances[0].closes.values()} == {t.key for t, _ in hall.tellers[1:]}
 
@@ -179,7 +179,7 @@ def test_a_node_that_is_no_teller_of_a_ballot_signs_nothing_about_it(hall: Ballo
 
 def get_listed_casts(hall: BallotCouncil, ballot: bytes, number: int = 0) -> set[bytes]:
     """Return the votes that the teller with this number lists when it closes the ballot at the deadline."""
-    hall.now = hall.world.council.box.ballots[ballot].body.deadline
+    hall.now = hall.world.council.ballot_box.ballots[ballot].body.deadline
     action = poll_teller(hall, number)
     assert action is not None
     assert action.kind == "teller.close"
@@ -191,7 +191,7 @@ def test_casts_of_a_device_revoked_before_the_deadline_are_not_listed(hall: Ball
     ballot = open_ballot(hall)
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
-    casts = hall.world.council.box.ballots[ballot].casts
+    casts = hall.world.council.ballot_box.ballots[ballot].casts
     by_device = {cast.device: id for id, cast in casts.items()}
     persons = world.council.head.persons()
 
@@ -239,7 +239,7 @@ def test_a_revocation_is_judged_by_the_roll_of_each_ballot(hall: BallotCouncil) 
 
 def test_a_close_lists_no_more_of_a_voters_casts_than_her_share(hall: BallotCouncil) -> None:
     ballot = open_ballot(hall)
-    stored = hall.world.council.box.ballots[ballot]
+    stored = hall.world.council.ballot_box.ballots[ballot]
     casts = []
     for n in range(stored.share + 2):  # A dishonest voter signs the first revision repeatedly.
         body = {"ballot": ballot, "revision": 0, "choice": "yes" if n % 2 else "no"}
@@ -261,11 +261,11 @@ def test_a_teller_lists_the_votes_that_it_has_confirmed(hall: BallotCouncil) -> 
     ballot = open_ballot(hall)
     hall.cast(ADA, ballot, "yes")
     hall.cast(BEN, ballot, "yes")
-    first, second = hall.world.council.box.ballots[ballot].casts
+    first, second = hall.world.council.ballot_box.ballots[ballot].casts
     assert (
         by_teller(hall, 0, "teller.seen", {"ballot": ballot, "casts": 0}, (ballot,), parts=(encode([first]),)) is None
     )
-    deadline = hall.world.council.box.ballots[ballot].body.deadline
+    deadline = hall.world.council.ballot_box.ballots[ballot].body.deadline
     hall.seen |= {first: deadline + SECOND, second: deadline + SECOND}
     assert get_listed_casts(hall, ballot) == {first}
     assert get_listed_casts(hall, ballot, 1) == set()
@@ -277,7 +277,7 @@ def test_a_teller_lists_the_votes_that_it_has_confirmed(hall: BallotCouncil) -> 
 def test_a_teller_that_missed_the_deadline_did_not_attend(hall: BallotCouncil) -> None:
     ballot = open_ballot(hall)
     for late, attended in ((ATTENDANCE_PERIOD - 1, True), (ATTENDANCE_PERIOD, False)):
-        hall.now = hall.world.council.box.ballots[ballot].body.deadline + late
+        hall.now = hall.world.council.ballot_box.ballots[ballot].body.deadline + late
         action = poll_teller(hall, 0)
         assert action is not None
         assert action.body["attended"] is attended
@@ -285,7 +285,7 @@ def test_a_teller_that_missed_the_deadline_did_not_attend(hall: BallotCouncil) -
 
 def test_with_too_few_closes_nothing_is_proposed(hall: BallotCouncil) -> None:
     ballot = open_ballot(hall)
-    hall.now = hall.world.council.box.ballots[ballot].body.deadline
+    hall.now = hall.world.council.ballot_box.ballots[ballot].body.deadline
     for number in (0, 1):
         assert hall._act(*hall.tellers[number])
     hall.now += HOUR
@@ -301,7 +301,7 @@ def propose_closes(hall: BallotCouncil, ballot: bytes, closes: list[bytes]) -> l
 
     A close is a teller's signed list of the votes that it received in time.
     """
-    instance = hall.world.council.box.ballots[ballot].instances[0]
+    instance = hall.world.council.ballot_box.ballots[ballot].instances[0]
     proposer = number_of(hall, instance.agreement.proposer(0))
     body = {"of": ballot, "instance": 0, "round": 0, "valid_round": -1, "closes": sorted(closes)}
     assert by_teller(hall, proposer, "teller.propose", body, tuple(sorted(closes))) is None
@@ -313,7 +313,7 @@ def test_a_proposal_that_omits_a_long_known_close_gets_no_vote(hall: BallotCounc
     ballot = make_closed_ballot(hall)
     grace = hall.world.council.charter.durations.grace * 1000
     hall.now += grace
-    few = sorted(hall.world.council.box.ballots[ballot].instances[0].closes)[:3]
+    few = sorted(hall.world.council.ballot_box.ballots[ballot].instances[0].closes)[:3]
     hall.now += 1
     prevotes = propose_closes(hall, ballot, few)
     assert [action.body["value"] for action in prevotes] == [NIL_VALUE] * 3
@@ -321,7 +321,7 @@ def test_a_proposal_that_omits_a_long_known_close_gets_no_vote(hall: BallotCounc
 
 def test_a_proposal_that_omits_a_recent_close_is_voted_for(hall: BallotCouncil) -> None:
     ballot = make_closed_ballot(hall)
-    few = sorted(hall.world.council.box.ballots[ballot].instances[0].closes)[:3]
+    few = sorted(hall.world.council.ballot_box.ballots[ballot].instances[0].closes)[:3]
     prevotes = propose_closes(hall, ballot, few)
     assert NIL_VALUE not in [action.body["value"] for action in prevotes]
     assert len(prevotes) == 3
@@ -332,7 +332,7 @@ def second_close(hall: BallotCouncil, ballot: bytes, number: int) -> bytes:
 
     number: the teller's index. Return the operation's id.
     """
-    stored = hall.world.council.box.ballots[ballot]
+    stored = hall.world.council.ballot_box.ballots[ballot]
     key = hall.tellers[number][0].key
     own = next(id for id, (who, _) in stored.accepts.items() if who == key)
     before = set(stored.instances[0].closes)
@@ -345,7 +345,7 @@ def second_close(hall: BallotCouncil, ballot: bytes, number: int) -> bytes:
 
 def test_an_extension_gets_no_vote_if_enough_tellers_attended(hall: BallotCouncil) -> None:
     ballot = make_closed_ballot(hall)
-    instance = hall.world.council.box.ballots[ballot].instances[0]
+    instance = hall.world.council.ballot_box.ballots[ballot].instances[0]
     liar = number_of(hall, instance.agreement.proposer(0))
     mine = {id for id, close in instance.closes.items() if close.teller == hall.tellers[liar][0].key}
     others = sorted(set(instance.closes) - mine)
@@ -355,7 +355,7 @@ def test_an_extension_gets_no_vote_if_enough_tellers_attended(hall: BallotCounci
 
 def test_an_extension_waits_for_closes_that_may_still_come(hall: BallotCouncil) -> None:
     ballot = open_ballot(hall)
-    stored = hall.world.council.box.ballots[ballot]
+    stored = hall.world.council.ballot_box.ballots[ballot]
     instance = stored.instances[0]
     liar = number_of(hall, instance.agreement.proposer(0))
     away = next(n for n in range(4) if n != liar)
@@ -377,7 +377,7 @@ def test_an_extension_waits_for_closes_that_may_still_come(hall: BallotCouncil) 
 
 def test_tellers_publish_the_certificate_one_after_the_other(hall: BallotCouncil) -> None:
     ballot = make_closed_ballot(hall)
-    stored = hall.world.council.box.ballots[ballot]
+    stored = hall.world.council.ballot_box.ballots[ballot]
     agreement = stored.instances[0].agreement
     while agreement.decided is None:
         hall.note()
@@ -396,7 +396,7 @@ def test_tellers_publish_the_certificate_one_after_the_other(hall: BallotCouncil
 
 def test_precommits_of_different_rounds_extend_nothing(hall: BallotCouncil) -> None:
     ballot = make_closed_ballot(hall)
-    instance = hall.world.council.box.ballots[ballot].instances[0]
+    instance = hall.world.council.ballot_box.ballots[ballot].instances[0]
     assert not instance.extended_in(frozenset(instance.closes))
     hall.until(hall.now + HOUR)
     assert instance.agreement.decided is not None
@@ -409,7 +409,7 @@ def test_a_lying_tellers_other_proposals_cost_no_work_at_certification() -> None
     def count_steps(lies: int) -> int:
         hall = found_with_four_tellers()
         ballot = make_closed_ballot(hall)
-        instance = hall.world.council.box.ballots[ballot].instances[0]
+        instance = hall.world.council.ballot_box.ballots[ballot].instances[0]
         liar = number_of(hall, instance.agreement.proposer(0))
         for left_out in sorted(instance.closes)[:lies]:
             closes = sorted(instance.closes.keys() - {left_out})
@@ -421,7 +421,7 @@ def test_a_lying_tellers_other_proposals_cost_no_work_at_certification() -> None
         council = copy_council(hall.world, hall.world.said[:index])
         with count_instructions() as taken:
             assert isinstance(council.insert(hall.world.said[index], verified=True), InsertedOperation)
-        assert council.box.ballots[ballot].certificates
+        assert council.ballot_box.ballots[ballot].certificates
         return taken.steps
 
     assert count_steps(4) < 1.2 * count_steps(0)
@@ -472,7 +472,7 @@ def make_epoch_due(hall: BallotCouncil) -> dict[str, Any]:
 
 def test_malformed_epoch_messages_are_refused(hall: BallotCouncil) -> None:
     body = make_epoch_due(hall)
-    agreement = hall.world.council.box.epoch(hall.world.council.head.number).agreement
+    agreement = hall.world.council.ballot_box.epoch(hall.world.council.head.number).agreement
     proposer = number_of(hall, agreement.proposer(0))
     record = hall.world.council.compose()
     assert record is not None
@@ -493,7 +493,7 @@ def test_malformed_epoch_messages_are_refused(hall: BallotCouncil) -> None:
 
 def test_an_invalid_record_gets_no_vote(hall: BallotCouncil) -> None:
     body = make_epoch_due(hall)
-    agreement = hall.world.council.box.epoch(hall.world.council.head.number).agreement
+    agreement = hall.world.council.ballot_box.epoch(hall.world.council.head.number).agreement
     proposer = number_of(hall, agreement.proposer(0))
     wrong = {**body, "valid_round": -1, "record": 0}
     assert by_teller(hall, proposer, "teller.propose", wrong, (), parts=(b"no record",)) is None
@@ -504,7 +504,7 @@ def test_an_invalid_record_gets_no_vote(hall: BallotCouncil) -> None:
 
 def test_a_record_that_omits_a_long_due_decision_gets_no_vote(hall: BallotCouncil) -> None:
     body, council = make_epoch_due(hall), hall.world.council
-    proposer = number_of(hall, council.box.epoch(council.head.number).agreement.proposer(0))
+    proposer = number_of(hall, council.ballot_box.epoch(council.head.number).agreement.proposer(0))
     record = council.compose()
     assert record is not None
     ada = council.head.persons()[ADA.key]
@@ -524,7 +524,7 @@ def test_a_record_that_omits_a_long_due_decision_gets_no_vote(hall: BallotCounci
 def test_a_record_that_had_a_quorum_of_prevotes_is_proposed_again_and_entered(hall: BallotCouncil) -> None:
     body = make_epoch_due(hall)
     council = hall.world.council
-    agreement = council.box.epoch(council.head.number).agreement
+    agreement = council.ballot_box.epoch(council.head.number).agreement
     record = council.compose()
     assert record is not None
     proposer = number_of(hall, agreement.proposer(0))

@@ -27,7 +27,7 @@ def found(*others: str) -> tuple[World, list[Person], SeparateTellers]:
 def open_ballot(world: World, seconds: int) -> Ballot:
     body = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
     body["deadline"] = world.clock + 1000 * seconds
-    return world.council.box.ballots[world.say(world.founder, "ballot.open", body, texts=("Sell the barn?",))]
+    return world.council.ballot_box.ballots[world.say(world.founder, "ballot.open", body, texts=("Sell the barn?",))]
 
 
 def work(tellers: SeparateTellers, seconds: float, nodes: list[TellerNode]) -> None:
@@ -69,7 +69,7 @@ class Omitting:
             lists = [[id for id in ids if id not in self.votes] for ids in decode(action.parts[0], 1 << 20)]
             return replace(action, parts=(encode(lists),))
         if action is not None and action.kind == "teller.propose" and "closes" in action.body:
-            closes = self.council.box.ballots[action.body["of"]].current.closes
+            closes = self.council.ballot_box.ballots[action.body["of"]].current.closes
             kept = [id for id in action.body["closes"] if closes[id].teller != self.witness.key]
             return replace(action, body={**action.body, "closes": kept})
         return action
@@ -152,7 +152,7 @@ def test_a_confirmed_proxy_vote_counts_although_the_liar_omits_the_appointment(a
     body = {"epoch": world.council.head.digest, "title": 0, "deadline": world.clock + 121_000, "call": call, "item": 0}
     body["question"] = {"rule": "majority-qualified/1", "settings": dict(RULES["majorities"])["ordinary"]}
     id = world.say(ada, "assembly.open", body | {"noticed": noticed}, (call, *noticed), texts=("Sell the barn?",))
-    ballot = world.council.box.ballots[id]
+    ballot = world.council.ballot_box.ballots[id]
     liar = next(node for node in tellers.nodes if node.key == ballot.current.agreement.proposer(0))
     early, witness, _ = (node for node in tellers.nodes if node is not liar)
     Ahead(early, ahead)

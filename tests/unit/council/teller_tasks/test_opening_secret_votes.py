@@ -93,7 +93,7 @@ def test_ballot_keys_depend_only_on_randomness() -> None:
 
 
 def test_a_teller_that_lost_its_keys_declines_and_publishes_others(lane: SecretCouncil) -> None:
-    named = lane.council.box.keys.to_name([teller.key for teller in lane.world.tellers])
+    named = lane.council.ballot_box.keys.to_name([teller.key for teller in lane.world.tellers])
     lane.keys[0].kept.clear()
     ballot = lane.open(PLAIN, named)
     assert ballot.declines == {lane.world.tellers[0].key: "lost key"}  # The others accepted it meanwhile.
@@ -111,7 +111,7 @@ def test_a_teller_without_a_key_store_declines_secret_ballots(lane: SecretCounci
 
 
 def test_a_key_is_not_reused_after_one_of_its_ballots_has_ended(lane: SecretCouncil) -> None:
-    named = lane.council.box.keys.to_name([teller.key for teller in lane.world.tellers])
+    named = lane.council.ballot_box.keys.to_name([teller.key for teller in lane.world.tellers])
     first = lane.open(PLAIN, named)
     second = lane.open(PLAIN, named)
     assert second.accepted()
@@ -531,7 +531,7 @@ def test_a_teller_that_missed_a_secret_vote_helps_to_open_it() -> None:
 
 def test_a_returning_teller_first_joins_running_votes_with_the_same_key() -> None:
     council = SecretCouncil("Ben", "Cyd", "Dov", "Eve")
-    named = council.council.box.keys.to_name([teller.key for teller in council.world.tellers])
+    named = council.council.ballot_box.keys.to_name([teller.key for teller in council.world.tellers])
     first = open_without_third_teller(council, PLAIN, keys=named)
     council.run(300, 0, 1)
     second = open_without_third_teller(council, PLAIN, keys=named)

@@ -56,7 +56,7 @@ def test_a_rest_is_short_however_long_the_log_is():
 def test_a_member_cannot_prolong_a_rest_while_a_count_is_stalled():
     hall = build_hall(4)
     world = hall.world
-    ballot = world.council.box.ballots[logs.open_ballot(world, ADA)]
+    ballot = world.council.ballot_box.ballots[logs.open_ballot(world, ADA)]
     hall.until(ballot.body.deadline - 1)
     hall.now += 1
     assert all(hall._act(*pair) for pair in hall.tellers)  # Each closes the ballot, and then three fall silent.
@@ -80,7 +80,7 @@ def test_a_rest_at_the_end_of_its_wait_does_not_make_a_teller_decline_a_ballot()
     ((teller, tasks),) = hall.tellers
     logs.move_admission(world, BEN)
     deps = lengthen_log(world, 700)
-    ballot = world.council.box.ballots[logs.open_ballot(world, ADA, deadline=hall.now + 63_000)]
+    ballot = world.council.ballot_box.ballots[logs.open_ballot(world, ADA, deadline=hall.now + 63_000)]
     hall.until(hall.now)
     while not ballot.accepts and not ballot.declines:
         assert hall.now < ballot.body.deadline

@@ -132,7 +132,7 @@ def test_a_withdrawn_repetition_does_not_lapse():
         "0 20:41 Ana withdraws house",
     ]
     evening = LapsingEvening(story, quorum=["at_least", 1, 4])
-    repetition = evening.council.box.ballots[evening.votes["house"][1]]
+    repetition = evening.council.ballot_box.ballots[evening.votes["house"][1]]
     assert (repetition.listed(), repetition.current.number) == (frozenset(), 0)
 
 
@@ -146,7 +146,7 @@ def test_a_withdrawn_repetition_does_not_lapse():
 def test_a_vote_that_is_withdrawn_in_its_extension_does_not_lapse(withdrawal):
     story = ["-21 18:00 Ana calls house=ordinary", "0 20:05 Ana opens house 5", *TWO_STOPS[:2], *withdrawal]
     evening = LapsingEvening(story, quorum=["at_least", 1, 4])
-    ballot = evening.council.box.ballots[evening.votes["house"][0]]
+    ballot = evening.council.ballot_box.ballots[evening.votes["house"][0]]
     assert (ballot.listed(), ballot.current.number) == (frozenset(), 1)
 
 

@@ -48,7 +48,9 @@ def find_question(tier, **fields):
     """Return the first accepted ballot that asks the communes about the waiting effect with these fields."""
     waiting = tier.council.head.pending.items()
     (subject,) = (id for id, one in waiting if fields.items() <= one.effect.data().items())
-    return next(one for one in tier.council.box.ballots.values() if one.body.endorses == subject and one.accepted())
+    return next(
+        one for one in tier.council.ballot_box.ballots.values() if one.body.endorses == subject and one.accepted()
+    )
 
 
 def answer(tier, ballot, communes, choice="yes"):
@@ -142,7 +144,7 @@ async def test_one_delegate_cannot_cut_four_weeks_to_one(tmp_path, clock):
         terms = {"rule": "majority-qualified/1", "settings": {"base": "roll", "threshold": ["at_least", 2, 3]}}
         short = valley.open(0, tower.now + 7 * DAY + HOUR, "Do we?", question=terms, endorses=subject)
         await tower.wait(9 * DAY)
-        assert list(valley.council.box.ballots[short].declines.values()) == ["asked"]
+        assert list(valley.council.ballot_box.ballots[short].declines.values()) == ["asked"]
         (running,) = list_running_endorsements(valley.council)
         assert running.body.deadline > tower.now + 18 * DAY
 
@@ -193,7 +195,7 @@ async def test_one_silent_commune_in_a_district_delays_no_admission_in_the_regio
     async with run_tower(tmp_path, [district, region]) as tower:
         application = apply_for_seat(region, 4)
         await tower.wait(HOUR)
-        relay = next(one for one in district.council.box.running.values() if one.endorsing and one.accepted())
+        relay = next(one for one in district.council.ballot_box.running.values() if one.endorsing and one.accepted())
         answer(region, find_question(region, application=application), [0])
         answer(district, relay, [0, 1])
         await tower.wait(7 * DAY + HOUR)
@@ -214,7 +216,7 @@ def ask_and_agree(valley, subject, days=28, **more):
     run_tellers(valley.world, valley.tellers, 1)
     for place in (0, 1):
         valley.answer(place, ballot, "yes")
-    return valley.world.council.box.ballots[ballot]
+    return valley.world.council.ballot_box.ballots[ballot]
 
 
 def test_a_changed_answer_unsettles_it_even_before_that_is_reported():
@@ -241,7 +243,7 @@ def test_after_a_refusal_a_delegate_chooses_the_time_for_a_charter():
 
     def ask_as_delegate():
         ballot = valley.ask(subject, who=VALLEY[0].device_seed(), deadline=world.clock + 7 * DAY)
-        return world.council.box.ballots[ballot]
+        return world.council.ballot_box.ballots[ballot]
 
     assert not ask_as_delegate().accepted()
     valley.ask(subject, deadline=world.clock + 2 * DAY)
@@ -300,4 +302,4 @@ def test_silence_in_an_older_tellers_short_duplicate_waits_for_the_long_one():
     short = valley.ask(subject, deadline=valley.world.clock + 8 * DAY)
     valley.tellers = tellers
     long = ask_and_agree(valley, subject)
-    assert compute_duplicate_wait(council, council.box.ballots[short]) > long.body.deadline
+    assert compute_duplicate_wait(council, council.ballot_box.ballots[short]) > long.body.deadline

@@ -50,7 +50,7 @@ def test_with_four_tellers_an_admission_waits_for_the_result_of_a_closed_vote(ca
     ballot = street.open(ada, PLAIN, effect={"kind": "office", "office": "cook", "members": [street.id(ada)]})
     street.vote(ballot, street.people[:5], "yes")
     request = world.request(world.invite(ada), Person("Ida"))
-    end = street.council.box.ballots[ballot].body.deadline
+    end = street.council.ballot_box.ballots[ballot].body.deadline
     street.wait(end - world.clock - 1_000)
     world.clock = end
     decide(world, street.people, {"kind": "admit", "request": request}, (request,))

@@ -39,7 +39,7 @@ def found_with_four_tellers(**durations):
 
 def open_unanswered(world, *needs, **more):
     """Return a new ballot that no teller has seen."""
-    return world.council.box.ballots[open_ballot(world, [], PLAIN, needs, **more)]
+    return world.council.ballot_box.ballots[open_ballot(world, [], PLAIN, needs, **more)]
 
 
 def answer(world, ballot, teller, rule=""):
@@ -71,7 +71,7 @@ def test_a_teller_regards_a_ballot_as_running_if_it_or_a_quorum_accepted(accepti
 
 def test_a_returning_teller_does_not_join_a_withdrawn_ballot():
     world, (absent, *others) = found_with_four_tellers()
-    ballot = world.council.box.ballots[open_ballot(world, others, PLAIN)]
+    ballot = world.council.ballot_box.ballots[open_ballot(world, others, PLAIN)]
     assert absent._ballots._answers.joins(ballot, world.clock)
     world.say(world.founder, "ballot.withdraw", {"ballot": ballot.id}, (ballot.id,))
     run_tellers(world, others, 120, "teller.certify")
@@ -85,23 +85,23 @@ def test_a_teller_declines_ballots_from_its_vote_for_other_tellers_until_a_quoru
     ballot = open_ballot(world, tellers, PLAIN)
     motion = world.move(world.founder, new_tellers(council, Teller("new")).data())
     world.assent(Person("Ben"), motion)
-    agreement = council.box.epoch(council.head.number).agreement
+    agreement = council.ballot_box.epoch(council.head.number).agreement
     (proposer,) = [teller for teller in tellers if teller.key == agreement.proposer(0)]
     faults = []
     for kind in ("teller.propose", "teller.prevote"):
         run_tellers(world, [proposer], 60, kind)
-        faults.append(find_fault(proposer, council.box.ballots[ballot], world))
+        faults.append(find_fault(proposer, council.ballot_box.ballots[ballot], world))
     body = {"of": council.head.digest, "instance": 0, "round": 0, "value": NIL_VALUE}
     for teller in tellers:
         if teller is not proposer:
             world.insert(world.draft(teller.seed, "teller.precommit", body, (council.branch.links[-1].operation,)))
-            faults.append(find_fault(proposer, council.box.ballots[ballot], world))
+            faults.append(find_fault(proposer, council.ballot_box.ballots[ballot], world))
     assert faults == ["", "epoch", "epoch", "epoch", ""]
 
 
 def test_an_open_ballot_has_no_conflicting_lists_to_decrypt():
     street = V3World("Ben")
-    ballot = street.world.council.box.ballots[street.vote(None)]
+    ballot = street.world.council.ballot_box.ballots[street.vote(None)]
     street.end(ballot.id)
     attempt, other = ballot.current, bytes([7]) * 32
     attempt.values[other] = tuple(attempt.closes)
@@ -138,7 +138,7 @@ def test_a_suspended_seat_does_not_outdate_an_endorsement():
         valley.bring(index)
     valley.enact(Suspend(valley.seats[2], True).data())
     _, version = valley.adopt(matter="water")
-    ballot = valley.world.council.box.ballots[valley.ask(version)]
+    ballot = valley.world.council.ballot_box.ballots[valley.ask(version)]
     assert ballot.roll.keys() == set(valley.seats[:2])
     assert ballot.accepted()
 
@@ -176,7 +176,7 @@ def test_the_roll_is_not_settled_while_the_office_that_opens_ballots_changes():
 def test_a_returning_teller_joins_running_ballots_that_share_a_key_and_keeps_it_for_them():
     lane = SecretCouncil()
     world = lane.world
-    keys = lane.council.box.keys.to_name([teller.key for teller in world.tellers])
+    keys = lane.council.ballot_box.keys.to_name([teller.key for teller in world.tellers])
     deadline = world.clock + DAY
     first, near, far = (
         open_unanswered(world, *keys, secret=keys, deadline=deadline + later)
@@ -192,7 +192,7 @@ def test_a_returning_teller_joins_running_ballots_that_share_a_key_and_keeps_it_
 def test_a_loss_is_only_reported_for_an_accepted_ballot_that_could_still_be_opened():
     lane = SecretCouncil(profile="1")
     world, opening = lane.world, lane.tellers[0]._ballots.opening
-    keys = lane.council.box.keys.to_name([world.teller.key])
+    keys = lane.council.ballot_box.keys.to_name([world.teller.key])
     ballot = open_unanswered(world, *keys, secret=keys)
     assert not opening._must_report_loss(ballot, world.clock)
     answer(world, ballot, world.teller)
@@ -203,7 +203,7 @@ def test_a_loss_is_only_reported_for_an_accepted_ballot_that_could_still_be_open
 @for_each_row("rules, expected", [([""], False), (["notice"], True), (["", LOST_KEY_RULE], True)])
 def test_a_ballot_on_the_tellers_first_epoch_can_be_opened_unless_they_gave_it_up(rules, expected):
     lane = SecretCouncil(profile="1")
-    keys = lane.council.box.keys.to_name([lane.world.teller.key])
+    keys = lane.council.ballot_box.keys.to_name([lane.world.teller.key])
     ballot = open_unanswered(lane.world, *keys, secret=keys)
     assert ballot.epoch == lane.council.head.replaced
     for rule in rules:
@@ -237,7 +237,7 @@ def test_no_teller_continues_to_decrypt_a_ballot_that_was_given_up():
 def test_an_extension_does_not_revive_the_vote_of_a_device_that_was_revoked_before_it():
     street = V3World("Ben", "Cyd")
     world = street.world
-    ballot = world.council.box.ballots[street.vote(None)]
+    ballot = world.council.ballot_box.ballots[street.vote(None)]
     kept, _ = (cast_in_ballot(world, ballot.id, who, "yes") for who in street.people[:2])
     revoke(world, street.people[1])
     world.clock += DAY
@@ -251,7 +251,7 @@ def test_an_extension_does_not_revive_the_vote_of_a_device_that_was_revoked_befo
 def test_new_keys_only_end_a_vote_if_they_arrive_before_the_deadline(delay, is_listed):
     street = V3World("Ben", "Cyd")
     world, ben = street.world, street.people[1]
-    ballot = world.council.box.ballots[street.vote(None)]
+    ballot = world.council.ballot_box.ballots[street.vote(None)]
     vote = cast_in_ballot(world, ballot.id, ben, "yes")
     street.decide(3, rekey(world, ben, Person("Ben", 1)))
     assert street.sleep() == ["rekey"]
@@ -270,7 +270,7 @@ def test_a_teller_notices_that_a_device_which_appointed_a_proxy_was_revoked_duri
     lines = ["-2 10:00 Olga@old gives Ben", "0 20:05 Ana opens accounts 5", "0 20:08 T1 sleeps", "0 20:30 T1 wakes"]
     evening = AssemblyEvening([CALL, *lines, "0 20:32 Olga loses old"], ends=False)
     teller = evening["t0"]
-    ballot = teller.council.box.ballots[evening.get_ballot("accounts").id]
+    ballot = teller.council.ballot_box.ballots[evening.get_ballot("accounts").id]
     assert teller.duty._ballots._time.has_new_revocation(ballot, ballot.instances[1])
 
 
@@ -282,10 +282,10 @@ def test_only_attending_tellers_show_what_preceded_a_decision_unless_none_attend
             world.council, HALLS[number].seed, PunctualWitness(), check_connection=lambda deadline: False
         )
     effect = {"kind": "office", "office": "Cook", "members": [world.council.id]}
-    ballot = world.council.box.ballots[open_ballot(world, tellers[:3], PLAIN, effect=effect)]
+    ballot = world.council.ballot_box.ballots[open_ballot(world, tellers[:3], PLAIN, effect=effect)]
     for who in (world.founder, Person("Ben")):
         cast_in_ballot(world, ballot.id, who, "yes")
     run_tellers(world, tellers[:3], 900, "teller.certify")
     (entry,) = world.council.compose().effects
-    closes, _ = world.council.box.closes_of(entry)
+    closes, _ = world.council.ballot_box.closes_of(entry)
     assert {ballot.current.closes[id].teller for id in closes} == {HALLS[number].key for number in witnesses}

@@ -39,11 +39,11 @@ class Valley:
     def run_until(self, days):
         """Return the results so far: `approved`, `refused` or `lapsed`."""
         run_tellers(self.world, self.tier.tellers, int(self.start + days * DAY - self.world.clock) // 1000)
-        finals = (self.world.council.box.ballots[id].final for id in self.ballots)
+        finals = (self.world.council.ballot_box.ballots[id].final for id in self.ballots)
         return [name_result(read_decision(final.record)) for final in finals if final is not None]
 
     def is_split_blamed(self):
-        return was_approval_split(self.world.council, self.world.council.box.ballots[self.ballots[0]])
+        return was_approval_split(self.world.council, self.world.council.ballot_box.ballots[self.ballots[0]])
 
 
 def name_result(decision):
@@ -90,7 +90,7 @@ def test_an_outage_is_not_put_down_to_a_duplicate(answers):
     valley.run_until(6)
     valley.world.clock = valley.start + 7 * DAY + 5 * HOUR  # The teller is off at the deadline.
     valley.run_until(7.3)
-    assert valley.world.council.box.ballots[valley.ballots[0]].current.number == 1
+    assert valley.world.council.ballot_box.ballots[valley.ballots[0]].current.number == 1
     assert not valley.is_split_blamed()
 
 
@@ -117,4 +117,4 @@ def test_a_lead_in_a_duplicate_is_an_approval_if_leads_count_there(is_by_teller,
         tier.bring(place)
         tier.tells(place, ballot)
     run_tellers(world, tier.tellers, 12 * 86_400)
-    assert name_result(read_decision(world.council.box.ballots[ballots[0]].final.record)) == result
+    assert name_result(read_decision(world.council.ballot_box.ballots[ballots[0]].final.record)) == result

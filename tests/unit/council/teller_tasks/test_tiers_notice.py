@@ -26,7 +26,7 @@ IDLE_EFFECTS = [
 
 
 def list_declines(tower, ballot):
-    return list(tower.top.council.box.ballots[ballot].declines.values())
+    return list(tower.top.council.ballot_box.ballots[ballot].declines.values())
 
 
 async def test_a_short_vote_is_declined_unless_the_communes_approve_its_effect_later(tmp_path, mock_clock):

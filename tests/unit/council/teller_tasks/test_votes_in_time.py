@@ -39,7 +39,7 @@ def open_and_vote(net: Computers, seconds: int, *voters: Person, **more: Any) ->
 
 
 def get_ballot(net: Computers, id: bytes) -> Ballot:
-    ballot: Ballot = net["t0"].council.box.ballots[id]
+    ballot: Ballot = net["t0"].council.ballot_box.ballots[id]
     return ballot
 
 
@@ -129,7 +129,7 @@ def test_entries_signed_before_an_unattended_vote_ended_an_office_stay_valid() -
     run_with_outages(net, HOUR, 2 * DAY, 2)
     council = net["t0"].council
     (applied,) = [effect for link in council.branch.links for effect in link.effects if effect.get("ballot") == id]
-    closes, lying = council.box.closes_of(applied)
+    closes, lying = council.ballot_box.closes_of(applied)
     assert [council.dag.builds_on(close, [id]) for close in closes] == [True]
     assert lying == 0
 

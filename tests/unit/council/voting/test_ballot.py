@@ -47,7 +47,7 @@ def test_a_late_cast_counts_only_at_a_sole_teller_that_has_not_closed(hall: Ball
     _, ballot = open_adoption_ballot(hall)
     hall.cast(ADA, ballot, "yes")
     hall.cast(BEN, ballot, "yes")
-    hall.now = hall.world.council.box.ballots[ballot].body.deadline + 30_000
+    hall.now = hall.world.council.ballot_box.ballots[ballot].body.deadline + 30_000
     hall.cast(CYD, ballot, "no")
     hall.until(hall.now + HOUR)
     assert get_certificate(hall, casts=False).fields()["voted"] == (3 if len(hall.tellers) == 1 else 2)
@@ -69,7 +69,7 @@ def test_tellers_that_missed_the_close_extend_the_ballot(hall: BallotCouncil) ->
         hall.cast(who, ballot, "yes")
     hall.now += 3 * HOUR
     hall.until(hall.now + HOUR)
-    assert len(hall.world.council.box.ballots[ballot].instances) == 2
+    assert len(hall.world.council.ballot_box.ballots[ballot].instances) == 2
     hall.until(hall.now + 48 * HOUR)
     assert get_certificate(hall, casts=False).fields()["voted"] == 3
     assert get_certificate(hall, casts=False).fields()["instance"] == 1
@@ -87,14 +87,14 @@ def test_a_cast_unseen_before_its_voters_removal_is_dropped() -> None:
     cast = world.say(
         CYD, "ballot.cast", {"ballot": ballot, "revision": 0, "choice": "yes"}, deps=tuple(sorted({tip, ballot}))
     )
-    assert cast in council.box.ballots[ballot].casts
+    assert cast in council.ballot_box.ballots[ballot].casts
     motion = world.move(ADA, {"kind": "remove", "membership": removed}, deps=(tip,))
     assent = world.assent(BEN, motion, deps=(motion,))
     record = council.compose([assent])
     assert record is not None
     assert isinstance(world.insert(world.teller.seal(council, record)), InsertedOperation)
     assert removed not in council.head.members
-    assert cast not in council.box.ballots[ballot].casts
+    assert cast not in council.ballot_box.ballots[ballot].casts
     assert cast not in council.heads()
 
 

@@ -94,10 +94,10 @@ def make_closed_ballot(hall: BallotCouncil) -> bytes:
     """Return a ballot that all tellers have closed, but whose result they have not agreed on."""
     ballot = open_ballot(hall)
     hall.cast(ADA, ballot, "yes")
-    hall.now = hall.world.council.box.ballots[ballot].body.deadline
+    hall.now = hall.world.council.ballot_box.ballots[ballot].body.deadline
     for pair in hall.tellers:
         assert hall._act(*pair)
-    assert len(hall.world.council.box.ballots[ballot].instances[0].closes) == 4
+    assert len(hall.world.council.ballot_box.ballots[ballot].instances[0].closes) == 4
     return ballot
 
 
@@ -255,7 +255,7 @@ def test_revision_must_replace_the_voters_own_last_cast(hall: BallotCouncil) -> 
     assert try_cast(hall, ballot) == "cast-revision"  # it builds on Ada's first cast
     assert try_cast(hall, ballot, revision=64, replaces=first) == "cast-revision"
     assert try_cast(hall, ballot, "no", revision=1, replaces=first) is None
-    state = world.council.box.ballots[ballot]
+    state = world.council.ballot_box.ballots[ballot]
     assert [one.choice for one in state.latest(Membership(state.opener or b""))] == ["no"]
 
 
@@ -266,7 +266,7 @@ def test_two_casts_with_the_same_device_and_revision_are_reported_as_equivocatio
         body = {"ballot": ballot, "revision": 0, "choice": choice}
         twice.append(hall.world.say(ADA, "ballot.cast", body, deps=(ballot,)))
     hall.cast(BEN, ballot, "yes")
-    state = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.ballot_box.ballots[ballot]
     assert state.equivocations() == {(ADA.device(), 0): tuple(sorted(twice))}
     assert [one.id for one in state.latest(Membership(state.opener or b""))] == sorted(twice)
     assert len(state.latest(Membership(bytes(32)))) == 0
@@ -322,14 +322,14 @@ def test_tellers_operations_on_a_ballot_have_to_name_it(hall: BallotCouncil) -> 
     body = {"ballot": ballot, "rule": "notice"}
     assert by_teller(hall, 0, "teller.decline", body, (), deps=(link,)) == "ballot"
     assert by_teller(hall, 0, "teller.decline", body, (ballot,)) is None
-    state = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.ballot_box.ballots[ballot]
     assert state.declines == {hall.tellers[0][0].key: "notice"}
     assert not state.refused()  # it had accepted before
 
 
 def test_a_ballot_that_too_many_tellers_decline_is_refused(hall: BallotCouncil) -> None:
     ballot = hall.world.say(ADA, "ballot.open", opening_body(hall), texts=("A stove?",))
-    state = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.ballot_box.ballots[ballot]
     for number, refused in ((0, False), (1, True)):
         body = {"ballot": ballot, "rule": "notice"}
         assert by_teller(hall, number, "teller.decline", body, (ballot,)) is None
@@ -340,7 +340,7 @@ def test_a_ballot_that_too_many_tellers_decline_is_refused(hall: BallotCouncil) 
 def test_receipt_may_only_list_casts_of_its_ballot_that_it_builds_on(hall: BallotCouncil) -> None:
     ballot, other = open_ballot(hall), open_ballot(hall)
     hall.cast(ADA, ballot, "yes")
-    (mine,) = hall.world.council.box.ballots[ballot].casts
+    (mine,) = hall.world.council.ballot_box.ballots[ballot].casts
     for wrong, expected_rule in (
         (encode([other]), "seen-casts"),
         (encode(b"no list"), "casts"),
@@ -357,7 +357,7 @@ def test_receipt_may_only_list_casts_of_its_ballot_that_it_builds_on(hall: Ballo
 def test_close_must_match_its_accept_its_instance_and_its_deps(hall: BallotCouncil) -> None:
     ballot = open_ballot(hall)
     hall.cast(ADA, ballot, "yes")
-    state = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.ballot_box.ballots[ballot]
     (mine,) = state.casts
     teller, tasks = hall.tellers[0]
     nonce = tasks._ballots._compute_nonce(state, 0)
@@ -382,7 +382,7 @@ def test_close_must_match_its_accept_its_instance_and_its_deps(hall: BallotCounc
 
 def test_invalid_openings_of_hidden_votes_are_ignored(hall: BallotCouncil) -> None:
     ballot = open_ballot(hall, hidden=True)
-    state = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.ballot_box.ballots[ballot]
     keys = tuple(teller.key for teller, _ in hall.tellers)
     sealed = {"commitment": compute_commitment(SECRET, "yes"), "boxes": 0}
     assert try_cast(hall, ballot, None, **sealed, parts=(seal_boxes(keys, SECRET, "yes"),)) is None
@@ -424,7 +424,7 @@ def test_invalid_openings_of_hidden_votes_are_ignored(hall: BallotCouncil) -> No
 
 def test_teller_proposal_must_list_one_close_each_from_a_quorum(hall: BallotCouncil) -> None:
     ballot = make_closed_ballot(hall)
-    state = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.ballot_box.ballots[ballot]
     instance = state.instances[0]
     closes = sorted(instance.closes)
     number = next(n for n, (teller, _) in enumerate(hall.tellers) if teller.key == instance.agreement.proposer(0))
@@ -447,7 +447,7 @@ def test_teller_proposal_must_list_one_close_each_from_a_quorum(hall: BallotCoun
 
 def test_two_closes_of_one_teller_do_not_count_twice_towards_the_quorum(hall: BallotCouncil) -> None:
     ballot = make_closed_ballot(hall)
-    state = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.ballot_box.ballots[ballot]
     instance = state.instances[0]
     first = min(instance.closes)
     liar = next(n for n, (teller, _) in enumerate(hall.tellers) if teller.key == instance.closes[first].teller)
@@ -477,7 +477,7 @@ def test_teller_vote_must_build_on_a_close_of_its_instance(hall: BallotCouncil) 
 
 def first_close_ids(hall: BallotCouncil, ballot: bytes) -> set[bytes]:
     """Return the ids of the operations with which tellers closed a ballot the first time."""
-    return set(hall.world.council.box.ballots[ballot].instances[0].closes)
+    return set(hall.world.council.ballot_box.ballots[ballot].instances[0].closes)
 
 
 # --- certificates -------------------------------------------------------------------------------
@@ -488,7 +488,7 @@ def test_invalid_certificates_in_the_log_have_no_effect(hall: BallotCouncil) -> 
     for who in (ADA, BEN, CYD):
         hall.cast(who, ballot, "yes")
     hall.until(hall.now + 2 * HOUR)
-    state = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.ballot_box.ballots[ballot]
     proof, agreement = state.certified[0], state.instances[0].agreement
     needs = agreement.quorum(agreement.precommits, *agreement.decided or (0, b""))
     good = list(proof.signatures)
@@ -520,7 +520,7 @@ def test_an_extension_is_not_certified(hall: BallotCouncil) -> None:
     ballot = open_ballot(hall)
     hall.now += 3 * HOUR
     hall.until(hall.now + 60_000)
-    state = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.ballot_box.ballots[ballot]
     instance = state.instances[0]
     assert instance.agreement.decided is not None
     round, value = instance.agreement.decided
@@ -545,7 +545,7 @@ def test_recount_reports_an_invalid_choice(hall: BallotCouncil) -> None:
 
     The recount must then report that the answer is invalid.
     """
-    state = hall.world.council.box.ballots[open_ballot(hall)]
+    state = hall.world.council.ballot_box.ballots[open_ballot(hall)]
     casts = [CastVote(bytes([n]), who, bytes(32), 0, 0, "perhaps") for n, who in enumerate(sorted(state.roll))]
     record = encode_decision_record(state, 0, bytes(32), [], CountedCasts(frozenset()), casts)
     assert read_decision(record)["result"] == {"elected": [], "refused": "ballot.answer"}
@@ -556,16 +556,16 @@ def test_a_dropped_certificate_ends_no_other_ballot(hall: BallotCouncil) -> None
     for ballot in (certified, running):
         hall.cast(ADA, ballot, "yes")
     hall.until(hall.now + 2 * HOUR)
-    box = hall.world.council.box
+    ballot_box = hall.world.council.ballot_box
     for ballot in (certified, running):
-        (mine,) = box.ballots[ballot].casts
-        box.discard(mine, ballot)
-    assert box.running.keys() == {running}
-    assert box.ballots.keys() == {certified, running}
-    assert not box.ballots[running].casts
+        (mine,) = ballot_box.ballots[ballot].casts
+        ballot_box.discard(mine, ballot)
+    assert ballot_box.running.keys() == {running}
+    assert ballot_box.ballots.keys() == {certified, running}
+    assert not ballot_box.ballots[running].casts
     # A ballot that loses its certificate is running again.
-    box.discard(min(box.ballots[certified].certificates), certified)
-    assert box.running.keys() == {certified, running}
+    ballot_box.discard(min(ballot_box.ballots[certified].certificates), certified)
+    assert ballot_box.running.keys() == {certified, running}
 
 
 @pytest.mark.parametrize(
@@ -582,7 +582,7 @@ def test_teller_sets_its_objections_aside_only_if_enough_others_accept(
     hall: BallotCouncil, accepting: list[int], declining: list[int], is_late: bool, joins: bool
 ) -> None:
     id = hall.world.say(ADA, "ballot.open", opening_body(hall), texts=("A stove?",))
-    ballot = hall.world.council.box.ballots[id]
+    ballot = hall.world.council.ballot_box.ballots[id]
     tasks = [one for _, one in hall.tellers]
     accept_anyway(hall.world, [tasks[number] for number in accepting], id)
     assert len(ballot.accepts) == len(accepting)

@@ -52,7 +52,7 @@ class CertifiedBallot:
         return self.certificate()
 
     def certificate(self, *, casts: bool = True) -> Certificate:
-        state = self.hall.world.council.box.ballots[self.ballot]
+        state = self.hall.world.council.ballot_box.ballots[self.ballot]
         envelopes: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in self.hall.world.said}
         return build_certificate(state, state.certified[max(state.certified)], envelopes.__getitem__, casts=casts)
 
@@ -277,7 +277,7 @@ def test_certificate_of_an_extension_is_refused(scene: CertifiedBallot) -> None:
     good = fresh.certificate()
     assert good.fields()["instance"] == 1
     assert get_refusal_rule(good) is None  # the recount uses the same instance as the original count
-    state = fresh.hall.world.council.box.ballots[ballot]
+    state = fresh.hall.world.council.ballot_box.ballots[ballot]
     agreement = state.instances[0].agreement
     assert agreement.decided is not None
     round, value = agreement.decided
@@ -335,7 +335,7 @@ def test_certificate_does_not_depend_on_the_order_of_arrival(later: CertifiedBal
     envelopes.insert(1 + max(n for n, e in enumerate(envelopes) if e.operation.id in moved.operation.deps), moved)
     other = copy_council(later.hall.world, envelopes)
     assert other.digest() == later.hall.world.council.digest()
-    state = other.box.ballots[later.ballot]
+    state = other.ballot_box.ballots[later.ballot]
     by_id: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in envelopes}
     certificate = build_certificate(state, state.certified[max(state.certified)], by_id.__getitem__, casts=True)
     assert certificate.encode() == later.certificate().encode()
@@ -373,7 +373,7 @@ def test_devices_that_their_voters_did_not_enrol_are_refused(later: CertifiedBal
 def test_a_hidden_ballot_whose_tellers_missed_every_deadline_can_be_recounted() -> None:
     scene = CertifiedBallot()
     hall = scene.hall
-    ballot = hall.world.council.box.ballots[scene.open(hidden=True)]
+    ballot = hall.world.council.ballot_box.ballots[scene.open(hidden=True)]
     hall.until(hall.now + 1)
     for _ in range(ballot.charter.durations.extensions + 1):
         hall.now += 100 * HOUR
@@ -390,7 +390,7 @@ def test_false_opening_of_a_late_cast_does_not_invalidate_the_certificate() -> N
     """
     scene = CertifiedBallot()
     hall, ballot = scene.hall, scene.open(hidden=True)
-    state = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.ballot_box.ballots[ballot]
     keys = tuple(teller.key for teller in scene.tellers)
     for who, choice, salt in ((ADA, "yes", bytes(16)), (BEN, "no", b"x" * 16)):
         body = {

@@ -54,7 +54,7 @@ def test_departed_members_are_counted_on_neither_side(awake: bool) -> None:
             street.sleep()
     assert count_ballot(street, ballot) == (3, 2, 1)
     assert street.record(ballot)["result"]["elected"] == [0]
-    held = street.world.council.box.ballots[ballot]
+    held = street.world.council.ballot_box.ballots[ballot]
     assert (len(held.roll), held.gone()) == (3, 2)
 
 
@@ -78,7 +78,7 @@ def test_the_quorum_is_computed_from_remaining_members() -> None:
         leave(street.world, who)
     street.sleep()
     assert count_ballot(street, ballot) == (2, 1, 0)
-    assert street.world.council.box.ballots[ballot].gone() == 4
+    assert street.world.council.ballot_box.ballots[ballot].gone() == 4
 
 
 def test_nothing_is_decided_if_all_voters_have_left() -> None:
@@ -146,7 +146,7 @@ def test_a_committees_vote_counts_only_its_remaining_members() -> None:
     leave(street.world, street.people[4])
     street.sleep()
     assert cast_vote(street, ballot, Person("Gil")) == "cast-roll"
-    assert request not in street.world.council.box.ballots[ballot].roll
+    assert request not in street.world.council.ballot_box.ballots[ballot].roll
     assert count_ballot(street, ballot) == (2, 1, 1)
 
 
@@ -174,7 +174,7 @@ def test_members_admitted_before_the_vote_can_vote(awake: bool) -> None:
         street.sleep()
     ballot = street.vote(None)
     street.sleep()
-    assert gil in street.world.council.box.ballots[ballot].roll
+    assert gil in street.world.council.ballot_box.ballots[ballot].roll
     assert cast_vote(street, ballot, Person("Gil")) == ""
     street.say(ballot, "yes", "no", "no")
     assert count_ballot(street, ballot) == (6, 2, 2)
@@ -199,7 +199,7 @@ def test_no_one_can_add_voters_to_an_open_vote(friend: bool) -> None:
         world.say(ben, "comment.write", {"on": yes, "text": 0}, deps=(yes,), texts=("So do I",))
     street.sleep()
     assert request in world.council.head.members
-    assert request not in world.council.box.ballots[ballot].roll
+    assert request not in world.council.ballot_box.ballots[ballot].roll
     assert cast_vote(street, ballot, Person("Gil")) == ""  # the voters are determined at the end
     assert count_ballot(street, ballot) == (5, 2, 2)
 
@@ -245,9 +245,9 @@ def test_a_member_readmitted_before_the_end_can_vote(awake: bool, anew: bool) ->
     street.sleep()
     if anew:
         assert cast_vote(street, ballot, people[4], 1) == ""
-    assert len(world.council.box.ballots[ballot].roll) == 6
+    assert len(world.council.ballot_box.ballots[ballot].roll) == 6
     assert count_ballot(street, ballot) == ((6, 4, 2) if anew else (6, 3, 3))
-    state = world.council.box.ballots[ballot]
+    state = world.council.ballot_box.ballots[ballot]
     assert state.roll is state.roll, "it is reckoned once"
     old_id, new_id = street.ids[people[4].name], membership(world, people[4])
     assert (state.now(old_id), state.place(new_id), new_id in state.roll, old_id in state.roll) == (
@@ -274,7 +274,7 @@ def test_the_last_vote_of_a_member_who_returned_twice_counts(again: bool) -> Non
     street.sleep()
     now = readmit(world, eve, 2, *others, invitation=invitation)
     street.sleep()
-    state = world.council.box.ballots[ballot]
+    state = world.council.ballot_box.ballots[ballot]
     assert [one.choice for one in state.own(now)] == ["no"]
     if again:
         assert cast_vote(street, ballot, eve, 2, "yes") == ""
@@ -356,7 +356,7 @@ def test_a_person_who_joins_and_leaves_before_an_epoch_has_no_vote() -> None:
     second = readmit(world, gil, 1, *people, invitation=invitation)
     street.sleep()
     ballot = street.vote(None)
-    assert second in world.council.box.ballots[ballot].roll
+    assert second in world.council.ballot_box.ballots[ballot].roll
     assert cast_vote(street, ballot, gil, 1) == ""
     assert cast_vote(street, ballot, people[0]) == ""
     assert cast_vote(street, ballot, people[1]) == ""

@@ -61,7 +61,7 @@ class VotingCouncil:
         self.net.run(3 * DAY)
         self.net.sync()
         council = self.net["ada"].council
-        state = council.box.ballots[ballot]
+        state = council.ballot_box.ballots[ballot]
         assert state.certified, "no result"
         record = read_decision(state.certified[max(state.certified)].record)
         envelopes = [self.net["ada"].program.decode_envelope(data) for data in self.net["ada"].log]
@@ -120,7 +120,7 @@ def test_a_late_close_by_one_teller_does_not_let_departures_change_the_result() 
     ballot = house.ask()
     house.net.run(60)
     house.say(ballot, "yes", "yes", "yes", "no", "no")
-    house.net.run(house.net["ada"].council.box.ballots[ballot].body.deadline / 1000 - house.net.now / 1000 - 1)
+    house.net.run(house.net["ada"].council.ballot_box.ballots[ballot].body.deadline / 1000 - house.net.now / 1000 - 1)
     house.off("t3")
     house.net.run(2)
     for who in house.people[5:]:
@@ -231,7 +231,7 @@ def test_a_member_admitted_while_the_hall_is_offline_joins_an_earlier_vote() -> 
     house.net.run(600)
     house.net.wake("t0")
     house.net.run(60)
-    assert request in house.net["ada"].council.box.ballots[ballot].roll
+    assert request in house.net["ada"].council.ballot_box.ballots[ballot].roll
     house.say(ballot, "yes", "yes", "no", "no")
     house.net.cast("ada", fresh, ballot, "yes")
     assert house.result(ballot) == (6, 5, False)
@@ -247,7 +247,7 @@ def test_vote_begins_even_if_the_tellers_cannot_sign_an_epoch() -> None:
     readmit(house.net, Person("Gil"), 0, *house.people, invitation=house.invitation)
     ballot = house.ask(HOUR)
     house.net.run(5)
-    held = house.net["ada"].council.box.ballots[ballot]
+    held = house.net["ada"].council.ballot_box.ballots[ballot]
     house.say(ballot, "yes")
     assert not held.accepts
     house.net.run(10)
@@ -272,7 +272,7 @@ def test_one_lying_teller_cannot_remove_or_add_voters() -> None:
     house.back(eve, *house.people[:4])
     house.net.run(600)
     house.off("t3")
-    state = house.net["ada"].council.box.ballots[ballot]
+    state = house.net["ada"].council.ballot_box.ballots[ballot]
     house.net.run(state.body.deadline / 1000 - house.net.now / 1000 + 1)
     (accept,) = [id for id, (teller, _) in state.accepts.items() if teller == HALLS[3].key]
     body = {
@@ -302,7 +302,7 @@ def test_close_with_false_membership_changes_is_refused(told: str) -> None:
     house.net.run(60)
     gil_id = readmit(house.net, gil, 0, *house.people, invitation=house.invitation)
     house.net.run(60)
-    state, tasks = house.net["ada"].council.box.ballots[ballot], house.net["t0"].duty._ballots
+    state, tasks = house.net["ada"].council.ballot_box.ballots[ballot], house.net["t0"].duty._ballots
     house.off("t0")
     (accept,) = state.accepts
     people = {
@@ -345,7 +345,7 @@ def test_superseded_votes_are_dropped_first_if_a_close_cannot_list_all() -> None
     house.net.run(60)
     house.net.wake("t0")
     house.net.run(60)
-    state = house.net["ada"].council.box.ballots[ballot]
+    state = house.net["ada"].council.ballot_box.ballots[ballot]
     assert len(state.roll) == 7
     for who in (*house.people, *newcomers):
         last: tuple[bytes, ...] = ()

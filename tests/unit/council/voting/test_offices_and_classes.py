@@ -63,7 +63,7 @@ class CouncilWithClasses:
             cast_in_ballot(self.world, ballot, Person(name), choice)
         run_tellers(self.world, self.duty, 700)
         council = self.world.council
-        state = council.box.ballots[ballot]
+        state = council.ballot_box.ballots[ballot]
         certified = state.certified[0]
         envelopes: dict[bytes, Envelope] = {envelope.operation.id: envelope for envelope in self.world.said}
         proof = build_certificate(state, certified, envelopes.__getitem__, casts=True)
@@ -162,7 +162,7 @@ def test_members_missing_in_the_charter_are_in_the_remaining_class(mill: Council
     mill.charter(classes=mill.shares)
     leave(mill.world, Person("Ben"))
     run_tellers(mill.world, mill.duty, 1)
-    ballot = mill.world.council.box.ballots[open_ballot(mill.world, mill.duty, PLAIN)]
+    ballot = mill.world.council.ballot_box.ballots[open_ballot(mill.world, mill.duty, PLAIN)]
     weights = {name: ballot.weight(Membership(mill.ids[name])) for name in ("Ada", "Cyd", "Dov")}
     assert {name: str(weight) for name, weight in weights.items()} == {"Ada": "3/4", "Cyd": "3/4", "Dov": "3/2"}
     assert not ballot.stated
@@ -269,7 +269,7 @@ def test_charter_can_reserve_opening_ballots_for_an_office(mill: CouncilWithClas
     assert mill.refused() == "ballot-opener"
     terms = {"epoch": mill.world.council.head.digest, "question": PLAIN, "deadline": mill.world.clock + 600_000}
     opened = mill.world.say(Person("Ben"), "ballot.open", {"title": 0, **terms}, texts=("Shall we?",))
-    assert opened in mill.world.council.box.ballots
+    assert opened in mill.world.council.ballot_box.ballots
 
 
 # --- lots -------------------------------------------------------------------------------------

@@ -76,7 +76,7 @@ def test_petition_opens_a_recall_ballot_with_short_notice() -> None:
     assert world.why(ballot) is None
     tellers = [TellerTasks(child.council, child.teller.seed, PunctualWitness())]
     run_tellers(child, tellers, 0, "teller.accept")
-    assert child.council.box.ballots[ballot].accepted()
+    assert child.council.ballot_box.ballots[ballot].accepted()
     for who in world.people:
         cast_in_ballot(child, ballot, who, "no" if who == world.ben else "yes")
     run_tellers(child, tellers, 1000)
@@ -94,7 +94,7 @@ def test_notice_for_recalls_and_conditions_for_other_ballots_still_apply() -> No
         assert world.why(ballot) == (None if limits else "ballot-supporters")
         if limits:
             run_tellers(child, [TellerTasks(child.council, child.teller.seed, PunctualWitness())], 0, "teller.decline")
-            assert set(child.council.box.ballots[ballot].declines.values()) == {"notice"}
+            assert set(child.council.ballot_box.ballots[ballot].declines.values()) == {"notice"}
 
 
 def test_recall_is_an_ordinary_ballot_if_the_charter_does_not_limit_mandates() -> None:

@@ -52,7 +52,7 @@ def test_precomputed_proofs_lead_to_the_same_state(lane: SecretCouncil) -> None:
     assert isinstance(council, Council)
     proof_count = 0
     for envelope in rest:
-        while (work := find_needed_proof(council.box.ballots, envelope)) is not None:
+        while (work := find_needed_proof(council.ballot_box.ballots, envelope)) is not None:
             work.do()
             proof_count += 1
         with (
@@ -67,7 +67,7 @@ def test_precomputed_proofs_lead_to_the_same_state(lane: SecretCouncil) -> None:
 
 
 def test_reading_the_votes_after_a_turn_verifies_every_proof(lane: SecretCouncil) -> None:
-    (ballot, *_) = lane.council.box.ballots.values()
+    (ballot, *_) = lane.council.ballot_box.ballots.values()
     (last,) = [turn for turn in ballot.votes.turns.values() if turn.place == 1]
     casts = [cast.id for cast in ballot.counted(ballot.current, last.value)]
     rows = ballot.votes.after(last.id, casts)
@@ -89,7 +89,7 @@ def test_operations_without_effect_need_no_proof(lane: SecretCouncil) -> None:
     vote = {"of": ballot.id, "instance": 0, "round": 0, "value": turn.value, "signature": bytes(64)}
 
     def find_proof(envelope: Envelope) -> DeferredWork | None:
-        return find_needed_proof(lane.council.box.ballots, envelope)
+        return find_needed_proof(lane.council.ballot_box.ballots, envelope)
 
     assert find_proof(draft_as_teller(lane, "teller.precommit", vote)) is not None
     assert (
@@ -116,7 +116,7 @@ def test_open_votes_need_no_proofs(lane: SecretCouncil) -> None:
     body = {"epoch": lane.council.head.digest, "question": PLAIN, "deadline": lane.world.clock + 600_000, "title": 0}
     id = lane.world.say(lane.people[0], "ballot.open", body, texts=("Shall we?",))
     lane.run(900)
-    ballot = lane.council.box.ballots[id]
+    ballot = lane.council.ballot_box.ballots[id]
     (value,) = ballot.current.values
     assert find_unproven_votes(ballot, ballot.current, value) is None
 

@@ -55,7 +55,7 @@ def test_someone_who_joins_as_a_ballot_opens_has_the_default_shares():
     world = street.world
     newcomer = world.request(world.invite(world.founder), Person("Cyd"))
     world.assent(street.people[1], world.move(world.founder, {"kind": "admit", "request": newcomer}, (newcomer,)))
-    ballot = world.council.box.ballots[street.vote(None)]
+    ballot = world.council.ballot_box.ballots[street.vote(None)]
     assert newcomer not in ballot.whole
     street.end(ballot.id)
     assert ballot.list_shares()[newcomer] == 1
@@ -64,7 +64,7 @@ def test_someone_who_joins_as_a_ballot_opens_has_the_default_shares():
 def test_a_withdrawal_by_the_opener_holds_after_she_has_left():
     street = V3World("Ben", "Cyd")
     world, ada = street.world, street.people[0]
-    ballot = world.council.box.ballots[open_ballot(world, [], PLAIN)]
+    ballot = world.council.ballot_box.ballots[open_ballot(world, [], PLAIN)]
     world.say(ada, "ballot.withdraw", {"ballot": ballot.id}, (ballot.id,))
     leave(world, ada)
     assert street.sleep() == ["leave"]
@@ -78,7 +78,7 @@ def test_only_older_rules_let_a_ballot_with_seats_be_withdrawn(rules, can_withdr
     world = valley.parent
     withdrawal = world.say(world.founder, "ballot.withdraw", {"ballot": valley.ballot}, (valley.ballot,))
     assert (withdrawal not in world.council.without_effect) is can_withdraw
-    assert bool(world.council.box.ballots[valley.ballot].list_withdrawing_rolls()) is can_withdraw
+    assert bool(world.council.ballot_box.ballots[valley.ballot].list_withdrawing_rolls()) is can_withdraw
 
 
 def test_an_instruction_for_half_of_a_seats_vote_casts_only_half():
@@ -90,7 +90,7 @@ def test_an_instruction_for_half_of_a_seats_vote_casts_only_half():
 def test_only_a_usable_report_with_an_instruction_is_an_answer():
     valley = FederationBallot()
     council = valley.parent.council
-    standpoints = council.box.ballots[valley.ballot].standpoints
+    standpoints = council.ballot_box.ballots[valley.ballot].standpoints
     valley.tells()
     assert not standpoints.list_answering_seats()
     late = valley.instruct(split=YES)
@@ -106,7 +106,7 @@ def test_a_delegate_is_judged_by_the_vote_that_was_in_time():
     valley.instruct(split=YES)
     valley.answers()
     valley.says("no", revision=1, replaces=vote)
-    assert valley.parent.council.box.ballots[valley.ballot].obedience()[valley.seat].verdict == "as told"
+    assert valley.parent.council.ballot_box.ballots[valley.ballot].obedience()[valley.seat].verdict == "as told"
 
 
 @for_each_row("rules, notice, fault", [("folkmoot/6", 500, ""), ("folkmoot/7", 0, lapse_reasons.TOO_FEW_AGREED)])
@@ -115,7 +115,7 @@ def test_only_newer_rules_shorten_the_notice_of_a_relay_and_count_its_yeses_agai
     valley.enact(valley.build_charter_change(endorsement={"threshold": ["at_least", 3, 4], "notice": 500}))
     council, parents_ballot = valley.world.council, bytes(32)
     relay = valley.ask(bytes(32), effect={"kind": "instruct", "parent": ABOVE, "ballot": parents_ballot})
-    assert council.box.ballots[relay].notice == notice
+    assert council.ballot_box.ballots[relay].notice == notice
     asked = frozenset(valley.seats)
     consent = Consent("ballot", dict.fromkeys(valley.seats[:2], b""), asked=asked, voted=asked)
     assert find_endorsement_fault(council.head, EndorsementReply(ABOVE, parents_ballot, True), consent) == fault

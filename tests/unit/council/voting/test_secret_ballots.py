@@ -208,13 +208,17 @@ def test_invalid_ballot_keys_are_refused(lane: SecretCouncil) -> None:
 
 def test_ballots_that_cannot_be_secret_are_refused(lane: SecretCouncil) -> None:
     ada = lane.people[0]
-    key_ids = lane.council.box.keys.to_name([teller.key for teller in lane.world.tellers])
-    twice = [id for id, (teller, _) in lane.council.box.keys.all.items() if teller == lane.world.tellers[0].key][:2]
+    key_ids = lane.council.ballot_box.keys.to_name([teller.key for teller in lane.world.tellers])
+    twice = [id for id, (teller, _) in lane.council.ballot_box.keys.all.items() if teller == lane.world.tellers[0].key][
+        :2
+    ]
     who = membership(lane.world, ada)
     classes = {"by": "each", "of": [{"name": "a", "members": [], "share": None}, {"name": "b"}]}
     lots = {"rule": "sortition/1", "options": THREE}
     high = {"rule": "score/1", "options": THREE, "settings": {"best": 255}}
-    no_key = next((head for head in lane.council.heads() if head not in lane.council.box.keys.all), lane.council.id)
+    no_key = next(
+        (head for head in lane.council.heads() if head not in lane.council.ballot_box.keys.all), lane.council.id
+    )
     for more, rule in (
         ({"secret": key_ids[:1]}, "ballot-keys"),
         ({"secret": twice}, "ballot-keys"),
@@ -240,7 +244,7 @@ def test_ballots_that_cannot_be_secret_are_refused(lane: SecretCouncil) -> None:
 
 
 def test_ballot_must_build_on_the_keys_that_it_names(lane: SecretCouncil) -> None:
-    named = lane.council.box.keys.to_name([teller.key for teller in lane.world.tellers])
+    named = lane.council.ballot_box.keys.to_name([teller.key for teller in lane.world.tellers])
     terms = {"epoch": lane.council.head.digest, "question": PLAIN, "deadline": lane.world.clock + 600_000}
     link = lane.council.branch.links[-1].operation
     envelope = lane.world.draft(
@@ -423,7 +427,7 @@ def test_quorum_of_dishonest_tellers_cannot_certify_a_false_result(opened: tuple
 def test_a_turn_by_a_teller_whose_key_the_ballot_does_not_name_has_no_effect() -> None:
     council = SecretCouncil(*FOUR)
     tellers = sorted(council.world.tellers, key=lambda teller: teller.key)
-    ballot = council.open(PLAIN, council.council.box.keys.to_name([teller.key for teller in tellers[:2]]))
+    ballot = council.open(PLAIN, council.council.ballot_box.keys.to_name([teller.key for teller in tellers[:2]]))
     accept_anyway(council.world, council.tellers, ballot.id)
     assert ballot.votes is not None
     assert len(ballot.votes.sums) == 1
@@ -462,7 +466,7 @@ def test_ballot_whose_keys_cancel_out_is_refused() -> None:
     named = []
     for teller, key in ((first, published), (second, against)):
         assert try_operation(council, teller.seed, "teller.key", {"key": key[:32], "proof": key[32:]}) is None
-        named.append(next(reversed(council.council.box.keys.all)))
+        named.append(next(reversed(council.council.ballot_box.keys.all)))
     terms = {"epoch": council.council.head.digest, "question": PLAIN, "deadline": council.world.clock + 600_000}
     envelope = council.world.draft(
         council.people[0].device_seed(), "ballot.open", {"title": 0, "secret": named, **terms}, tuple(named),

@@ -47,7 +47,7 @@ def test_verification_decrypts_and_recounts_all_votes(lane: SecretCouncil, proof
 
 
 def test_short_certificate_has_the_votes_but_no_names(lane: SecretCouncil, proof: Certificate) -> None:
-    ballot = lane.council.box.ballots[proof.fields()["ballot"]]
+    ballot = lane.council.ballot_box.ballots[proof.fields()["ballot"]]
     short = export_certificate(lane, ballot, casts=False)
     assert short.votes == proof.votes
     assert short.keys is short.turns is short.casts is None
@@ -153,7 +153,7 @@ def test_attachment_that_differs_from_the_signed_one_is_refused(proof: Certifica
 
 
 def test_unsealed_cast_is_refused(lane: SecretCouncil, proof: Certificate) -> None:
-    ballot = lane.council.box.ballots[proof.fields()["ballot"]]
+    ballot = lane.council.ballot_box.ballots[proof.fields()["ballot"]]
     body = {"ballot": ballot.id, "revision": 0, "choice": [0]}
     envelope = lane.world.draft(lane.people[0].device_seed(), "ballot.cast", body, (ballot.id,))
     refusal = verify_certificate(msgspec.structs.replace(proof, casts=[envelope.encode()])).refusal

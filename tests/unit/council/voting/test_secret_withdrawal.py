@@ -185,7 +185,7 @@ def test_the_keys_of_a_ballot_that_cannot_be_opened_are_deleted_after_a_month() 
 
 def test_keys_of_a_declined_ballot_are_deleted_after_its_latest_possible_end() -> None:
     lane = SecretCouncil("Ben", "Cyd")
-    named = lane.council.box.keys.to_name([teller.key for teller in lane.world.tellers])
+    named = lane.council.ballot_box.keys.to_name([teller.key for teller in lane.world.tellers])
     for keys in lane.keys[:2]:
         keys.kept.clear()
     ballot = lane.open(PLAIN, named)

@@ -36,7 +36,7 @@ class RestrictedBallot:
         council, deadline = self.world.council, self.world.clock + 600_000
         body = {"epoch": council.head.digest, "question": {"rule": "majority-simple/1"}, "deadline": deadline}
         ballot = self.world.say(ADA, "ballot.open", {"title": 0, **body}, texts=("A pump?",))
-        original = council.box.ballots[ballot]
+        original = council.ballot_box.ballots[ballot]
         terms = (
             original.body,
             original.epoch,
@@ -46,7 +46,7 @@ class RestrictedBallot:
             self.asked,
         )
         self.ballot = Ballot(ballot, council.id, original.opener, *terms)
-        council.box.ballots[ballot] = council.box.running[ballot] = self.ballot
+        council.ballot_box.ballots[ballot] = council.ballot_box.running[ballot] = self.ballot
         run_tellers(self.world, tellers, 0, "teller.accept")
         for who, choice in ((BEN, "yes"), (CYD, "yes"), (DOV, "no")):
             cast_in_ballot(self.world, ballot, who, choice)

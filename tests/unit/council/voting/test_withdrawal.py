@@ -54,7 +54,7 @@ def test_opener_can_withdraw_a_ballot_before_others_vote(profile: str, tellers: 
     hall.until(hall.now + 120_000)
     fields = get_certificate(hall, casts=False).fields()
     assert (fields["outcome"], fields["voted"]) == ("no quorum", 0)
-    state = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.ballot_box.ballots[ballot]
     assert (state.called_off(), state.withdrawn()) == ("opener", True)
     hall.until(hall.now + HOUR)
     assert proposal not in hall.world.council.head.adopted
@@ -72,7 +72,7 @@ def test_withdrawal_needs_a_majority_once_others_have_voted(profile: str, teller
     withdraw(hall, ADA, ballot)
     withdraw(hall, ADA, ballot)
     hall.until(hall.now + 120_000)
-    state = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.ballot_box.ballots[ballot]
     assert (state.called_off(), state.certified) == (None, {})
     withdraw(hall, CYD, ballot)
     hall.until(hall.now + 120_000)
@@ -90,10 +90,10 @@ def test_the_teller_decides_whether_a_vote_came_before_the_withdrawal() -> None:
     # Ada had not seen Ben's vote, but the teller had received it.
     withdraw(hall, ADA, ballot, deps=tuple(sorted({*deps, ballot})))
     hall.until(hall.now + 120_000)
-    assert council_.box.ballots[ballot].called_off() == "opener"
-    assert not council_.box.ballots[ballot].certified
+    assert council_.ballot_box.ballots[ballot].called_off() == "opener"
+    assert not council_.ballot_box.ballots[ballot].certified
     hall.until(hall.now + 2 * HOUR)
-    assert not council_.box.ballots[ballot].withdrawn()
+    assert not council_.ballot_box.ballots[ballot].withdrawn()
     assert get_certificate(hall, casts=False).fields()["voted"] == 1
 
 
@@ -135,7 +135,7 @@ def test_only_allowed_ballots_are_withdrawn_by_allowed_members() -> None:
 def test_discarded_withdrawal_has_no_effect() -> None:
     hall = make_council()
     _, ballot = open_adoption_ballot(hall)
-    state = hall.world.council.box.ballots[ballot]
+    state = hall.world.council.ballot_box.ballots[ballot]
     withdrawal = withdraw(hall, ADA, ballot)
     state.discard(withdrawal)
     assert state.called_off() is None
@@ -148,10 +148,10 @@ def test_node_that_does_not_support_withdrawals_has_the_same_digest(monkeypatch:
     world.say(ADA, "talk.erase", {"operation": ballot, "attachments": [0]}, (ballot,))
     withdraw(hall, ADA, ballot)
     hall.until(hall.now + HOUR)
-    assert world.council.box.ballots[ballot].withdrawn()
+    assert world.council.ballot_box.ballots[ballot].withdrawn()
     monkeypatch.delitem(kinds.OPERATION_KINDS, "ballot.withdraw")
     older = copy_council(world)
-    assert not older.box.ballots[ballot].withdrawals
+    assert not older.ballot_box.ballots[ballot].withdrawals
     assert older.digest() == world.council.digest()
 
 

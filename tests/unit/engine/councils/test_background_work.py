@@ -97,7 +97,7 @@ async def test_secret_votes_verified_outside_the_loop_give_the_same_state(tmp_pa
     assert all(isinstance(outcome, Accepted) for outcome in outcomes)
     council = service.get_council(lane.council.id)
     assert council.digest() == lane.council.digest()
-    assert lane.result(council.box.ballots[ballot.id]) == lane.result(ballot)
+    assert lane.result(council.ballot_box.ballots[ballot.id]) == lane.result(ballot)
     # Each listed vote and each turn of the quorum is verified only once.
     assert calls == {"verify_sealed_vote": 3, "verify_turn": 2, "decode_votes": 1}
     assert calls.in_the_way == []
@@ -159,7 +159,7 @@ async def test_false_proof_is_refused_when_verified_outside_the_loop(tmp_path: P
     council = service.get_council(lane.council.id)
     assert council.without_effect == lane.council.without_effect
     assert council.without_effect[certificate].rule == "certify-record"
-    assert council.box.checked[false_turn] is False
+    assert council.ballot_box.checked[false_turn] is False
     assert (calls["verify_turn"], calls.in_the_way) == (2, [])
     service.close()
 
@@ -230,13 +230,13 @@ async def test_a_teller_that_is_stopped_while_it_shuffles_opens_the_votes_after_
             return take_turn(*args)
 
         with mock.patch.object(secret_votes, "take_turn", cancel_and_take_turn):
-            await count(teller, service.get_council(lane.council.id).box.ballots[ballot.id])
+            await count(teller, service.get_council(lane.council.id).ballot_box.ballots[ballot.id])
     assert scope.cancelled_caught
     service.close()
 
     service, teller = start_teller()
     calls.in_the_way.clear()  # blocking is harmless during startup
-    reloaded = service.get_council(lane.council.id).box.ballots[ballot.id]
+    reloaded = service.get_council(lane.council.id).ballot_box.ballots[ballot.id]
     assert reloaded.votes is not None
     assert reloaded.votes.turns == {}
     await count(teller, reloaded)

@@ -125,7 +125,7 @@ def test_no_vote_is_held_on_a_text_that_was_erased(rules: str, effect: bool, tmp
     body = {"epoch": world.council.head.digest, **terms, **adopts}
     ballot = world.say(people[3], "ballot.open", body, texts=("Adopt it?",), deps=offline)
     run_tellers(world, duty, 0)
-    assert [*world.council.box.ballots[ballot].declines.values()] == ["text"]
+    assert [*world.council.ballot_box.ballots[ballot].declines.values()] == ["text"]
     for person in people[:4]:
         cast_in_ballot(world, ballot, person, "yes")
     run_tellers(world, duty, 900)
@@ -140,4 +140,4 @@ def test_ballot_with_an_erased_question_is_declined() -> None:
     ballot = world.say(people[0], "ballot.open", {"epoch": world.council.head.digest, **terms}, texts=("Shall we?",))
     world.say(people[0], "talk.erase", {"operation": ballot, "attachments": [0]}, (ballot,))
     run_tellers(world, duty, 0)
-    assert [*world.council.box.ballots[ballot].declines.values()] == ["text"]
+    assert [*world.council.ballot_box.ballots[ballot].declines.values()] == ["text"]

@@ -338,6 +338,6 @@ async def test_a_saved_state_keeps_leads_and_goes_on_counting_them() -> None:
     for world in (cedar.world, cedar.top):
         world.council, _ = unpack_state(pack_state(world.council, []))
     assert cedar.world.council.head.leads
-    assert cedar.top.council.box.ballots[cedar.question].standpoints.counts_leads
+    assert cedar.top.council.ballot_box.ballots[cedar.question].standpoints.counts_leads
     cedar.world.epoch()
     assert not cedar.world.council.head.leads

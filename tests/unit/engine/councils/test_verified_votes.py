@@ -57,6 +57,6 @@ async def test_sealed_votes_are_checked_once(tmp_path: Path) -> None:
         again = start_service()
         council = again.get_council(lane.council.id)
         assert council.digest() == lane.council.digest()
-        assert lane.result(council.box.ballots[ballot.id]) == result
-        assert council.box.checked.get(copied, False) is False
+        assert lane.result(council.ballot_box.ballots[ballot.id]) == result
+        assert council.ballot_box.checked.get(copied, False) is False
     again.close()

@@ -75,13 +75,13 @@ def list_words(tier, question):
 def open_answer(tier, question, *texts, by=None, choice="yes", shift=0, why=None, **more):
     """Open a ballot on an answer to the parent's own question, by default as the last teller, with the usual terms."""
     parent = tier.parents[0]
-    deadline = parent.council.box.ballots[question].body.deadline - MARGIN + shift
+    deadline = parent.council.ballot_box.ballots[question].body.deadline - MARGIN + shift
     effect = build_instruction(parent, question, choice) | ({} if why is None else {"why": why})
     return tier.open(by, deadline, *(texts or [TIER_TITLE]), effect=effect, **more)
 
 
 def check(tier, ballot):
-    return check_with_parent(tier.service, tier.council.box.ballots[ballot])
+    return check_with_parent(tier.service, tier.council.ballot_box.ballots[ballot])
 
 
 def answer(tier, question, choice, by=(0, 1)):
@@ -120,7 +120,7 @@ async def test_each_tier_gets_one_ballot_for_each_choice_with_the_words_and_an_e
         await tower.wait(2 * HOUR)
         for distance, tier in enumerate(tower.tiers[1::-1], 1):
             assert list_choices(tier, question) == ["abstain", "agree", "block", "disagree"]
-            assert len(tier.council.box.running) == 4
+            assert len(tier.council.ballot_box.running) == 4
             assert {one.body.deadline for one in tier.list_answer_ballots(question)} == {end - distance * MARGIN}
             assert list_words(tier, question) == [QuestionWords("Tier 2", TITLE, "", CUT_TEXT)]
 
@@ -286,7 +286,7 @@ async def test_tellers_decline_false_words_and_other_terms_and_then_ask_themselv
             open_answer(valley, question, TIER_TITLE, format_words(WORDS), "A third attachment"),
         ]
         await tower.wait()
-        assert [valley.council.box.ballots[one].refused() for one in false] == [True] * len(false)
+        assert [valley.council.ballot_box.ballots[one].refused() for one in false] == [True] * len(false)
         assert (list_choices(valley, question), list_words(valley, question)) == (["abstain", "no", "yes"], [WORDS])
 
 
@@ -298,7 +298,7 @@ async def test_words_are_compared_with_the_copy_in_the_parents_log(run, mock_clo
         effect = build_instruction(region, question, "yes")
         false = valley.open(None, deadline, TIER_TITLE, format_words(WORDS), effect=effect)
         await tower.wait()
-        assert valley.council.box.ballots[false].refused()
+        assert valley.council.ballot_box.ballots[false].refused()
         assert list_words(valley, question) == [WORDS._replace(origin="Tier 2")]
 
 
@@ -308,13 +308,13 @@ async def test_tellers_decline_a_false_sheet(run, mock_clock):
         charter = top.council.charter
         effect = {"kind": "charter", "charter": charter.data() | {"purpose": "Ferries"}, "replaces": charter.digest()}
         question = tower.ask(LASTS, effect=effect)
-        true = parse_sheet(write_ballot_sheet(top.service, top.council, top.council.box.ballots[question]))
+        true = parse_sheet(write_ballot_sheet(top.service, top.council, top.council.ballot_box.ballots[question]))
         other = read_effect(effect | {"charter": charter.data() | {"purpose": "Goats"}})
         changes = [{"effect": other}, {"council": "Top"}, {"before": effect["charter"]}]
         sheets = ["", *(format_sheet(replace(true, **one)) for one in changes)]
         false = [open_answer(valley, question, TIER_TITLE, format_words(WORDS._replace(sheet=one))) for one in sheets]
         await tower.wait()
-        assert [valley.council.box.ballots[one].refused() for one in false] == [True] * len(false)
+        assert [valley.council.ballot_box.ballots[one].refused() for one in false] == [True] * len(false)
         assert list_words(valley, question) == [WORDS._replace(sheet=format_sheet(true))]
 
 
@@ -328,7 +328,7 @@ async def test_tellers_decline_a_duplicate_of_their_ballot(run, mock_clock):
             open_answer(valley, question, TIER_TITLE, format_words(WORDS)),
         ]
         await tower.wait()
-        assert all(valley.council.box.ballots[one].refused() for one in copies)
+        assert all(valley.council.ballot_box.ballots[one].refused() for one in copies)
         assert list_choices(valley, question) == ["abstain", "no", "yes"]
 
 
@@ -339,7 +339,7 @@ async def test_a_declined_ballot_is_opened_again_after_a_pause_and_in_time(run, 
         teller = valley.tasks.pop()
         question = tower.ask(lasts)
         await tower.wait(0)
-        for id in list(valley.council.box.running):
+        for id in list(valley.council.ballot_box.running):
             valley.sign(teller.seed, "teller.decline", {"ballot": id, "rule": "epoch"}, (id,))
         valley.tasks.append(teller)
         await tower.wait(pause // 2)
@@ -353,7 +353,7 @@ async def test_a_vote_that_is_too_short_is_left_to_the_delegates_with_any_deadli
         valley, top = tower.tiers
         question = tower.ask(4 * DAY)
         await tower.wait()
-        assert not valley.council.box.running
+        assert not valley.council.ballot_box.running
         assert not list_answer_deadlines(valley.service.councils, valley.council, top.id, question, tower.now)
         by_teller, by_delegate = (open_answer(valley, question, by=by, choice="no", shift=DAY) for by in (None, 0))
         answer(valley, question, "no")
@@ -403,9 +403,9 @@ async def test_nothing_is_passed_down_by_itself_through(run, mock_clock, region,
         await tower.wait()
         own = open_answer(tower.tiers[1], question, by=0)
         await tower.wait()
-        assert list(tower.tiers[1].council.box.running) == [own]
+        assert list(tower.tiers[1].council.ballot_box.running) == [own]
         assert tower.tiers[1].is_accepted(own)
-        assert not tower.tiers[0].council.box.running
+        assert not tower.tiers[0].council.ballot_box.running
 
 
 async def test_a_choice_among_options_is_not_passed_down(run, mock_clock):
@@ -413,7 +413,7 @@ async def test_a_choice_among_options_is_not_passed_down(run, mock_clock):
         question = tower.ask(LASTS, question={"rule": "approval/1", "options": ["Ferry", "Bridge"]})
         await tower.wait()
         assert tower.top.is_accepted(question)
-        assert not tower.tiers[0].council.box.running
+        assert not tower.tiers[0].council.ballot_box.running
 
 
 async def test_an_endorsement_is_relayed_and_gets_no_answer_ballots(run, mock_clock):
@@ -421,7 +421,7 @@ async def test_an_endorsement_is_relayed_and_gets_no_answer_ballots(run, mock_cl
         valley, top = tower.tiers
         top.agree({"kind": "join", "parent": bytes(32)}, range(3))
         await tower.wait()
-        assert [one.endorsing for one in valley.council.box.running.values()] == [True]
+        assert [one.endorsing for one in valley.council.ballot_box.running.values()] == [True]
 
 
 async def test_a_delegate_cannot_put_her_own_reasons_into_the_federations_answer(run, mock_clock):
@@ -509,7 +509,7 @@ async def test_classes_in_the_charter_apply_to_the_tellers_ballots(run, mock_clo
         changed = charter.data() | {"ballots": charter.data()["ballots"] | {"classes": classes}}
         valley.agree({"kind": "charter", "charter": changed, "replaces": charter.digest()}, range(3))
         await tower.wait()
-        (asking,) = valley.council.box.running
+        (asking,) = valley.council.ballot_box.running
         answer(valley, asking, "yes", range(3))
         await tower.wait(8 * DAY)
         assert valley.council.charter.ballots.classes is not None
@@ -526,7 +526,7 @@ async def test_a_teller_opens_no_ballot_for_a_council_that_is_no_parent(run, moc
         top.start_tellers(top.world.teller)  # Even a teller that compares nothing with other logs declines it.
         ballot = top.open(None, tower.now + LASTS, "Coffee?", effect=build_instruction(valley, bytes(32), "yes"))
         await tower.wait()
-        assert top.council.box.ballots[ballot].refused()
+        assert top.council.ballot_box.ballots[ballot].refused()
         assert check(top, ballot) is False
 
 
@@ -556,4 +556,4 @@ async def test_a_hundred_votes_above_crowd_out_neither_a_real_one_nor_an_endorse
         assert (list_choices(valley, question), list_words(valley, question)) == (["abstain", "no", "yes"], [WORDS])
         valley.agree({"kind": "part", "parent": top.id}, range(3))
         await tower.wait(0)
-        assert [one.accepted() for one in valley.council.box.running.values() if one.endorsing] == [True]
+        assert [one.accepted() for one in valley.council.ballot_box.running.values() if one.endorsing] == [True]

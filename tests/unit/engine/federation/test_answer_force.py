@@ -45,7 +45,7 @@ async def test_as_many_equal_answers_as_promised_bind_and_one_fewer_does_not(tmp
         text = sign(north, barn.people[0], "proposal.open", {"title": 0, "text": 1}, texts=("A tariff", "12 cents."))
         sign_motion(north, north.list_acting(), {"kind": "adopt", "proposal": text, "version": text}, text)
         await region.wait()
-        (approval,) = north.council.box.running.keys() - votes.keys()
+        (approval,) = north.council.ballot_box.running.keys() - votes.keys()
         for ballot, (ours, hers) in {**votes, approval: ("no", None)}.items():
             for commune, missing in ((barn, 0), (dock, 1)):
                 if hers is not None:
@@ -65,10 +65,12 @@ async def test_as_many_equal_answers_as_promised_bind_and_one_fewer_does_not(tmp
         assert "only changes if 3 of us" in await read_promise(region, barn, approval)
         await region.wait(15 * DAY)
         for ballot, (ours, hers) in {**votes, approval: ("no", None)}.items():
-            counted = {one.voter: one.choice for one in find_counted_votes(north.council.box.ballots[ballot]).values()}
+            counted = {
+                one.voter: one.choice for one in find_counted_votes(north.council.ballot_box.ballots[ballot]).values()
+            }
             assert (counted[barn.seat], counted.get(dock.seat)) == (ours, hers)
             assert await read_promise(region, barn, ballot) is None
-        first = north.council.box.ballots[next(iter(votes))]
+        first = north.council.ballot_box.ballots[next(iter(votes))]
         vote = build_seat_vote(region.hall.node.service, north.council, first, barn.seat)
         assert (vote.verdict, vote.voted_first, vote.person) == ("differs", True, format_did_key(barn.people[0].key))
         assert vote.words[-1] == f"the instruction was decided after {vote.delegate} had signed, by the signers' clocks"
@@ -82,6 +84,6 @@ async def test_a_recalled_delegates_vote_is_given_as_data(tmp_path):
     valley.deliver(0, ferry)
     async with open_pages(tmp_path, valley.world) as hall:
         council = hall.node.service.councils[valley.id]
-        vote = build_seat_vote(hall.node.service, council, council.box.ballots[ferry], valley.seats[0])
+        vote = build_seat_vote(hall.node.service, council, council.ballot_box.ballots[ferry], valley.seats[0])
     assert (vote.verdict, vote.person) == ("silent", format_did_key(dan.key))
     assert [(one.person, one.said) for one in vote.former] == [(format_did_key(lea.key), "yes")]

@@ -350,7 +350,7 @@ async def test_a_member_without_a_vote_is_not_counted(tmp_path):
         us.world.move(who, Instruct(vote.top.id, vote.id, [(1, 1, [1])]).data())
     decide(us.world, (ADA, BEN, CYD, DOV), {"kind": "shares", "shares": [[us.member(BEN), 0]]})
     async with open_pages(tmp_path, us.world) as hall:
-        ballot = vote.top.world.council.box.ballots[vote.id]
+        ballot = vote.top.world.council.ballot_box.ballots[vote.id]
         assert map_member_answers(hall.node.service, us.world.council, ballot, vote.end) == {us.member(ADA): [1]}
 
 
@@ -378,7 +378,7 @@ async def test_advice_rises_through_a_middle_tier_and_each_record_shows_its_own_
     terms = {
         "epoch": district.world.council.head.digest,
         "question": {"rule": TIER_RULE},
-        "deadline": compute_answer_deadline(region.world.council.box.ballots[vote.id]),
+        "deadline": compute_answer_deadline(region.world.council.ballot_box.ballots[vote.id]),
         "effect": Instruct(region.id, vote.id, [(1, 1, [3])]).data(),
     }
     roof = district.world.say(vote.people[0], "ballot.open", {"title": 0, **terms}, texts=(TIER_TITLE,), device=5)

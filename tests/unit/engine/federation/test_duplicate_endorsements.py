@@ -88,7 +88,7 @@ def test_a_ballot_that_is_accepted_later_does_not_take_over():
     net.meet("t2", "t3", "hall")
     assert net.list_requests(0) == [first]
     net.meet(*net.all)
-    assert net["hall"].council.box.ballots[late].accepted()
+    assert net["hall"].council.ballot_box.ballots[late].accepted()
     assert net.list_requests(0) == [first]
     assert find_endorsement_ballot(net["t0"].council, net.subject, 0).id == first
 

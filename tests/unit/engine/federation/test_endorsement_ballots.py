@@ -57,7 +57,7 @@ async def open_endorsement_ballots(service: CouncilService, teller: Teller, *wor
         await trio.testing.wait_all_tasks_blocked()
         nursery.cancel_scope.cancel()
     running: Sequence[Ballot] = [
-        ballot for world in worlds for ballot in service.get_council(world.council.id).box.running.values()
+        ballot for world in worlds for ballot in service.get_council(world.council.id).ballot_box.running.values()
     ]
     return [ballot for ballot in running if ballot.endorsing]
 
@@ -87,7 +87,7 @@ async def test_tellers_that_were_off_for_most_of_a_day_accept_the_ballot(tmp_pat
         world.insert(service.find_envelope(valley.id, ballot.id))
     world.clock += 23 * 3_600_000
     run_tellers(world, valley.tellers, 1)
-    assert world.council.box.ballots[ballot.id].accepted()
+    assert world.council.ballot_box.ballots[ballot.id].accepted()
 
 
 async def test_ballot_is_not_opened_until_the_tellers_log_is_complete(tmp_path: Path) -> None:
@@ -98,7 +98,7 @@ async def test_ballot_is_not_opened_until_the_tellers_log_is_complete(tmp_path: 
     with open_service(tmp_path, teller, world) as service:
         await service.submit([wire(one) for one in world.said])
         asking = EndorsementBallots(service, teller.seed, 0.0, waits=lambda _: not whole)
-        running = service.get_council(valley.id).box.running
+        running = service.get_council(valley.id).ballot_box.running
         asking._update_errands()
         await asking._run_due_errands()
         assert not running
@@ -125,7 +125,7 @@ async def test_commune_with_assemblies_joins_instructs_and_endorses(counts):
     top = found_federation(home, found_commune("barn"))
     assert home.decide(build_mandate(home.world, top.world, home.people[0]))["kind"] == "mandate"
     top.answer(0, vote := open_ballot(top.world, top.tellers, {"rule": "majority-simple/1"}), "no")
-    assert top.world.council.box.ballots[vote].standpoints.has_instructions()
+    assert top.world.council.ballot_box.ballots[vote].standpoints.has_instructions()
     assert top.endorse(top.adopt()[1])["kind"] == "in-force"
 
 
@@ -237,7 +237,7 @@ async def test_a_teller_asks_about_a_text_if_no_one_has_chosen_a_period(tmp_path
         asking._update_errands()
         mock_clock.jump(600)
         await asking._run_due_errands()
-        assert len(service.get_council(valley.id).box.running) == count
+        assert len(service.get_council(valley.id).ballot_box.running) == count
 
 
 async def test_the_councils_are_asked_again_if_too_many_were_seated_meanwhile(tmp_path):
@@ -311,7 +311,7 @@ async def test_a_parents_duplicate_from_a_later_epoch_is_not_passed_down(tmp_pat
     first = region.ask(text, deadline=region.world.clock + WEEK * 1000)
     region.adopt()
     second = region.ask(text, deadline=region.world.clock + WEEK * 1000)
-    assert region.world.council.box.ballots[second].accepted()
+    assert region.world.council.ballot_box.ballots[second].accepted()
     with open_service(tmp_path, valley.world.teller, valley.world, region.world) as service:
         ballots = await open_endorsement_ballots(service, valley.world.teller, valley.world, region.world)
         assert [one.body.effect["ballot"] for one in ballots if one.council == valley.id] == [first]

@@ -21,7 +21,7 @@ VALLEY = Teller("valley 0")
 
 async def test_extended_ballot_receives_instructions_decided_after_its_first_deadline(tmp_path: Path) -> None:
     scene = FederationBallot()
-    parent, deadline = scene.parent, scene.parent.council.box.ballots[scene.ballot].body.deadline
+    parent, deadline = scene.parent, scene.parent.council.ballot_box.ballots[scene.ballot].body.deadline
     parent.clock = deadline + 100_000
     effect = {"kind": "instruct", "parent": parent.council.id, "ballot": scene.ballot, "split": YES}
     decide(scene.child, scene.people, effect)
@@ -30,7 +30,7 @@ async def test_extended_ballot_receives_instructions_decided_after_its_first_dea
     service = CouncilService(Store(tmp_path / "valley.db"), lambda: parent.clock, VALLEY.node, VALLEY.key)
     begun = len(parent.said)
     await service.submit([wire(envelope) for envelope in parent.said])
-    ballot = service.get_council(parent.council.id).box.ballots[scene.ballot]
+    ballot = service.get_council(parent.council.id).ballot_box.ballots[scene.ballot]
     async with trio.open_nursery() as nursery:
         nursery.start_soon(EpochCarrier(service, seed("node", VALLEY.name), VALLEY.seed, 0.0).run)
         await trio.testing.wait_all_tasks_blocked()
@@ -55,7 +55,7 @@ async def test_a_communes_teller_delivers_at_once_and_a_member_does_without_it(
     owner = scene.child.teller if is_teller else scene.cyd
     service = CouncilService(Store(tmp_path / "node.db"), lambda: parent.clock, owner.node)
     await service.submit([wire(envelope) for envelope in parent.said])
-    ballot = service.get_council(parent.council.id).box.ballots[scene.ballot]
+    ballot = service.get_council(parent.council.id).ballot_box.ballots[scene.ballot]
     carrier = EpochCarrier(service, seed("node", owner.name), seed("unused"), patience=1.0)
     carrier.handle_synced(parent.council.id)
     async with trio.open_nursery() as nursery:

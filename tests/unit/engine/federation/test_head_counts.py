@@ -178,7 +178,7 @@ async def check_law(folder, capsys, rules):
         await service.submit([*list_logs(valley), *map(wire, reports)])
         council = service.councils[valley.id]
         reported = decode_report(write_report(VisitorView(service), service.councils[barn.id], below=False)).results
-        answers = {id: build_ballot_answer(service, council, council.box.ballots[id]) for id in ballots}
+        answers = {id: build_ballot_answer(service, council, council.ballot_box.ballots[id]) for id in ballots}
         pages = {
             id: [
                 await hall.page(barn.people[0], f"/question/{answer.ballot}"),
@@ -247,7 +247,7 @@ async def test_answer_in_overtime_is_in_the_head_count(tmp_path):
     top = question.top
     question.answer(range(3), "yes")
     question.report()
-    commune.world.clock = top.world.council.box.ballots[question.id].body.deadline + HOUR
+    commune.world.clock = top.world.council.ballot_box.ballots[question.id].body.deadline + HOUR
     commune.world.move(commune.people[3], question.build_answer("yes"))
     top.world.clock = commune.world.clock + HOUR
     run_tellers(top.world, [build_listening_teller(top.world)], 60)
@@ -271,7 +271,9 @@ async def test_teller_reports_although_another_has_given_the_same_figure(tmp_pat
         service = hall.node.service
         await service.submit(list(map(wire, reports)))
         council = service.councils[top.id]
-        assert read_head_count(service, council, council.box.ballots[question.id], top.seats[0]) == HeadCount(3, 0)
+        assert read_head_count(service, council, council.ballot_box.ballots[question.id], top.seats[0]) == HeadCount(
+            3, 0
+        )
 
 
 @pytest.mark.parametrize("is_earlier", [True, False])
@@ -341,7 +343,7 @@ async def test_impossible_unreadable_and_ended_reports_give_no_figure(tmp_path, 
     async with open_pages(tmp_path, top.world) as hall:
         service = hall.node.service
         council = service.councils[top.id]
-        assert read_head_count(service, council, council.box.ballots[question.id], top.seats[0]) == figure
+        assert read_head_count(service, council, council.ballot_box.ballots[question.id], top.seats[0]) == figure
 
 
 @pytest.mark.parametrize("agreeing", [(0, 2), (0, 1)])
@@ -367,7 +369,7 @@ async def test_small_commune_sends_no_figure_and_the_tier_above_does_not_tell_it
         service = hall.node.service
         await service.submit([wire(report)])
         council = service.councils[region.id]
-        show_ballot(build_ballot_answer(service, council, council.box.ballots[top]), Reader(0), BallotHints())
+        show_ballot(build_ballot_answer(service, council, council.ballot_box.ballots[top]), Reader(0), BallotHints())
     assert "Yes, its decision. With fewer than ten members, it does not" in " ".join(capsys.readouterr().out.split())
 
 
@@ -406,11 +408,11 @@ async def test_figures_add_up_through_a_middle_tier_also_if_one_comes_late(tmp_p
         service = hall.node.service
         council = service.councils[region.id]
         await service.submit(list(map(wire, first + quay)))
-        heads = build_head_counts(service, council, council.box.ballots[top])
+        heads = build_head_counts(service, council, council.ballot_box.ballots[top])
         assert list_tree(heads.councils) == [("Quay", "Yes", "lead", 4, 0), ("Valley", "Yes", "decision", 6, 12)]
         assert (heads.total.behind, heads.total.unknown) == (10, 12)
         await service.submit([*list_logs(valley), *map(wire, early + hill + late + second)])
-        heads = build_head_counts(service, council, council.box.ballots[top])
+        heads = build_head_counts(service, council, council.ballot_box.ballots[top])
         below = [("Barn", "Yes", "decision", 6, 0), ("Hill", "No", "lead", 3, 0), ("Mill", "Yes", "decision", 7, 0)]
         assert list_tree(heads.councils)[1] == ("Valley", "Yes", "decision", 13, 0, *below)
         assert (heads.total.behind, heads.total.unknown, heads.total.people) == (17, 0, PEOPLE + 11)

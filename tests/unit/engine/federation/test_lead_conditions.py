@@ -35,7 +35,7 @@ def open_service(folder, *worlds):
 
 
 def count_in(service, home, council, ballot):
-    return does_lead_count(service, service.councils[home], service.councils[council].box.ballots[ballot])
+    return does_lead_count(service, service.councils[home], service.councils[council].ballot_box.ballots[ballot])
 
 
 @pytest.mark.parametrize(
@@ -108,7 +108,7 @@ def test_an_answer_on_a_returned_text_opens_a_ballot(tmp_path):
     valley.count(valley.ask(text))
     ballots = [valley.ask(one, deadline=valley.world.clock + 7 * DAY) for one in (valley.adopt()[1], text)]
     with open_service(tmp_path, commune.world, valley.world) as service:
-        above = [service.councils[valley.id].box.ballots[one] for one in ballots]
+        above = [service.councils[valley.id].ballot_box.ballots[one] for one in ballots]
         assert [needs_answer_ballot(service, service.councils[commune.id], one, []) for one in above] == [False, True]
 
 
@@ -136,7 +136,7 @@ async def test_relays_tell_a_commune_three_tiers_down_whether_its_lead_counts(tm
         assert count_in(service, commune, district, tower.ballots[1]) == counts
         await tower.send_logs(service, 2, 3)
         found = find_lead_ballot(
-            service, service.councils[commune], service.councils[top].box.ballots[tower.ballots[3]]
+            service, service.councils[commune], service.councils[top].ballot_box.ballots[tower.ballots[3]]
         )
         assert (found and found.id) == (tower.ballots[1] if counts else None)
 

@@ -118,6 +118,6 @@ def test_a_ballot_is_an_answer_only_if_it_names_a_parent(tmp_path):
 
     async def ask(service):
         council = service.councils[district.id]
-        return [read_tier_instruction(service, council, council.box.ballots[id]) is not None for id in ballots]
+        return [read_tier_instruction(service, council, council.ballot_box.ballots[id]) is not None for id in ballots]
 
     assert on_a_node(tmp_path, [world], ask) == [True, False]

@@ -32,7 +32,7 @@ async def test_delegates_vote_is_traced_only_to_the_council_with_the_seat(tmp_pa
     service = await load_councils(tmp_path, valley, hill, dale)
     top = service.councils[valley.id]
     for floor in (hill, dale):
-        trace = tracing.trace_decision(service, top, top.box.ballots[ballot], floor.people[0].key)
+        trace = tracing.trace_decision(service, top, top.ballot_box.ballots[ballot], floor.people[0].key)
         _, below = require_valid_trace(trace).steps
         assert (below.line.council, below.word.is_bound) == (hill.id, True)
     service.close()

@@ -42,5 +42,5 @@ async def test_a_false_time_only_delays_receipts_for_some_minutes_after_a_start(
     for passed in range(0, wait + 1, MINUTE):
         node.now = NOON + start + passed
         await teller.sign_due_operations(id)
-        assert (vote in node.service.get_council(id).box.ballots[mill.ballot].seen) == (passed == wait)
+        assert (vote in node.service.get_council(id).ballot_box.ballots[mill.ballot].seen) == (passed == wait)
     assert teller.received(vote) == NOON + start

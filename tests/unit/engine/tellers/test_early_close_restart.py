@@ -17,7 +17,7 @@ async def test_a_vote_ends_ten_minutes_after_the_last_vote_despite_restarts(tmp_
         node = Node(tmp_path / "hall.db", at=NOON + minutes * MINUTE)
         await node.hear(*mill.world.said)
         await node.teller.sign_due_operations(council)
-        ballot = node.service.get_council(council).box.ballots[mill.ballot]
+        ballot = node.service.get_council(council).ballot_box.ballots[mill.ballot]
         node.store.close()
         return bool(ballot.instances[0].closes)
 

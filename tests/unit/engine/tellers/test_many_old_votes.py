@@ -26,8 +26,8 @@ def _count_steps(tmp_path: Path, votes: int) -> int:
         body = {"epoch": world.council.head.digest, **terms}
         world.say(ben, "ballot.open", body, texts=(f"{number}?",))
     run_tellers(world, [TellerTasks(world.council, world.teller.seed, PunctualWitness())], 900)
-    assert len(world.council.box.ballots) == votes
-    assert not world.council.box.running
+    assert len(world.council.ballot_box.ballots) == votes
+    assert not world.council.ballot_box.running
     with closing(Store(tmp_path / f"{votes}.db")) as store:
         service = CouncilService(store, lambda: world.clock, ben.node)
         teller = Teller(service, store, seed("teller", "Ben"))

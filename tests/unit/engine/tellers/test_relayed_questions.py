@@ -23,13 +23,13 @@ async def test_a_relay_needs_the_subject_and_text_of_the_question_that_it_answer
     bench, dues = (land.world.proposal(VALLEY[0], title, f"{title} for all.") for title in ("A bench", "Dues"))
     land.decide({"kind": "adopt", "proposal": dues, "version": dues}, dues)
     question = land.ask(dues)
-    end = land.world.council.box.ballots[question].body.deadline
+    end = land.world.council.ballot_box.ballots[question].body.deadline
 
     def relay(wording="Dues for all.", ballot=question, **changes):
         body = {"title": 0, "text": 1, "epoch": world.council.head.digest, "question": to_builtins(valley.question())}
         body |= {"deadline": end - 60_000, "endorses": dues, **changes}
         body["effect"] = {"kind": "instruct", "parent": land.id, "ballot": ballot}
-        return world.council.box.ballots[world.say(VALLEY[0], "ballot.open", body, texts=("Do we?", wording))]
+        return world.council.ballot_box.ballots[world.say(VALLEY[0], "ballot.open", body, texts=("Do we?", wording))]
 
     true = [relay(), relay("Please answer soon.\n\nDues for all.")]
     false = [relay(endorses=bench), relay("A bench for all."), relay(text=None), relay(deadline=end)]

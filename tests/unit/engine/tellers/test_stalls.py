@@ -57,7 +57,7 @@ async def hold_vote(home: Path, begin: int, end: int, pressed: int, arrival: int
         body = {"epoch": council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
         id = world.say(world.founder, "ballot.open", body | {"deadline": deadline}, texts=("Sell the barn?",))
         await service.submit([wire(world.said[-1])])
-        ballot = council.box.ballots[id]
+        ballot = council.ballot_box.ballots[id]
         await settled(node, ballot.accepted)
         await service.submit([sign(who, "yes", start) for who in people[:3]])
         await run_until(begin)

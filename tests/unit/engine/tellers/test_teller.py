@@ -303,7 +303,7 @@ async def test_a_silenced_teller_does_not_wake_up(tmp_path: Path) -> None:
     ballot = world.say(ADA, "ballot.open", {"title": 0, **terms}, texts=("Shall we?",))
     await hall.hear(world)
     await hall.teller.sign_due_operations(world.council.id)
-    assert hall.service.get_council(world.council.id).box.ballots[ballot].accepted()
+    assert hall.service.get_council(world.council.id).ballot_box.ballots[ballot].accepted()
     hall.teller.recovery.mark_incomplete(world.council.id)
     times.append(NOW + 700_000)
     with trio.fail_after(30):
@@ -311,7 +311,7 @@ async def test_a_silenced_teller_does_not_wake_up(tmp_path: Path) -> None:
             nursery.start_soon(hall.teller.run)
             await trio.testing.wait_all_tasks_blocked()
             nursery.cancel_scope.cancel()
-    assert not hall.service.get_council(world.council.id).box.ballots[ballot].certified
+    assert not hall.service.get_council(world.council.id).ballot_box.ballots[ballot].certified
 
 
 async def test_restored_teller_signs_nothing_while_its_log_arrives_piecemeal(tmp_path: Path) -> None:
@@ -376,7 +376,7 @@ async def test_vote_of_a_device_revoked_before_the_tellers_appointment_is_not_co
     await hall.hear(world, len(world.said) - 2)
     hall.service.clock = lambda: NOW + 600_000
     await hall.teller.sign_due_operations(world.council.id)
-    (close,) = hall.service.get_council(world.council.id).box.ballots[ballot].current.closes.values()
+    (close,) = hall.service.get_council(world.council.id).ballot_box.ballots[ballot].current.closes.values()
     assert own in close.casts
     assert stolen not in close.casts
 

@@ -147,7 +147,7 @@ async def test_a_member_whose_clock_is_ahead_can_vote_and_is_informed(tmp_path: 
     await node.hear(*mill.world.said)
     await node.teller.sign_due_operations(mill.world.council.id)
     council = node.service.get_council(mill.world.council.id)
-    ballot = council.box.ballots[mill.ballot]
+    ballot = council.ballot_box.ballots[mill.ballot]
     ada = next(iter(ballot.roll))
     node.now += 5 * 1440 * MINUTE
     assert node.teller.clocks.describe_own_offset() is None
@@ -393,7 +393,7 @@ async def test_a_replaced_teller_finishes_the_ballot_that_it_accepted(tmp_path: 
     node.service._reload_councils({world.council.id})  # as after an internal error
     node.now += 60 * MINUTE
     await node.teller.sign_due_operations(world.council.id)
-    assert node.service.get_council(world.council.id).box.ballots[mill.ballot].certified
+    assert node.service.get_council(world.council.id).ballot_box.ballots[mill.ballot].certified
 
 
 async def test_a_peers_clock_counts_for_ten_minutes_without_a_time_server(

@@ -221,7 +221,7 @@ async def test_two_secret_votes_miss_the_quorum_under_any_charter(tmp_path: Path
     service = CouncilService(Store(tmp_path / "db"), lambda: 0, bytes(32))
     await service.submit([wire(envelope) for envelope in lane.world.said])
     council = service.get_council(lane.council.id)
-    stored = council.box.ballots[ballot.id]
+    stored = council.ballot_box.ballots[ballot.id]
     line, result = (
         build_result_line(council, PeopleNames(service, council), stored),
         build_ballot_result(service, council, stored),
@@ -247,7 +247,7 @@ async def test_withdrawn_secret_vote_is_shown_as_withdrawn_at_once(tmp_path: Pat
     service = CouncilService(Store(tmp_path / "db"), lambda: 0, bytes(32))
     await service.submit([wire(envelope) for envelope in lane.world.said])
     council = service.get_council(lane.council.id)
-    stored = council.box.ballots[ballot.id]
+    stored = council.ballot_box.ballots[ballot.id]
     answer = shown(service, council, stored)
     assert not stored.certified
     assert answer.words == "withdrawn by the council"

@@ -36,7 +36,9 @@ def describe_vote(path: Path, sitting: FederationBallot, **more: Any) -> tuple[l
             describe_pending_item(one, reader).words for one in list_votes_to_cast(service, council, sitting.seat)
         ]
         return pending, str(
-            describe_ballot_status(build_ballot_answer(service, council, council.box.ballots[sitting.ballot]), reader)
+            describe_ballot_status(
+                build_ballot_answer(service, council, council.ballot_box.ballots[sitting.ballot]), reader
+            )
         )
 
 
@@ -117,7 +119,9 @@ def test_delegate_is_asked_until_she_picks_an_allowed_choice(tmp_path: Path) -> 
     pending, state = describe_vote(tmp_path, sitting)
     assert len(pending) == 1
     assert "Your “No” does not count: Mill Lane has ruled it out." in state
-    sitting.says("yes", revision=1, replaces=next(iter(sitting.parent.council.box.ballots[sitting.ballot].casts)))
+    sitting.says(
+        "yes", revision=1, replaces=next(iter(sitting.parent.council.ballot_box.ballots[sitting.ballot].casts))
+    )
     assert describe_vote(tmp_path, sitting)[0] == []
 
 

@@ -194,7 +194,7 @@ async def test_extension_gives_the_delegate_another_last_day(tmp_path):
         scene.world.clock = scene.top.clock = scene.end + 2 * HOUR  # The teller is off at the deadline.
         assert "until the count" in await read_note(scene)
         scene.run_until(22.5)
-        assert scene.top.council.box.ballots[scene.question].current.number == 1
+        assert scene.top.council.ballot_box.ballots[scene.question].current.number == 1
         assert "You can vote again" in await read_request(scene)
         assert "to change that vote" in await read_note(scene)
         scene.vote("no")
@@ -223,7 +223,7 @@ class TestVoteAtHome:
             page = await scene.read(3, f"/question/{scene.id}")
             assert link in page
             assert "What you say here does not count in it." in page
-            assert not scene.world.council.box.ballots[ballot].casts
+            assert not scene.world.council.ballot_box.ballots[ballot].casts
             assert "too late" not in await scene.read(3, link)
             scene.run_until(133)
             assert link not in await scene.read(3, f"/question/{scene.id}")

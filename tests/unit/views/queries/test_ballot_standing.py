@@ -44,7 +44,7 @@ class Village(Vote):
         self.people, self.kind = {one.name: one for one in people}, kind
         self.run(60)
         council = self["laptop"].council
-        keys = council.box.keys.to_name([one.key for one in council.head.tellers]) if kind == "secret" else []
+        keys = council.ballot_box.keys.to_name([one.key for one in council.head.tellers]) if kind == "secret" else []
         terms = {"secret": {"secret": keys}, "hidden": {"hidden": True}}.get(kind, {})
         self.id = self.ask("laptop", people[0], 3 * DAY, *keys, **terms)
         if kind == "early":

@@ -34,7 +34,7 @@ def open_plain_ballot(lane=None):
     lane = lane or SecretCouncil("Ben", "Cyd", profile="1")
     world = lane.world
     terms = {"title": 0, "epoch": lane.council.head.digest, "question": PLAIN, "deadline": world.clock + 600_000}
-    return lane, lane.council.box.ballots[world.say(world.founder, "ballot.open", terms, texts=("Tea?",))]
+    return lane, lane.council.ballot_box.ballots[world.say(world.founder, "ballot.open", terms, texts=("Tea?",))]
 
 
 def withdraw(lane, ballot, *people):

@@ -111,7 +111,7 @@ async def test_status_of_a_cast_follows_the_stages_of_the_count(stage: Staged) -
     assert hall.shown_cast(ballot, CLEO).stands == "closed: no teller received it on time, as far as known"
     assert "2 of 4 tellers have sent their lists of votes, and 3 have to agree" in hall.shown(ballot).words
     with pytest.raises(Refused, match="has no certificate yet"):
-        ballots.encode_certificate(hall.service, hall.council, hall.council.box.ballots[ballot], casts=False)
+        ballots.encode_certificate(hall.service, hall.council, hall.council.ballot_box.ballots[ballot], casts=False)
     hall.awake = [*TELLERS]
     await hall.end(ballot)
     answer = hall.shown(ballot)
@@ -123,7 +123,7 @@ async def test_status_of_a_cast_follows_the_stages_of_the_count(stage: Staged) -
     assert (late.counted, late.stands) == (False, "not counted: too few tellers received it on time")
     assert result.explanation[-1].startswith("There are as many votes for as against")
     assert sum(teller.signed for teller in answer.tellers) == len(result.signatures) >= 3
-    data = ballots.encode_certificate(hall.service, hall.council, hall.council.box.ballots[ballot], casts=True)
+    data = ballots.encode_certificate(hall.service, hall.council, hall.council.ballot_box.ballots[ballot], casts=True)
     assert verify_certificate(read_certificate(data), frozenset(teller.key for teller in TELLERS)).refusal is None
 
 
@@ -136,7 +136,7 @@ async def test_a_ballot_that_its_tellers_decline_says_why(stage: Staged) -> None
     assert answer.words.endswith(
         "there was less time left to vote than the charter requires: open it again with a later end"
     )
-    stored = hall.council.box.ballots[ballot]
+    stored = hall.council.ballot_box.ballots[ballot]
     news = {
         member: [
             (new.on, new.rules) for new in list_news(hall.service, hall.council, member, 0) if new.kind == "unopened"
@@ -181,7 +181,7 @@ async def test_a_ballot_whose_tellers_were_replaced_asks_for_no_votes(stage: Sta
         "without effect: we have changed the counting computers since it started",
     )
     with pytest.raises(Refused, match="we have changed the counting computers"):
-        ballots.build_vote_draft(hall.service, hall.council, hall.council.box.ballots[ballot], ADA.key, "yes")
+        ballots.build_vote_draft(hall.service, hall.council, hall.council.ballot_box.ballots[ballot], ADA.key, "yes")
 
 
 async def test_ballot_is_extended_and_lapses_while_tellers_are_offline(stage: Staged) -> None:
@@ -222,7 +222,7 @@ async def test_conflicting_votes_of_one_member_are_shown(stage: Staged) -> None:
     assert sorted(conflict.operations) == sorted(map(format_operation_id, casts))
     assert conflict.words.endswith("signed 3 votes with the number 0, perhaps on two devices; at most one counts")
     assert hall.shown_cast(ballot, ADA).cast == format_operation_id(casts[-1])
-    stored = hall.council.box.ballots[ballot]
+    stored = hall.council.ballot_box.ballots[ballot]
     ada = next(membership for membership, member in stored.roll.items() if member.person == ADA.key)
     draft = ballots.build_vote_draft(hall.service, hall.council, stored, ada, None)
     assert (draft.revision, draft.replaces) == (1, format_operation_id(casts[-1]))
@@ -236,7 +236,7 @@ async def test_votes_are_limited_to_the_pinned_roll_and_the_allowed_revisions(st
     hall.world.assent(BEN, motion)
     await hall.settle()
     assert dan in hall.council.head.members
-    stored = hall.council.box.ballots[ballot]
+    stored = hall.council.ballot_box.ballots[ballot]
     with pytest.raises(Refused, match="joined later"):
         ballots.build_vote_draft(hall.service, hall.council, stored, dan, "yes")
     with pytest.raises(Refused, match="is not a member"):

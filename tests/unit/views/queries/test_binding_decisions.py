@@ -76,7 +76,7 @@ def test_an_open_endorsement_shows_its_conditions_and_missing_support(tmp_path: 
     top.answer(2, ballot, "yes")
     with open_service(tmp_path, top.world) as service:
         council = service.councils[top.id]
-        text = build_ballot_endorsement(service, council, council.box.ballots[ballot])
+        text = build_ballot_endorsement(service, council, council.ballot_box.ballots[ballot])
         assert (text.endorsed, text.needed, text.people_endorsed, text.people_needed) == (2, 2, 6, 8)
     assert list_decisions_below(tmp_path, top) == ([], [])
     top.answer(0, ballot, "no", why="It wakes my children.")
@@ -158,7 +158,7 @@ def test_ballot_shows_whether_its_text_came_into_force(tmp_path: Path) -> None:
         folder.mkdir()
         with open_service(folder, top.world) as service:
             council = service.councils[top.id]
-            result = build_result_line(council, PeopleNames(service, council), council.box.ballots[vote])
+            result = build_result_line(council, PeopleNames(service, council), council.ballot_box.ballots[vote])
             assert result is not None
             return describe_result(result, Language()).words, describe_parent_result("The valley", result, Language())
 
@@ -319,7 +319,7 @@ def test_an_expelled_commune_cannot_answer_although_old_rules_keep_it_on_the_rol
     top.enact({"kind": "remove", "membership": top.seats[0]}, top.seats[0])
     with open_service(tmp_path, top.world, mill.world, barn.world) as service:
         service.clock = lambda: top.world.clock
-        ballot = service.councils[top.id].box.ballots[id]
+        ballot = service.councils[top.id].ballot_box.ballots[id]
         assert top.seats[0] in ballot.roll
         assert find_answer_window(service, service.councils[barn.id], ballot) is not None
         assert find_answer_window(service, service.councils[mill.id], ballot) is None
@@ -340,6 +340,6 @@ def test_a_tellers_chain_of_false_relays_hides_no_outcome(tmp_path: Path) -> Non
         relay = world.draft(world.teller.seed, "ballot.open", body, contents=(attachment("Again?"),))
         world.insert(relay)
         last = relay.operation.id
-    assert last in world.council.box.ballots
+    assert last in world.council.ballot_box.ballots
     decisions, _ = list_decisions_below(tmp_path, top)
     assert [one.id for one in decisions] == [format_operation_id(genuine)]

@@ -89,7 +89,7 @@ async def test_replay_has_each_ballot_event_once(start: Start) -> None:
         live += read(service, live[-1][2] if live else "start")
     assert read(start("db"), "start") == live
     (council,) = service.councils.values()
-    ballots = council.box.ballots.values()
+    ballots = council.ballot_box.ballots.values()
     assert any(ballot.certificates for ballot in ballots)
     assert [name for name, _, _ in live].count("ballot") == sum(1 + bool(ballot.certificates) for ballot in ballots)
 

@@ -25,7 +25,7 @@ def leave(world, person):
 
 def read_seat(service, parent, ballot, seat):
     council = service.councils[parent.council.id]
-    return build_seat_vote(service, council, council.box.ballots[ballot], seat)
+    return build_seat_vote(service, council, council.ballot_box.ballots[ballot], seat)
 
 
 @pytest.mark.parametrize("rules", [NEWEST_RULES, WITHOUT_LEADS])

@@ -91,7 +91,7 @@ async def test_a_running_ballot_takes_no_more_yes_but_still_takes_a_no(tmp_path)
         clock = [world.clock]
         node = CouncilOnNode(CouncilService(store, lambda: clock[0], bytes(32)), world, clock, [world.teller])
         id = await node.open(effect=office(world, ADA, CLEO), deadline=clock[0] + 7 * DAY)
-        ballot = node.council.box.ballots[id]
+        ballot = node.council.ballot_box.ballots[id]
         draft = partial(build_vote_draft, node.service, node.council, ballot, world.member(BEN))
         assert draft("yes").key_refusal is None
         assert describe_possible_answers(node.service, node.council, ballot) == "yes | no | abstain"

@@ -17,5 +17,5 @@ def test_withdrawn_secret_vote_does_not_block_a_move() -> None:
     )
     lane.run(3000)
     running = lane.open(PLAIN)
-    assert ballot.id in lane.council.box.running, "a dishonest teller listed its votes, so it gets no result"
+    assert ballot.id in lane.council.ballot_box.running, "a dishonest teller listed its votes, so it gets no result"
     assert list_open_votes(MemoryService(lane.world), lane.council) == [running]

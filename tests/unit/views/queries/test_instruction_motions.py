@@ -54,7 +54,7 @@ def test_two_motions_for_one_instruction_are_merged_into_one() -> None:
     sitting = FederationBallot()
     child, (ada, ben, cyd) = sitting.child, sitting.people
     council, above = child.council, sitting.parent.council
-    ballot = above.box.ballots[sitting.ballot]
+    ballot = above.ballot_box.ballots[sitting.ballot]
     effect = {"kind": "instruct", "parent": above.id, "ballot": ballot.id, "split": _NO}
     first = child.move(ada, {**effect, "why": "It wakes my children."})
     second = child.move(ben, effect)
@@ -83,7 +83,7 @@ def test_a_member_can_change_an_instruction_twice() -> None:
     sitting = FederationBallot()
     child, (ada, *_) = sitting.child, sitting.people
     council, above = child.council, sitting.parent.council
-    ballot, me = above.box.ballots[sitting.ballot], child.council.head.persons()[ada.key]
+    ballot, me = above.ballot_box.ballots[sitting.ballot], child.council.head.persons()[ada.key]
     effect = {"kind": "instruct", "parent": above.id, "ballot": ballot.id}
     first = child.move(ada, {**effect, "split": _NO})
     answer = build_instruction_plan(council, build_instruction(ballot, "yes", ""), me)

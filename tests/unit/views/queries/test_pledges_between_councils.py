@@ -80,7 +80,7 @@ async def test_members_pledges_are_shown_to_their_delegate(tmp_path: Path) -> No
         # The federation needs everyone's highest offer, so the commune owes more than its own result suggested.
         for who in VALLEY:
             cast_in_ballot(above, asked, who, [100, 10, 20, 10, 0, 0])
-        above.clock = above.council.box.ballots[asked].current.deadline - 1000
+        above.clock = above.council.ballot_box.ballots[asked].current.deadline - 1000
         run_tellers(above, farm.tellers, 300)
         await hall.node.service.submit([wire(one) for one in above.said])
         result = plain_page_text(await hall.page(people[1], f"/b/{format_operation_id(ours)}"))

@@ -79,7 +79,7 @@ class Valley:
     def get_answer(self, ballot):
         service = self.pages.node.service
         council = service.councils[self.top.id]
-        return build_ballot_answer(service, council, council.box.ballots[ballot])
+        return build_ballot_answer(service, council, council.ballot_box.ballots[ballot])
 
 
 @asynccontextmanager
@@ -112,7 +112,7 @@ async def test_an_election_that_decides_nothing_leaves_the_holders(tmp_path):
         cancelled = valley.open()
         valley.top.world.say(valley.top.world.founder, "ballot.withdraw", {"ballot": cancelled}, (cancelled,))
         valley.top.count(cancelled)
-        opener = valley.top.world.council.box.ballots[tied].opener
+        opener = valley.top.world.council.ballot_box.ballots[tied].opener
         weighted = valley.elect(*["ben"] * 4, weights=[[opener, 9, 1]])
         assert await valley.list_posts(valley.top) == ["Chair in Valley: gita (Barn)"]
         assert {valley.get_answer(one).post_result.state for one in (too_few, tied, cancelled)} == {"unchanged"}

@@ -87,8 +87,8 @@ async def test_a_duplicate_neither_asks_nor_reports_a_refusal_once_the_councils_
     async with open_pages(tmp_path, mill.world) as pages:
         service = pages.node.service
         parent, home = await load(service, valley)
-        assert parent.box.ballots[duplicate].accepted()
-        assert bool(parent.box.ballots[duplicate].certified) is is_counted
+        assert parent.ballot_box.ballots[duplicate].accepted()
+        assert bool(parent.ballot_box.ballots[duplicate].certified) is is_counted
         assert build_endorsements(service, home).asked == []
         assert get_endorsement(service, parent, subject).ballot == format_operation_id(ballot)
         assert [one.above.state for one in list_decisions(service, home, above=True) if one.above] == ["holds"]
@@ -119,7 +119,7 @@ async def test_a_commune_that_approved_in_a_duplicate_is_asked_again_and_no_tell
         )
         assert "asked again because the question was opened twice" in asked.endorsement.words
         assert "Please answer again" in str(list_inbox_items(service, home, home.id, 0))
-        answer = build_ballot_answer(service, parent, parent.box.ballots[ballot])
+        answer = build_ballot_answer(service, parent, parent.ballot_box.ballots[ballot])
         status = describe_ballot_status(answer, Reader(world.clock, None, language)).words
         assert ("opened twice" in status) is (stage != "open")
         assert "counting computer" not in status
@@ -138,7 +138,7 @@ async def test_four_punctual_tellers_extend_a_split_approval_and_are_not_named_a
     for place, ballot in enumerate(ballots):
         valley.answer(place, ballot, "yes")
     run_tellers(world, valley.tellers, 3600)
-    assert [world.council.box.ballots[id].current.number for id in ballots] == [1, 1]
+    assert [world.council.ballot_box.ballots[id].current.number for id in ballots] == [1, 1]
     async with open_pages(tmp_path, world) as pages:
         service = pages.node.service
         assert list_teller_waits(pages.hall.local, service, service.get_council(valley.id)) == []

@@ -28,7 +28,7 @@ def test_new_instruction_is_shown_as_on_its_way(tmp_path, has_own_log):
     restored = resume_with(valley, {"kind": "instruct", "ballot": valley.ballot, "split": [[1, 1, "no"]]})
     with open_service(tmp_path, valley.parent, *[restored] * has_own_log) as service:
         parent = service.councils[valley.parent.council.id]
-        vote = build_seat_vote(service, parent, parent.box.ballots[valley.ballot], valley.seat)
+        vote = build_seat_vote(service, parent, parent.ballot_box.ballots[valley.ballot], valley.seat)
     assert (vote.told, vote.later) == ("yes", "no")
 
 

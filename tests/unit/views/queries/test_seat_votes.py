@@ -37,7 +37,7 @@ def run_node_with_logs(path: Path, sitting: FederationBallot, *, child: bool = T
 
 def get_seat_vote(service: CouncilService, sitting: FederationBallot) -> SeatVote:
     parent = service.councils[sitting.parent.council.id]
-    return build_seat_vote(service, parent, parent.box.ballots[sitting.ballot], Membership(sitting.seat))
+    return build_seat_vote(service, parent, parent.ballot_box.ballots[sitting.ballot], Membership(sitting.seat))
 
 
 def test_an_instruction_in_transit_is_not_yet_the_vote(tmp_path: Path) -> None:
@@ -200,7 +200,7 @@ def test_a_new_delegate_starts_again_if_her_predecessor_used_up_the_revisions(us
     id = valley.open_vote()
     for _ in range(used):
         valley.vote(0, id, "no")
-    ballot, seat = valley.world.council.box.ballots[id], valley.seats[0]
+    ballot, seat = valley.world.council.ballot_box.ballots[id], valley.seats[0]
     assert len(list_replaceable_votes(ballot, seat)) == used
     valley.recall(0)
     valley.deliver(0, id)
@@ -209,7 +209,7 @@ def test_a_new_delegate_starts_again_if_her_predecessor_used_up_the_revisions(us
 
 def test_stands_since_a_time_leave_out_only_counted_ballots_that_ended_before(tmp_path: Path) -> None:
     sitting = FederationBallot()
-    deadline = sitting.parent.council.box.ballots[sitting.ballot].body.deadline
+    deadline = sitting.parent.council.ballot_box.ballots[sitting.ballot].body.deadline
 
     def count_stands() -> list[int]:
         with run_node_with_logs(tmp_path, sitting) as service:

@@ -50,7 +50,7 @@ class Scene:
 
     def build_vote(self):
         valley = self.read(self.valley)
-        return build_seat_vote(self.service, valley, valley.box.ballots[self.ballot], self.mill.seat)
+        return build_seat_vote(self.service, valley, valley.ballot_box.ballots[self.ballot], self.mill.seat)
 
     def find_share(self):
         return OutcomesAbove(self.service, self.read(self.mill)).find(self.ballot).our_share
@@ -113,7 +113,7 @@ def test_a_result_and_its_certificate_have_the_same_unscaled_stages(store):
     scene = Scene(store, {"rule": "stv-scottish/1", "options": OPTIONS}, [[[0]], [[1], [0]], [[2], [1]]])
     scene.tree.count()
     valley = scene.read(scene.valley)
-    ballot = valley.box.ballots[scene.ballot]
+    ballot = valley.ballot_box.ballots[scene.ballot]
     certificate = build_certificate(
         ballot, ballot.final, lambda id: scene.service.find_envelope(valley.id, id), casts=True
     )

@@ -64,7 +64,7 @@ class Scene:
         return find_question_standing(self.service, home, self.ballot, self.find_member(tier, place)).tally
 
     def find_window(self, tier):
-        return find_answer_window(self.service, self.read(tier), self.read(self.region).box.ballots[self.ballot])
+        return find_answer_window(self.service, self.read(tier), self.read(self.region).ballot_box.ballots[self.ballot])
 
     def list_asked(self, tier):
         """List the places of the people, or in a federation of the seats, whose inbox has the question."""
@@ -153,7 +153,7 @@ def test_members_are_asked_once_and_delegates_only_where_too_few_have_answered(s
     assert scene.list_asked(scene.barn) == [0, 1, 2, 3, 4]
     assert scene.list_asked(scene.district) == [1, 2]
     assert scene.list_asked(scene.region) == [1]
-    ballot = scene.read(scene.region).box.ballots[scene.ballot]
+    ballot = scene.read(scene.region).ballot_box.ballots[scene.ballot]
     assert is_delegate_spared(scene.service, scene.district.id, ballot), "its communes' tallies are on their way"
     tree.go_to(tree.closing + 4 * HOUR)
     assert not is_delegate_spared(scene.service, scene.district.id, ballot)

@@ -54,4 +54,4 @@ async def test_setting_the_clock_and_resuming_lets_the_teller_count(tmp_path):
         for _ in range(40):
             await teller.sign_due_operations(id)
             world.clock += HOUR
-        assert council.box.ballots[ballot].listed() == {vote}
+        assert council.ballot_box.ballots[ballot].listed() == {vote}

@@ -107,7 +107,7 @@ async def test_the_federation_knows_of_too_few_answers_from_a_lead(tmp_path):
     story.count()
     service = await create_service(tmp_path / "node.db", story.valley.world.teller, story.valley.world)
     council = service.councils[story.valley.id]
-    heads = build_head_counts(service, council, council.box.ballots[story.question])
+    heads = build_head_counts(service, council, council.ballot_box.ballots[story.question])
     assert [(row.name, row.too_few_answered) for row in heads.councils] == [("Birch", False), ("Cedar", True)]
 
 

@@ -62,7 +62,7 @@ async def test_nine_of_thirty_press_once(tmp_path, sizes, days):
         for commune in valley.below[:2]:
             hall.world = commune.world
             await press(hall, asked, commune.people[:9])
-            assert len(commune.world.council.box.ballots) == 1
+            assert len(commune.world.council.ballot_box.ballots) == 1
     asked.run_until(134)
     for place in range(2):
         valley.bring(place)

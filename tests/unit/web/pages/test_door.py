@@ -37,7 +37,7 @@ async def read_ballot(hall, ballot):
 
 def locate(hall, ballot):
     council = hall.node.service.councils[hall.world.council.id]
-    return hall.node.service, council, council.box.ballots[ballot]
+    return hall.node.service, council, council.ballot_box.ballots[ballot]
 
 
 def print_ballot(hall, ballot, capsys):

@@ -58,7 +58,7 @@ def test_candidate_and_no_one_cannot_both_be_typed() -> None:
 def test_election_with_another_last_option_stays_a_ranking() -> None:
     us = AssemblyCouncil()
     ballots = [open_election(us), open_election(us, "Unchanged")]
-    assert [opens_election(us.world.council.box.ballots[id].body) for id in ballots] == [True, False]
+    assert [opens_election(us.world.council.ballot_box.ballots[id].body) for id in ballots] == [True, False]
 
 
 @pytest.mark.slow
@@ -95,7 +95,7 @@ async def test_winner_gets_the_role_and_is_listed_with_figures(
 @pytest.mark.slow
 def test_readable_proof_is_accepted_with_ticks_and_as_the_ranking_of_earlier_versions(tmp_path: Path) -> None:
     us = AssemblyCouncil()
-    ballot = us.world.council.box.ballots[open_election(us)]
+    ballot = us.world.council.ballot_box.ballots[open_election(us)]
     for who in (ADA, BEN, CYD):
         cast_in_ballot(us.world, ballot.id, who, [[2], [0, 1]])
     us.wait(11 * MINUTE)

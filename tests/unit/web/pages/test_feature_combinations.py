@@ -173,7 +173,7 @@ async def test_a_member_with_new_keys_is_asked_to_vote_again(hall: CouncilOnNode
     hall.cast(fresh, ballot, "yes", revision=1, replaces=first)
     await hall.settle()
     await hall.end(ballot)
-    held = hall.council.box.ballots[ballot]
+    held = hall.council.ballot_box.ballots[ballot]
     assert held.current.agreement.decided is not None
     assert [cast.choice for cast in held.counted(held.current, held.current.agreement.decided[1])] == ["yes"]
 

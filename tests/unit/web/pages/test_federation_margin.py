@@ -252,7 +252,7 @@ async def test_asking_again_about_refused_rules_makes_no_commune_seem_absent() -
     valley.move({"kind": "charter", "charter": changed, "replaces": charter.digest()}, range(3))
     for _ in range(3):
         valley.endorse([0])
-    assert len(valley.council.box.ballots) == 3
+    assert len(valley.council.ballot_box.ballots) == 3
     assert not list_missing_seats(valley.council) | list_quiet_seats(valley.council, valley.world.clock + 60 * DAY)
 
 

@@ -168,12 +168,12 @@ async def test_a_communes_pages_and_report_say_that_a_vote_above_was_closed_late
     endorsement = district.ask(version)
     district.answer(0, endorsement, "yes")
     district.tellers[:] = [build_listening_teller(district.world)]
-    district.world.clock = district.world.council.box.ballots[endorsement].body.deadline + DAY
+    district.world.clock = district.world.council.ballot_box.ballots[endorsement].body.deadline + DAY
     district.count(endorsement)
     vote = open_ballot(district.world, district.tellers, MAJORITY)
     for who in district.people:
         cast_in_ballot(district.world, vote, who, "yes")
-    district.world.clock = district.world.council.box.ballots[vote].body.deadline + DAY
+    district.world.clock = district.world.council.ballot_box.ballots[vote].body.deadline + DAY
     district.count(vote)
     async with open_hall(tmp_path, tiers) as pages:
         for ballot in endorsement, vote:

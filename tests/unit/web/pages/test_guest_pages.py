@@ -70,7 +70,7 @@ async def test_guests_read_texts_results_and_minutes_without_names(tmp_path: Pat
 
 async def test_guests_find_the_present_seal_and_that_of_an_earlier_vote(tmp_path: Path) -> None:
     world, pages = create_council()
-    record = read_decision(world.council.box.ballots[parse_operation_id(pages["b"][3:])].final.record)
+    record = read_decision(world.council.ballot_box.ballots[parse_operation_id(pages["b"][3:])].final.record)
     earlier = compute_seal(record["council"], record["tellers"])
     world.assent(BEN, world.move(ADA, {"kind": "tellers", **new_tellers(world.council, Teller("inn")).data()}))
     world.epoch()

@@ -145,7 +145,7 @@ async def test_a_yes_is_an_answer_only_in_an_open_ballot_where_a_lead_counts(tmp
     own = cedar.world.say(cedar.people[0], "ballot.open", body, texts=("?",))
     async with open_cedar(tmp_path, cedar) as pages:
         home, _ = await pages.sync()
-        answer = find_answer_in_vote(pages.service, home.box.ballots[own], "yes")
+        answer = find_answer_in_vote(pages.service, home.ballot_box.ballots[own], "yes")
     assert (answer and answer.split) == ([(1, 1, "no")] if is_signed else None)
 
 

@@ -96,7 +96,7 @@ async def test_a_departed_members_vote_is_not_shown_as_counting(hall: CouncilOnN
         hall.cast(who, ballot, "yes")
     leave(hall.world, BEN)
     await hall.settle()
-    result = shown_vote(hall.service, hall.council, hall.council.box.ballots[ballot])
+    result = shown_vote(hall.service, hall.council, hall.council.ballot_box.ballots[ballot])
     (ben_vote,) = [one for one in result.votes if one.voter.membership == ben]
     assert ben_vote.cast is not None
     assert (ben_vote.cast.lost, describe_vote_status(ben_vote.cast, ben_vote.last, Reader(0).language)) == (

@@ -71,7 +71,7 @@ async def test_an_assembly_can_vote_again_on_an_item_whose_keys_are_lost(tmp_pat
     again = us.open(call, 0, secret=us.list_ballot_keys())
     async with open_pages(tmp_path, us.world) as hall:
         council = hall.node.service.councils[us.world.council.id]
-        states = [get_vote_state(hall.node.service, council, council.box.ballots[id]) for id in (lost, again)]
+        states = [get_vote_state(hall.node.service, council, council.ballot_box.ballots[id]) for id in (lost, again)]
     assert states == ["declined", "open"]
 
 

@@ -38,7 +38,7 @@ class LateAcceptance:
         if is_confirmed:
             self.work(60)
         world.insert(acceptance)
-        assert len(world.council.box.ballots[id].roll) == 1
+        assert len(world.council.ballot_box.ballots[id].roll) == 1
 
     def work(self, seconds, tellers=3):
         nodes = self.tellers.nodes[:tellers]

@@ -45,7 +45,7 @@ def list_labels(page):
 
 
 def export_proof(street, id):
-    ballot, envelopes = street.council.box.ballots[id], {one.operation.id: one for one in street.world.said}
+    ballot, envelopes = street.council.ballot_box.ballots[id], {one.operation.id: one for one in street.world.said}
     return build_certificate(ballot, ballot.final, envelopes.__getitem__, casts=True)
 
 
@@ -121,7 +121,7 @@ async def test_weights_of_the_opener_decide_nothing_alone(tmp_path, street, ques
     assert all(words in page for words in ("Nothing was decided", "Mallory × 10", f"With one vote each: {equal}"))
     assert "Approved" not in page
     assert 'id="result-check"' in page
-    ballots = street.council.box.ballots
+    ballots = street.council.ballot_box.ballots
     assert [is_decision_in_force(street.council, ballots[id]) for id in (ballot, agreed)] == [False, True]
     proof = export_proof(street, ballot)
     new = to_json(proof)

@@ -46,7 +46,7 @@ async def test_members_two_tiers_down_read_the_post_and_the_true_communes_and_el
 
         service = region.hall.hall.local.service
         top = service.councils[region.top.id]
-        assert not is_impersonal_ballot(top, PeopleNames(service, top), top.box.ballots[ballot])
+        assert not is_impersonal_ballot(top, PeopleNames(service, top), top.ballot_box.ballots[ballot])
         for lie in ({}, {"text": "Only a poll."}):
             (item,) = await read_on_laptop(tmp_path, region, lie)
             assert item.text.count("to the post 'Chair'") == 1

@@ -156,7 +156,7 @@ async def test_closed_debate_hides_a_text_until_the_communes_are_asked(tmp_path)
 async def test_each_version_keeps_its_own_history(tmp_path):
     region = Region()
     top, who = region.top, region.mill.people[0]
-    first, second = top.world.council.box.ballots
+    first, second = top.world.council.ballot_box.ballots
     async with open_hall(tmp_path, region.mill, region.valley, top) as hall:
         assert "The region asks us" in await hall.page(who, address(second))
         region.valley.hear(region.relay)

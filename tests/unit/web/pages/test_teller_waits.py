@@ -61,7 +61,7 @@ async def test_now_names_the_awaited_computers_at_each_step_of_a_vote(tmp_path, 
     tellers, question = start_tellers(world), {"rule": "majority-simple/1"}
     body = {"epoch": world.council.head.digest, "question": question, "title": 0, "deadline": world.clock + HOUR}
     id = world.say(ada, "ballot.open", body, texts=("A bell?",))
-    ballot, path = world.council.box.ballots[id], f"/b/{format_operation_id(id)}"
+    ballot, path = world.council.ballot_box.ballots[id], f"/b/{format_operation_id(id)}"
     async with open_pages(tmp_path, world) as pages:
         connect_all(pages, monkeypatch)
         service = pages.node.service
@@ -93,7 +93,7 @@ async def test_now_names_the_awaited_computers_at_each_step_of_a_vote(tmp_path, 
         world.insert(late)
         wait, named = await read_wait(pages)
         assert (named, wait.overdue) == ([3], True)
-        attempt = build_ballot_answer(service, council, council.box.ballots[id]).instances[1]
+        attempt = build_ballot_answer(service, council, council.ballot_box.ballots[id]).instances[1]
         assert (attempt.closes, attempt.attended) == (3, 2)
         signed = (late.operation.id, parse_body(late.operation), late.operation.author)
         assert "was off" in describe_ballot_operation(service, council, PeopleNames(service, council), *signed)
@@ -116,7 +116,7 @@ async def test_tellers_that_wait_for_a_quorum_are_not_named(tmp_path, monkeypatc
 def open_bell_vote(world):
     body = {"epoch": world.council.head.digest, "question": {"rule": "majority-simple/1"}, "title": 0}
     id = world.say(world.founder, "ballot.open", {**body, "deadline": world.clock + HOUR}, texts=("A bell?",))
-    return world.council.box.ballots[id]
+    return world.council.ballot_box.ballots[id]
 
 
 def stall_ballot():
@@ -148,7 +148,7 @@ async def test_a_stuck_ballot_names_only_serving_tellers_and_can_be_opened_again
         wait, _ = await read_wait(pages)
         assert wait.message == f"The count of a vote is stuck. It is waiting for: {broken}."
         assert wait.advice.endswith("open the vote again.")
-        assert build_ballot_answer(service, council, council.box.ballots[ballot.id]).phase == "counting"
+        assert build_ballot_answer(service, council, council.ballot_box.ballots[ballot.id]).phase == "counting"
         page = await pages.page(world.founder, f"/b/{format_operation_id(ballot.id)}")
         assert "can still get a result" in page
         assert 'data-act="reopen"' in page
@@ -170,7 +170,7 @@ async def test_tellers_are_not_blamed_for_ballots_beyond_a_members_quota(tmp_pat
         world.say(ada, "ballot.open", {**body, "deadline": world.clock + DAY}, texts=("A bell?",))
     run_tellers(world, start_tellers(world), 1)
     world.clock += HOUR
-    assert not all(one.accepted() for one in world.council.box.running.values())
+    assert not all(one.accepted() for one in world.council.ballot_box.running.values())
     async with open_pages(tmp_path, world) as pages:
         service = pages.node.service
         assert list_teller_waits(pages.hall.local, service, service.get_council(world.council.id)) == []
@@ -233,11 +233,11 @@ async def test_communes_that_answered_are_not_blamed_for_a_lapse(tmp_path):
         assert "Nothing takes effect in" in page
         assert "The result of a vote is waiting for" not in page
         for _ in range(4):  # the first deadline, and three extensions
-            world.clock = world.council.box.ballots[id].current.deadline + 3 * DAY
+            world.clock = world.council.ballot_box.ballots[id].current.deadline + 3 * DAY
             run_tellers(world, valley.tellers, 300)
         await catch_up()
         council = service.get_council(valley.id)
-        answer = build_ballot_answer(service, council, council.box.ballots[id])
+        answer = build_ballot_answer(service, council, council.ballot_box.ballots[id])
         assert (answer.result.outcome, answer.endorsement.state) == ("lapsed", "lapsed")
         states = {one.name: one.state for one in answer.endorsement.councils}
         assert states == {"mill": "yes", "barn": "no", "quay": "yes", "hill": "silent"}

@@ -39,7 +39,7 @@ async def test_only_her_own_commune_is_asked_about_a_candidate_by_name(tmp_path)
         (mill, barn, *_), north = region.communes, region.top.below[0]
         sign_motion(north, north.list_acting(), region.draft_mandate(north, barn.people[0], region.now + 30 * DAY))
         await region.wait()
-        (ballot,) = north.council.box.running
+        (ballot,) = north.council.ballot_box.running
         for path in ("", f"/question/{format_operation_id(ballot)}"):
             ours, theirs = [await read(region, one.people[1], path) for one in (barn, mill)]
             assert "Barn 0 votes for North in Riverland" in ours
@@ -48,7 +48,7 @@ async def test_only_her_own_commune_is_asked_about_a_candidate_by_name(tmp_path)
         assert not any(b"Barn 0" in wire(one) for one in north.world.said)
         service = region.hall.node.service
         copy = service.councils[north.council.id]
-        asked = find_asked_effect(service, copy, copy.box.ballots[ballot])
+        asked = find_asked_effect(service, copy, copy.ballot_box.ballots[ballot])
         assert describe_asked_effect(asked, Language()).endswith("s delegate: Barn 0")
 
 
@@ -147,7 +147,7 @@ async def test_receipts_name_the_regions_questions_and_answers(tmp_path):
         sign_motion(top, top.list_acting(), build_adoption(text), text)
         budget = open_ballot(top, delegate, "Budget", 12, question=BUDGET)
         await region.wait()
-        (relay,) = north.council.box.running
+        (relay,) = north.council.ballot_box.running
         answers = [
             [sign_motion(mill, [member], build_instruction(north, *one))]
             for one in ((relay, "no"), (budget, [[0, 1], [3, 1]]))
@@ -173,7 +173,7 @@ async def test_receipts_name_the_answer_that_a_district_proposes(tmp_path):
         mill, top, north = region.communes[0], region.top, region.top.below[0]
         sign_motion(north, north.list_acting(), build_instruction(top, open_vote(top, 10), "no"))
         await region.wait()
-        (asking,), member = north.council.box.running, mill.people[1]
+        (asking,), member = north.council.ballot_box.running, mill.people[1]
         answers = [[sign_motion(mill, [member], build_instruction(north, asking, one))] for one in ("yes", "no")]
         await region.sync()
         assert [one.receipt for one in await read_presses(region.hall, member, answers)] == [

@@ -95,5 +95,5 @@ def test_a_quorum_that_is_missed_by_weight_is_no_rejection():
     street.vote(ballot, street.people[:6], "yes")
     street.wait(2 * DAY)
     names = PeopleNames(MemoryService(street.world), street.council)
-    line = build_result_line(street.council, names, street.council.box.ballots[ballot])
+    line = build_result_line(street.council, names, street.council.ballot_box.ballots[ballot])
     assert "too little weight" in describe_result(line, TERMINAL_LANGUAGE).words

@@ -192,16 +192,16 @@ def test_a_relay_has_to_carry_the_effect_that_it_asks_about(valley, tmp_path_fac
     question = region.ask(subject, deadline=world.clock + 86_400_000)
     with open_service(tmp_path_factory.mktemp("teller"), region.world) as service:
         top = service.councils[region.id]
-        _, honest = word_question(service, top, subject, top.box.ballots[question])
+        _, honest = word_question(service, top, subject, top.ballot_box.ballots[question])
         other = format_sheet(build_sheet(service, top, suspend(region, 1)))
     bare = valley.ask(subject, effect={"kind": "instruct", "parent": region.id, "ballot": question})
-    body, relays = {**world.council.box.ballots[bare].body.data(), "text": 1}, []
+    body, relays = {**world.council.ballot_box.ballots[bare].body.data(), "text": 1}, []
     for text in (honest, other, honest[:-9]):
         envelope = world.draft(world.teller.seed, "ballot.open", body, contents=(attachment("Tea?"), attachment(text)))
         world.insert(envelope)
         relays.append(envelope.operation.id)
     with open_service(tmp_path_factory.mktemp("tellers"), world, region.world) as service:
-        ballots = service.councils[valley.id].box.ballots
+        ballots = service.councils[valley.id].ballot_box.ballots
         assert [check_relay(service, ballots[id]) for id in (*relays, bare)] == [True, False, False, False]
     with open_service(tmp_path_factory.mktemp("commune"), world) as service:
         first, *forged = (get_endorsement(service, service.councils[valley.id], id) for id in relays)
@@ -226,7 +226,7 @@ async def test_an_admission_by_ballot_is_not_shown_as_done_or_asked_again_while_
         await hall.hears()
         assert "Zoe wants to join" not in await hall.page(delegate)
         assert "once enough of our communes agree" in await hall.page(delegate, "/us")
-        result = build_ballot_result(service, council, council.box.ballots[ballot])
+        result = build_ballot_result(service, council, council.ballot_box.ballots[ballot])
         assert result.words.startswith("Not in force yet")
 
         question = valley.ask(bytes.fromhex(result.endorses))
@@ -234,7 +234,7 @@ async def test_an_admission_by_ballot_is_not_shown_as_done_or_asked_again_while_
         assert not is_impersonal_item(council, PeopleNames(service, council), question), "her name stays out of chats"
         valley.hear(question)
         await hall.hears()
-        result = build_ballot_result(service, council, council.box.ballots[ballot])
+        result = build_ballot_result(service, council, council.ballot_box.ballots[ballot])
         assert result.endorses is None
         assert result.words.startswith("Adopted")
         assert result.effect.startswith("Zoe ")

@@ -257,6 +257,6 @@ def _list_limits(council: Council, seals: Set[str], latest_seal: str) -> list[st
         _NOTHING_LATER: True,
         _ONLY_HISTORY: True,
         _DATES: True,
-        _EVERY_VOTE: is_ever_alone and bool(council.box.ballots),
+        _EVERY_VOTE: is_ever_alone and bool(council.ballot_box.ballots),
     }
     return [limit for limit, applies in limits.items() if applies]

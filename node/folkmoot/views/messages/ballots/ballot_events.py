@@ -88,7 +88,7 @@ def describe_ballot_operation(
     """
     name = names.person(council.membership_of(id), author).name
     ballot_id = getattr(body, "ballot", None) or getattr(body, "of", None)
-    subject = describe_ballot(service, council, council.box.ballots.get(ballot_id or id))
+    subject = describe_ballot(service, council, council.ballot_box.ballots.get(ballot_id or id))
     match body:
         case Support(proposal):
             supported = council.talk.proposals.get(council.talk.proposal_of.get(proposal, b""))
@@ -121,7 +121,7 @@ def describe_ballot_operation(
         case Certify():
             return f"{name} certifies the result of {subject}"
         case Propose() | Prevote() | Precommit():
-            if ballot_id not in council.box.ballots:
+            if ballot_id not in council.ballot_box.ballots:
                 subject = "the next epoch"
             step = {Propose: "proposes", Prevote: "votes", Precommit: "commits"}[type(body)]
             return f"{name} {step} in round {body.round} of the agreement on {subject}"
@@ -131,7 +131,7 @@ def describe_ballot_operation(
 def _describe_absence(council: Council, id: bytes, body: CloseBody) -> str:
     """Return a clause which says that the teller of a close missed the deadline. Empty if it did not."""
     absent = ", but was off, busy or cut off at the deadline"
-    ballot = council.box.ballots.get(body.ballot)
+    ballot = council.ballot_box.ballots.get(body.ballot)
     if not body.attended:
         return absent
     if ballot is None or all(was_online(ballot, one, one.closes[id]) for one in ballot.instances if id in one.closes):

@@ -110,7 +110,7 @@ def list_operation_files(service: CouncilSource, council: Council, id: bytes) ->
     talk = council.talk
     if id in talk.remarks:
         return list_ballot_files(service, council, id)[:_MAX_COMMENT_FILES]
-    if id in council.box.ballots:
+    if id in council.ballot_box.ballots:
         return list_ballot_files(service, council, id)
     record = talk.proposals[talk.proposal_of[id]].versions[id] if id in talk.proposal_of else council.talks.said.get(id)
     return [] if record is None else list_attached_files(service, council, id, record.body.files or ())
@@ -132,7 +132,7 @@ def find_missing_part(service: CouncilSource, council: Council, id: bytes) -> Li
         return index is not None and content_state(service, council, operation, index) == "fetching"
 
     proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, b""))
-    record = council.box.ballots[id] if proposal is None else proposal.versions[id]
+    record = council.ballot_box.ballots[id] if proposal is None else proposal.versions[id]
     titled = (proposal and proposal.titled(id)) or record
     if is_missing(id, record.body.text) or is_missing(titled.id, titled.body.title):
         return "text"

@@ -71,7 +71,9 @@ def _list_needs(council: Council, names: PeopleNames) -> Iterator[str]:
 
 def _count_last_answers(council: Council, names: PeopleNames, seat: bytes) -> int:
     """Return the latest number that a commune gave for the members behind its vote, or 0."""
-    counted = (one for one in reversed(council.box.ballots.values()) if one.final and not (one.secret or one.drawn))
+    counted = (
+        one for one in reversed(council.ballot_box.ballots.values()) if one.final and not (one.secret or one.drawn)
+    )
     for ballot in islice(counted, _MAX_BALLOTS):
         cast = next((one for one in list_counted_casts(ballot) if one.voter == seat), None)
         point = None if cast is None else find_standpoint(ballot, cast)

@@ -35,7 +35,7 @@ def find_answered_question(service: CouncilSource, ballot: Ballot) -> Ballot | N
     question = BallotQuestion("majority-simple/1")
     parent = service.councils.get(effect.parent)
     plain = OpenBallot(body.epoch, question, body.title, body.deadline, body.text, effect=body.effect)
-    above = None if parent is None or body != plain else parent.box.ballots.get(effect.ballot)
+    above = None if parent is None or body != plain else parent.ballot_box.ballots.get(effect.ballot)
     return above if above is not None and above.endorsing else None
 
 
@@ -55,7 +55,7 @@ def read_tier_instruction(service: CouncilSource, council: Council, ballot: Ball
     has_had_seat = parent is not None and bool(parent.branch.seats_of(council.id))
     if effect.parent not in council.head.parents and not has_had_seat:
         return None  # Otherwise each ballot of a chain in one council could take its title from the one before.
-    if parent is not None and (above := parent.box.ballots.get(effect.ballot)) is not None:
+    if parent is not None and (above := parent.ballot_box.ballots.get(effect.ballot)) is not None:
         if above.endorsing or check_choice(above.body.question, effect.split[0][2]) is not None:
             return None
         deadline = compute_answer_deadline(above)

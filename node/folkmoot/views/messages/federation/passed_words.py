@@ -57,7 +57,7 @@ def follow_question(councils: Mapping[bytes, Council], middle: Council, question
         parent = councils.get(tier.parent)
         if parent is None or not shares_debate(parent):
             break
-        if question in parent.box.ballots:
+        if question in parent.ballot_box.ballots:
             return WayUp(tiers, parent)
         tier = find_passing_tier(parent, question)
     return WayUp(tiers, None)
@@ -66,7 +66,7 @@ def follow_question(councils: Mapping[bytes, Council], middle: Council, question
 def read_passed_words(service: CouncilSource, way: WayUp, question: bytes) -> QuestionWords | None:
     """Return a question's words, or None if they were erased or have not arrived. Only a copy has a sheet."""
     if way.origin is not None:
-        return read_own_words(service, way.origin, way.origin.box.ballots[question]).words
+        return read_own_words(service, way.origin, way.origin.ballot_box.ballots[question]).words
     copies = (read_carried_words(service, one).words for tier in reversed(way.tiers) for one in tier.ballots)
     # A later copy can add an annex that was missing. Among equals, the one from the highest tier comes first.
     return max(filter(None, copies), key=lambda words: len(words.text), default=None)

@@ -198,7 +198,7 @@ def read_decided_effect(council: Council, entry: EpochEntry) -> dict[str, Any]:
     if entry["kind"] == "referred":
         return dict(entry["effect"])
     if "ballot" in entry:
-        return dict(council.box.ballots[entry["ballot"]].body.effect or {})
+        return dict(council.ballot_box.ballots[entry["ballot"]].body.effect or {})
     motion = council.motions[entry["reason"]].body
     assert isinstance(motion, Move)
     return motion.effect.data()

@@ -188,7 +188,7 @@ def _read_copy(service: CouncilSource, council: Council, ballot: Ballot) -> Aske
 
 def _find_parent_ballot(service: CouncilSource, effect: Instruct) -> tuple[Council, Ballot] | None:
     parent = service.councils.get(effect.parent)
-    ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
+    ballot = None if parent is None else parent.ballot_box.ballots.get(effect.ballot)
     return None if parent is None or ballot is None else (parent, ballot)
 
 

@@ -59,7 +59,7 @@ def list_leaving_consequences(
             people=remaining,
             smallest=min_size,
         )
-        if council.box.running and not council.charter.behaviour.decisions_in_sequence:
+        if council.ballot_box.running and not council.charter.behaviour.decisions_in_sequence:
             note_on_votes = language.gettext("Votes that end before then will have no result.")
             text = f"{text} {note_on_votes}"
         if head.parents:

@@ -129,12 +129,12 @@ class CouncilFormats(EffectFormats):
 
     def format_seats(self) -> int | None:
         """Return how many people the ballot elects."""
-        ballot = self._council.box.ballots.get(self._id or b"")
+        ballot = self._council.ballot_box.ballots.get(self._id or b"")
         return None if ballot is None else ballot.body.question.seats
 
     def format_unfilled(self, id: bytes) -> str | None:
         """Count the places that an election left empty. An assembly's further rounds can still fill them."""
-        ballot = self._council.box.ballots.get(id)
+        ballot = self._council.ballot_box.ballots.get(id)
         if ballot is None or ballot.assembly is not None or (ballot.body.effect or {}).get("kind") != "elect":
             return None
         unfilled = ballot.body.question.seats - len(self.effect["members"])
@@ -189,7 +189,7 @@ class CouncilFormats(EffectFormats):
     def _find_title(self, council: Council, id: bytes) -> str | None:
         if (proposal := council.talk.proposals.get(council.talk.proposal_of.get(id, b""))) is not None:
             return proposal_title(self._service, council, proposal, proposal.versions[id])
-        if (ballot := council.box.ballots.get(id)) is not None:
+        if (ballot := council.ballot_box.ballots.get(id)) is not None:
             if (text := ballot.body.endorses) is not None and text in council.talk.proposal_of:
                 return self._find_title(council, text)  # Members know the text's title, not the ballot's.
             is_relayed_text = is_relay(ballot) and find_asked_effect(self._service, council, ballot) is None
@@ -216,7 +216,7 @@ class CouncilFormats(EffectFormats):
             passing = (self.effect["parent"], self._council.id)
             titles = (find_passed_title(self._service, one, id) for one in passing)
             return self._quote_found(next(filter(None, titles), None), id)
-        rivals = parent.box.running if id in parent.box.ballots else parent.head.waiting()
+        rivals = parent.ballot_box.running if id in parent.ballot_box.ballots else parent.head.waiting()
         others = (self._find_title(parent, one) or "" for one in rivals if one != id and id in rivals)
         if id in parent and normalize_appearance(title) in map(normalize_appearance, others):
             return f"{self.quote(title)} ({self.format_time(parent.time_of(id))})"
@@ -233,12 +233,12 @@ class CouncilFormats(EffectFormats):
 
     def format_ballot_committee(self, id: bytes) -> str | None:
         """Quote the committee that held a ballot."""
-        ballot = self._council.box.ballots.get(id)
+        ballot = self._council.ballot_box.ballots.get(id)
         return None if ballot is None else self.format_exact(ballot.body.committee or "")
 
     def format_result(self, id: bytes) -> str | None:
         """Name the answer that won a ballot."""
-        ballot = self._council.box.ballots.get(id)
+        ballot = self._council.ballot_box.ballots.get(id)
         if ballot is None or ballot.final is None:
             return None
         record = read_decision(ballot.final.record)
@@ -352,7 +352,7 @@ class CouncilFormats(EffectFormats):
 
     def label_choice(self, choice: Any) -> str:
         parent = find_asking_council(self._service.councils, self.effect["parent"], self.effect["ballot"])
-        if parent is not None and (ballot := parent.box.ballots.get(self.effect["ballot"])) is not None:
+        if parent is not None and (ballot := parent.ballot_box.ballots.get(self.effect["ballot"])) is not None:
             question = build_shown_question(PeopleNames(self._service, parent), ballot)
             if check_choice(question, choice) is None:
                 return self.quote(format_choice(question, choice, self.language))

@@ -13,8 +13,8 @@ from folkmoot_protocol.ids import Membership
 
 def find_signed_effect(council: Council, id: bytes | None) -> dict[str, Any] | None:
     """Return the effect of the motion or ballot `id`, as plain data, or None."""
-    if id in council.box.ballots:
-        return council.box.ballots[id].body.effect
+    if id in council.ballot_box.ballots:
+        return council.ballot_box.ballots[id].body.effect
     body = council.motions[id].body if id is not None and id in council.motions else None
     return body.effect.data() if isinstance(body, Move) else None
 
@@ -26,7 +26,7 @@ def find_entry_effect(council: Council, entry: EpochEntry) -> dict[str, Any] | N
 
 def find_settled_entry(council: Council, id: bytes | None) -> tuple[int, EpochEntry] | None:
     """Return the epoch and entry that settled a motion, ballot or certificate. None while it is open or waits."""
-    reasons = sorted(council.box.ballots[id].certificates) if id in council.box.ballots else [id]
+    reasons = sorted(council.ballot_box.ballots[id].certificates) if id in council.ballot_box.ballots else [id]
     settled = next((council.settled[one] for one in reasons if one in council.settled), None)
     if settled is not None and (referral := find_entry_referral(council, settled[1])) is not None:
         return referral.end

@@ -48,7 +48,7 @@ def word_line(
 def word_decision(service: CouncilSource, council: Council, names: PeopleNames, id: bytes) -> EffectWording | None:
     """Word the effect of a motion or ballot, open or ended. None if `id` has none, or one of an unknown kind."""
     data = find_signed_effect(council, id)
-    effect = read_effect(data) if id in council.box.ballots else data
+    effect = read_effect(data) if id in council.ballot_box.ballots else data
     return None if effect is None else word_effect(service, council, names, effect, id)
 
 

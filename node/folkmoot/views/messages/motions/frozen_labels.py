@@ -61,7 +61,7 @@ def _map_decisions(council: Council) -> dict[bytes, list[bytes]]:
     for id, motion in council.motions.items():
         if isinstance(motion.body, Move) and isinstance(motion.body.effect, Adopt):
             decisions.setdefault(motion.body.effect.version, []).append(id)
-    for id, ballot in council.box.ballots.items():
+    for id, ballot in council.ballot_box.ballots.items():
         for version in filter(None, {ballot.adopts, *ballot.body.pins}):
             decisions.setdefault(version, []).append(id)
     return decisions
@@ -78,7 +78,7 @@ def _list_first_answers(council: Council, subject: bytes, versions: Iterable[byt
     decisions = cache.of((len(dag.ids), len(dag), council.head), lambda: _map_decisions(council))
     answers: list[bytes] = []
     for id in (subject, *(id for version in versions for id in decisions.get(version, ()))):
-        ballot = council.box.ballots.get(id)
+        ballot = council.ballot_box.ballots.get(id)
         answers += council.fold.list_assents(id) if ballot is None else ballot.casts
     first: dict[Membership | None, int] = {}
     ranked = sorted((dag.absorbed[row], dag.depth[row], id, row) for id in answers for row in [dag.rows[id]])

@@ -146,7 +146,7 @@ def _map_values(
         return names.person(id).name if request is None else names.applicant(id, request[2].person)
 
     def name_vote(id: bytes) -> str:
-        title = title_of(service, council, council.box.ballots[id]) if id in council.box.ballots else None
+        title = title_of(service, council, council.ballot_box.ballots[id]) if id in council.ballot_box.ballots else None
         return "a vote" if title is None else f"the vote '{collapse_spaces(title)}'"
 
     def list_shares() -> str:
@@ -213,7 +213,7 @@ def _map_values(
 def _find_instruction(service: CouncilSource, effect: Mapping[str, Any], title_of: TitleOf) -> tuple[str, str] | None:
     """Return the title of the parent's ballot, and the council's vote in it. None if the ballot is not here."""
     parent = find_asking_council(service.councils, effect["parent"], effect["ballot"])
-    ballot = None if parent is None else parent.box.ballots.get(effect["ballot"])
+    ballot = None if parent is None else parent.ballot_box.ballots.get(effect["ballot"])
     instruction = apply_instruction({}, 0, dict(effect)).get((effect["parent"], effect["ballot"]))
     if instruction is None:
         return None

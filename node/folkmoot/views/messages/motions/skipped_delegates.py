@@ -45,8 +45,8 @@ def is_undecided(council: Council, effect: object, id: bytes | None) -> bool:
         return True
     motions = council.pending().motions
     if id is not None:
-        return id in motions or id in council.box.running
-    voted_on = (read_effect(find_signed_effect(council, one)) for one in council.box.running)
+        return id in motions or id in council.ballot_box.running
+    voted_on = (read_effect(find_signed_effect(council, one)) for one in council.ballot_box.running)
     return any(one.effect == effect for one in motions.values()) or any(
         one == effect for one in voted_on if one is not None
     )

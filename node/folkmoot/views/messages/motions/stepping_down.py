@@ -7,7 +7,9 @@ from folkmoot_protocol.ids import Membership
 
 def asks_to_step_down(council: Council, id: bytes, person: bytes) -> bool:
     """Return whether `person` opened the ballot `id` on her recall, or moved the motion `id` and still agrees to it."""
-    proposer = council.box.ballots[id].opener if id in council.box.ballots else _find_agreeing_mover(council, id)
+    proposer = (
+        council.ballot_box.ballots[id].opener if id in council.ballot_box.ballots else _find_agreeing_mover(council, id)
+    )
     before = EarlierState(council, id).link
     member = None if proposer is None else before.members.get(Membership(proposer))
     if member is None or member.seat is None:

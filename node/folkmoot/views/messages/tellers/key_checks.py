@@ -157,4 +157,4 @@ def _find_supported_ballot(service: CouncilSource, effect: object) -> Ballot | N
     if not any(choice in _YES for choice in choices):
         return None
     parent = find_asking_council(service.councils, effect.parent, effect.ballot)
-    return None if parent is None else parent.box.ballots.get(effect.ballot)
+    return None if parent is None else parent.ballot_box.ballots.get(effect.ballot)

@@ -20,7 +20,7 @@ class PriorVotes:
     def __init__(self, council: Council, since: int = 0) -> None:
         self._dag = council.dag
         self._last = defaultdict[bytes, dict[bytes, int]](dict)  # effect -> voter -> the depth of their latest vote
-        for ballot in council.box.ballots.values():
+        for ballot in council.ballot_box.ballots.values():
             if not ballot.casts or ballot.body.effect is None or ballot.current.deadline < since:
                 continue
             effect = read_effect(ballot.body.effect)

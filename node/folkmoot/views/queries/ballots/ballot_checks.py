@@ -79,7 +79,9 @@ def find_obstacle(
     """
     head = council.head
     now = local.clock()
-    refusal = council.box.judge(BallotOperation(_UNSIGNED, head.number, now, _UNSIGNED, opener, body, tuple(deps), {}))
+    refusal = council.ballot_box.judge(
+        BallotOperation(_UNSIGNED, head.number, now, _UNSIGNED, opener, body, tuple(deps), {})
+    )
     if refusal is not None:
         return None if refusal in REQUESTS_TO_TELLERS else refusal
     voters = None if body.committee is None else frozenset(head.committees[body.committee].members)
@@ -118,7 +120,7 @@ def _is_answer_declined(local: NodeContext, ballot: Ballot) -> bool:
         return False
     verdict = check_answer_terms(local.service, ballot)
     if verdict is None:  # A question that has not reached this node may have reached the tellers.
-        return effect.ballot in local.service.councils[effect.parent].box.ballots
+        return effect.ballot in local.service.councils[effect.parent].ballot_box.ballots
     return not verdict
 
 

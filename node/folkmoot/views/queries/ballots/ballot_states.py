@@ -212,7 +212,7 @@ def is_undecided(service: CouncilSource, council: Council, ballot: Ballot) -> bo
 
 def list_running(service: CouncilSource, council: Council) -> list[tuple[Ballot, Standing]]:
     """List the ballots that take votes, with their standings, the one that ends first at the start."""
-    found = [(ballot, find_standing(service, council, ballot)) for ballot in council.box.running.values()]
+    found = [(ballot, find_standing(service, council, ballot)) for ballot in council.ballot_box.running.values()]
     return sorted((one for one in found if one[1].takes_votes), key=lambda one: (one[1].end, one[0].id))
 
 

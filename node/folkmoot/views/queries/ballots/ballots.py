@@ -93,7 +93,7 @@ NO_VOTER: Final = b""
 
 def get_ballot(council: Council, id: bytes) -> Ballot:
     """Return the ballot with this id. Raises `Refused` if there is none."""
-    ballot = council.box.ballots.get(id)
+    ballot = council.ballot_box.ballots.get(id)
     if ballot is not None:
         return ballot
     refusal = council.without_effect.get(id)
@@ -171,8 +171,8 @@ def list_ballots(service: CouncilSource, council: Council, since: int = 0) -> li
 
     since: leave out ballots that ended before this time (ms).
     """
-    ballots = council.box.ballots.values()
-    running = council.box.running
+    ballots = council.ballot_box.ballots.values()
+    running = council.ballot_box.running
     return _build_sorted_lines(
         service, council, [ballot for ballot in ballots if ballot.id in running or ballot.current.deadline > since]
     )
@@ -180,7 +180,7 @@ def list_ballots(service: CouncilSource, council: Council, since: int = 0) -> li
 
 def list_running_ballots(service: CouncilSource, council: Council) -> list[BallotLine]:
     """List the ballots that have no result yet."""
-    return _build_sorted_lines(service, council, council.box.running.values())
+    return _build_sorted_lines(service, council, council.ballot_box.running.values())
 
 
 def _build_sorted_lines(service: CouncilSource, council: Council, ballots: Iterable[Ballot]) -> list[BallotLine]:
@@ -342,7 +342,7 @@ def _build_classes(ballot: Ballot) -> list[ClassAnswer]:
 
 
 def _count_supporters(council: Council, ballot: Ballot) -> int:
-    supports = [council.box.supports.get(support) for support in ballot.body.supports]
+    supports = [council.ballot_box.supports.get(support) for support in ballot.body.supports]
     members = {
         entry[1]
         for entry in supports
@@ -411,7 +411,7 @@ def list_supporters(service: CouncilSource, council: Council, proposal: bytes) -
     """List the current members who have asked for a ballot on a proposal, in the order in which they first asked."""
     names = PeopleNames(service, council)
     earliest: dict[bytes, tuple[int, bytes]] = {}
-    for support, (supported, member) in council.box.supports.items():
+    for support, (supported, member) in council.ballot_box.supports.items():
         if supported == proposal and member in council.head.members:
             key = (council.time_of(support), support)
             earliest[member] = min(key, earliest.get(member, key))

@@ -135,7 +135,7 @@ def _find_formed(service: CouncilSource, council: Council, proposal: Proposal, t
     """Return the handover to a committee that exists, or has decided. titles: those of the proposal."""
     if titles.isdisjoint(collect_remits(council)):
         return None
-    ballots = [council.box.ballots[id] for title in titles for id in _map_remits(council).get(title, ())]
+    ballots = [council.ballot_box.ballots[id] for title in titles for id in _map_remits(council).get(title, ())]
     for ballot in sorted(ballots, key=lambda one: (council.time_of(one.id), one.id), reverse=True):
         if _is_about(council, ballot, proposal) and _can_settle(service, council, ballot):
             return Handover(ballot.body.committee or "", ballot=ballot)
@@ -166,7 +166,7 @@ def _can_settle(service: CouncilSource, council: Council, ballot: Ballot) -> boo
 
 
 def _list_undecided(service: CouncilSource, council: Council) -> list[Ballot]:
-    return [ballot for ballot in council.box.running.values() if is_undecided(service, council, ballot)]
+    return [ballot for ballot in council.ballot_box.running.values() if is_undecided(service, council, ballot)]
 
 
 def _find_proposal(council: Council, body: OpenBallot) -> Proposal | None:
@@ -193,7 +193,7 @@ def _normalize(text: str) -> str:
 def _map_remits(council: Council) -> Mapping[str, list[bytes]]:
     """Map each remit to the ids of the ballots that committees have opened under it."""
     ballots = defaultdict[str, list[bytes]](list)
-    for ballot in council.box.ballots.values():
+    for ballot in council.ballot_box.ballots.values():
         if ballot.body.committee is not None:
             ballots[_normalize(ballot.remit)].append(ballot.id)
     return ballots
@@ -206,5 +206,5 @@ def _compute_remits(council: Council) -> frozenset[str]:
 
 
 collect_remits = cache_value(
-    _compute_remits, lambda council: (council.head, council.box.results, len(council.box.ballots))
+    _compute_remits, lambda council: (council.head, council.ballot_box.results, len(council.ballot_box.ballots))
 )

@@ -28,15 +28,15 @@ def list_revoked_devices(council: Council, ballot: Ballot) -> dict[tuple[bytes, 
         if _is_signed_before(council, id, ballot.current.deadline)
     }
     revoked = {pair: left[pair[0]] for pair in pairs if pair[0] in left} if left else {}
-    rekeyed = council.box.rekeyed if ballot.charter.behaviour.tellers_omit_former_voters else {}
-    if not council.box.revocations and not rekeyed:
+    rekeyed = council.ballot_box.rekeyed if ballot.charter.behaviour.tellers_omit_former_voters else {}
+    if not council.ballot_box.revocations and not rekeyed:
         return revoked
     end = get_listing_end(ballot)
     for epoch, members in rekeyed.items():
         replaced = pairs & {(member, device) for member, devices in members for device in devices}
         if replaced and _is_signed_before(council, epoch, end):
             revoked |= dict.fromkeys(replaced, epoch)
-    for id, body in council.box.revocations.items():
+    for id, body in council.ballot_box.revocations.items():
         key = (Membership(body.membership), body.device)
         if key not in pairs or not _is_signed_before(council, id, end):
             continue

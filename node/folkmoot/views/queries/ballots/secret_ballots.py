@@ -30,11 +30,11 @@ def build_secrecy_answer(service: CouncilSource, council: Council, language: Lan
     link = council.branch.links[-1]
     charter = council.charter
     quorum = charter.profile().q
-    keys = council.box.keys.to_name([teller.key for teller in link.tellers])
+    keys = council.ballot_box.keys.to_name([teller.key for teller in link.tellers])
     # Votes are sealed for each possible quorum, so only eight of ten tellers can open them.
     while comb(len(keys), quorum) > MAX_QUORUMS:
         keys.pop()
-    tellers = sorted(council.box.keys.all[key][0] for key in keys)
+    tellers = sorted(council.ballot_box.keys.all[key][0] for key in keys)
     is_ready = charter.secret and len(keys) >= quorum
     admins = list_teller_administrators(PeopleNames(service, council), link, tellers) if is_ready else []
     return SecrecyAnswer(

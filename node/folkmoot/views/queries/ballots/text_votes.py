@@ -50,7 +50,7 @@ class Block(NamedTuple):
 def map_version_ballots(council: Council) -> Mapping[bytes, list[bytes]]:
     """Map each version to the ids of the ballots that name it or would adopt it, except endorsements."""
     ballots = defaultdict[bytes, list[bytes]](list)
-    for ballot in council.box.ballots.values():
+    for ballot in council.ballot_box.ballots.values():
         for version in () if ballot.endorsing else list_ballot_versions(council, ballot):
             ballots[version].append(ballot.id)
     return dict(ballots)
@@ -64,7 +64,7 @@ def _list_voted_copies(service: CouncilSource, council: Council, id: bytes) -> l
 
 
 def _list_ballots(council: Council, versions: Iterable[bytes]) -> list[Ballot]:
-    return [council.box.ballots[id] for one in versions for id in map_version_ballots(council).get(one, ())]
+    return [council.ballot_box.ballots[id] for one in versions for id in map_version_ballots(council).get(one, ())]
 
 
 def list_open_votes(service: CouncilSource, council: Council, id: bytes) -> list[Ballot]:

@@ -91,8 +91,8 @@ class BallotFacts:
     def find_void_cause(self, vote: CastVote) -> VoidReason:
         """Return `device` or `left` for a vote that `is_void`. Leaving after the ballot does not change the cause."""
         removal = self.revoked.get((vote.voter, vote.device))
-        box = self.council.box
-        return "device" if removal in box.revocations or removal in box.rekeyed else "left"
+        ballot_box = self.council.ballot_box
+        return "device" if removal in ballot_box.revocations or removal in ballot_box.rekeyed else "left"
 
     @cached_property
     def assembly_votes(self) -> Mapping[bytes, CastVote]:
@@ -120,7 +120,7 @@ class BallotFacts:
         if removal is None or vote.id in (self.counted or ()):
             return False
         first = self.ballot.instances[0]
-        if removal not in self.council.box.revocations or self.council.time_of(removal) < first.deadline:
+        if removal not in self.council.ballot_box.revocations or self.council.time_of(removal) < first.deadline:
             return True
         if self.ballot.secret and (listed := self.ballot.listed()) is not None:
             return vote.id not in listed  # The first closes of a secret ballot also list backdated votes.

@@ -173,7 +173,7 @@ def _follow_unreceived_answer(service: CouncilSource, entry: InstructEntry | Lea
     """Return the progress of an answer for which the parent has no ballot here. It fails when the vote above ends."""
     parent = service.councils.get(entry["parent"])
     for path in () if parent is None else list_paths(service, parent):
-        ballot = path[-1].box.ballots.get(entry["ballot"])
+        ballot = path[-1].ballot_box.ballots.get(entry["ballot"])
         if ballot is None:
             continue
         if ballot.certified or find_standing(service, path[-1], ballot).phase == "failed":

@@ -208,7 +208,9 @@ class _EventFinder:
     def _is_plain_message(self, id: bytes, target: bytes) -> bool:
         """Return whether `id` is a comment on a topic as a whole, and not an objection."""
         council = self._council
-        is_topic = target in council.talks.said or target in council.talk.proposal_of or target in council.box.ballots
+        is_topic = (
+            target in council.talks.said or target in council.talk.proposal_of or target in council.ballot_box.ballots
+        )
         if not is_topic or id not in council.talk.remarks:
             return False
         return parse_objection(comment_text(self._service, council, id)) is None
@@ -265,7 +267,7 @@ def _find_shared_draft(council: Council, id: bytes) -> bytes | None:
 def _find_blocks(council: Council, since: int) -> dict[bytes, bytes]:
     """Map each open block that its voter has not replaced to its ballot, if that ends after `since` (ms)."""
     blocks: dict[bytes, bytes] = {}
-    for ballot in council.box.ballots.values():
+    for ballot in council.ballot_box.ballots.values():
         if not ballot.casts or ballot.current.deadline <= since:
             continue
         for cast in ballot.casts.values():

@@ -20,7 +20,7 @@ def build_discussion_end(local: NodeContext, council: Council, proposal: bytes) 
     # Tellers that declined a ballot for this reason had the proposal by the time of that ballot.
     declined = [
         signed_at(local.service, council, ballot.id)
-        for ballot in council.box.ballots.values()
+        for ballot in council.ballot_box.ballots.values()
         if "discussion" in ballot.declines.values()
         and council.talk.proposal_of.get(ballot.adopts or b"", ballot.body.proposal) == proposal
     ]

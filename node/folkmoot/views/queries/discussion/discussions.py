@@ -56,7 +56,7 @@ def _get_cache(council: Council) -> _Cache:
 
 
 def _get_adoptions(council: Council) -> _Adoptions:
-    key = (council.head, len(council.motions), len(council.box.ballots), council.box.results)
+    key = (council.head, len(council.motions), len(council.ballot_box.ballots), council.ballot_box.results)
     return _get_cache(council).adoptions.of(key, lambda: _index_adoptions(council))
 
 
@@ -66,7 +66,7 @@ def _index_adoptions(council: Council) -> _Adoptions:
         for id, fact in council.motions.items()
         if isinstance(fact.body, Move) and isinstance(fact.body.effect, Adopt)
     }
-    for id, ballot in council.box.ballots.items():
+    for id, ballot in council.ballot_box.ballots.items():
         effect = ballot.body.effect or {}
         if effect.get("kind") == "adopt" and isinstance(version := effect.get("version"), bytes):
             versions[id] = version

@@ -373,7 +373,7 @@ class ProposalStatuses:
         setback = find_text_setback(self._service, self._council, wording.ids, ())
         vote = setback.ballot if setback and setback.is_rejection else None
         rows = self._council.dag.rows
-        result = None if vote is None else self._council.box.ballots[parse_operation_id(vote)].final
+        result = None if vote is None else self._council.ballot_box.ballots[parse_operation_id(vote)].final
         if result is None or self.find_ballot(proposal, wording) is not None:
             return False
         return wording.best is None or all(rows[id] < rows[result.operation] for id in wording.best.assents)
@@ -426,7 +426,7 @@ def _has_result(council: Council, assembly: Assembly, position: int) -> bool:
     """Return whether an `assembly.convene` has adopted a version of an item's text, or rejected the announced one."""
     if not assembly.convened:
         return False
-    progress = council.box.assemblies.get_progress(assembly, position)
+    progress = council.ballot_box.assemblies.get_progress(assembly, position)
     return progress.is_finished or progress.item.version in progress.versions
 
 

@@ -141,7 +141,7 @@ def _list_answers(
         return []
     answers = [(id, basis) for member, id, basis in list_assents(council, proposal) if member == me]
     for version in proposal.versions:
-        ballots = [council.box.ballots[id] for id in council.box.adopting.get(version, ())]
+        ballots = [council.ballot_box.ballots[id] for id in council.ballot_box.adopting.get(version, ())]
         ids = [cast.id for ballot in ballots for cast in ballot.latest(Membership(me))]
         ids += [id for member, id in list_objections(service, council, [version]).items() if member == me]
         answers += [(id, Basis(version, "answered")) for id in ids]

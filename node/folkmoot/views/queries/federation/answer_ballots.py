@@ -26,14 +26,14 @@ from folkmoot_protocol.tellers.ballot_close import choose_casts
 
 def list_answer_ballots(service: CouncilSource, council: Council, above: Ballot) -> list[Ballot]:
     """List the ballots in which an answer to `above` is also a vote, including those that await their tellers."""
-    running = council.box.running.values() if has_low_quorum(council.charter) else ()
+    running = council.ballot_box.running.values() if has_low_quorum(council.charter) else ()
     found = [one for one in running if find_answered_question(service, one) is above]
     return sorted((one for one in found if takes_votes(service, council, one)), key=lambda one: one.id)
 
 
 def find_uncounted_ballot(service: CouncilSource, council: Council, above: Ballot) -> Ballot | None:
     """Return a ballot on the answer to `above` whose deadline has passed, and that is waiting for the count."""
-    due = (one for one in council.box.running.values() if find_standing(service, council, one).is_due)
+    due = (one for one in council.ballot_box.running.values() if find_standing(service, council, one).is_due)
     return next((one for one in due if find_answered_question(service, one) is above), None)
 
 

@@ -41,8 +41,8 @@ def list_receiving_ballots(parent: Council, question: bytes) -> list[Ballot]:
 
     That is the ballot itself, or the accepted ones on its answers if it is further up. Those of tellers prevail.
     """
-    if question in parent.box.ballots:
-        return [parent.box.ballots[question]]
+    if question in parent.ballot_box.ballots:
+        return [parent.ballot_box.ballots[question]]
     accepted = list_following_ballots(parent, question)
     return [one for one in accepted if one.opener is None] or accepted
 

@@ -93,7 +93,7 @@ def list_answered_questions(service: CouncilSource, commune: Council, since: int
         if middle is commune:
             continue
         moved = group_instructions(commune)
-        for id, ballot in origin.box.ballots.items():
+        for id, ballot in origin.ballot_box.ballots.items():
             if ballot.final is not None and origin.time_of(ballot.final.operation) < since:
                 continue
             is_answered = (middle.id, id) in moved or list_instructing_ballots(commune, id)

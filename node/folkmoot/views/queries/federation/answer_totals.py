@@ -42,7 +42,7 @@ from folkmoot_protocol.tellers.ballot_question import BallotQuestion
 def get_answer_totals(service: CouncilSource, council: Council, id: bytes) -> AnswerTotals:
     """Return the totals for the ballot `id` above a council. Raise `Refused` if it is not for them, or has none."""
     item = find_item_above(service, council, id)
-    if item is None or (ballot := item.council.box.ballots.get(id)) is None:
+    if item is None or (ballot := item.council.ballot_box.ballots.get(id)) is None:
         if (passed := find_passed_question(service, council, id)) is not None and passed.has_vote:
             return build_passed_totals(passed)
         raise Refused("unknown-ballot", "No federation of this council has such a ballot on this node.")

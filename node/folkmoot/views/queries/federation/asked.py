@@ -352,7 +352,7 @@ def _find_window(service: CouncilSource, home: Council, id: bytes) -> AnswerWind
     if (route := find_question_route(service, home, id)) is not None:
         return find_answer_window(service, home, route.ballot)
     for council, _ in list_tiers_above(service, home):
-        if (ballot := council.box.running.get(id)) is not None:
+        if (ballot := council.ballot_box.running.get(id)) is not None:
             return find_answer_window(service, home, ballot)
     return None
 
@@ -406,7 +406,7 @@ def list_logged_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
     for top in shared:
         unsettled = _list_open_proposals(service, top)
         found |= {About(top.id, id): (top, id, id in unsettled) for id in top.talk.proposals}
-    for council, ballot in (*((top, one) for top in shared for one in top.box.ballots.values()), *questions):
+    for council, ballot in (*((top, one) for top in shared for one in top.ballot_box.ballots.values()), *questions):
         if is_helper_ballot(service, council, ballot):
             continue
         about = find_subject(service.councils, council.id, ballot.id)
@@ -427,7 +427,7 @@ def _list_open_proposals(service: CouncilSource, council: Council) -> set[bytes]
 
 
 def _build_line(service: CouncilSource, council: Council, id: bytes, is_open: bool) -> AskedLine:
-    ballot = council.box.ballots.get(id)
+    ballot = council.ballot_box.ballots.get(id)
     title = get_endorsement_title(service, council, ballot) if ballot and ballot.endorsing else None
     return AskedLine(
         id=format_operation_id(id),
@@ -445,7 +445,7 @@ async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> Ask
     about = item.about
     path = item.path
     names = PeopleNames(service, council)
-    ballot = council.box.ballots.get(item.id)
+    ballot = council.ballot_box.ballots.get(item.id)
     is_open = takes_votes(service, council, ballot) if ballot else item.id in _list_open_proposals(service, council)
     line = _build_line(service, council, item.id, is_open)
     line = replace(line, council=format_operation_id(about.council), council_name=names.council(about.council))
@@ -482,7 +482,7 @@ async def _read_text(service: CouncilSource, item: ItemAbove) -> tuple[str | Non
     """Return the words that an item decides, the lines on what they change, and the version to suggest changes for."""
     council, id = item.find_origin()
     names = PeopleNames(service, council)
-    if (ballot := council.box.ballots.get(id)) is None:
+    if (ballot := council.ballot_box.ballots.get(id)) is None:
         version = find_debated_version(service, council, id)
         texts = [build_pinned_text(service, council, names, version)]
         words = []

@@ -32,7 +32,7 @@ class ItemAbove(NamedTuple):
 
     def find_origin(self) -> tuple[Council, bytes]:
         """Return the highest ballot that this one relays and members may read, with its council, or else this item."""
-        if (ballot := self.council.box.ballots.get(self.id)) is not None:
+        if (ballot := self.council.ballot_box.ballots.get(self.id)) is not None:
             readable: dict[bytes, Council] = {one.id: one for one in self.path if shares_debate(one)}
             top = list_relayed_ballots(readable, ballot)[-1]
             if top is not ballot and top.body.endorses == ballot.body.endorses:
@@ -89,7 +89,7 @@ def list_tiers_above(service: CouncilSource, home: Council) -> list[tuple[Counci
 def list_questions(service: CouncilSource, home: Council) -> Iterator[tuple[Council, Ballot]]:
     """Yield the ballots of parent councils in which `home` has a vote, each council's oldest first."""
     for parent in _list_parents(service, home):
-        for ballot in parent.box.ballots.values():
+        for ballot in parent.ballot_box.ballots.values():
             if _has_vote(home, ballot):
                 yield parent, ballot
 
@@ -100,7 +100,7 @@ def find_direct_ballot(service: CouncilSource, home: Council, id: bytes) -> Ball
     A commune with seats in a district and in its region is asked about the same ballot through the district too.
     """
     for parent in () if home.head.refers else _list_parents(service, home):
-        ballot = parent.box.running.get(id)
+        ballot = parent.ballot_box.running.get(id)
         if ballot is None or ballot.endorsing or ballot.drawn or ballot.body.hidden:
             continue
         seats = parent.branch.seats_of(home.id)
@@ -116,12 +116,12 @@ def _has_vote(home: Council, ballot: Ballot) -> bool:
 def find_ballot_above(service: CouncilSource, home: Council, id: bytes) -> Ballot | None:
     """Return a ballot above if `home` has a vote in it, or its members may read its council's debate. Else None."""
     for parent in _list_parents(service, home):
-        if id in parent.box.ballots and _has_vote(home, parent.box.ballots[id]):
-            return parent.box.ballots[id]
+        if id in parent.ballot_box.ballots and _has_vote(home, parent.ballot_box.ballots[id]):
+            return parent.ballot_box.ballots[id]
     if (route := find_question_route(service, home, id)) is not None:
         return route.ballot
     readable = (path[-1] for path in list_paths(service, home) if is_debate_readable(path))
-    return next((one.box.ballots[id] for one in readable if id in one.box.ballots), None)
+    return next((one.ballot_box.ballots[id] for one in readable if id in one.ballot_box.ballots), None)
 
 
 def find_item_above(service: CouncilSource, home: Council, id: bytes) -> ItemAbove | None:
@@ -138,13 +138,13 @@ def find_item_above(service: CouncilSource, home: Council, id: bytes) -> ItemAbo
         return ItemAbove(council, id, about, ways[0] if ways else (), asks)
 
     for parent in _list_parents(service, home):
-        if id in parent.box.ballots and _has_vote(home, parent.box.ballots[id]):
+        if id in parent.ballot_box.ballots and _has_vote(home, parent.ballot_box.ballots[id]):
             return build(parent, id, asks=True)
     if (route := find_question_route(service, home, id)) is not None:
         return build(route.origin, id, asks=False)
     item = None
     for *_, top in paths:
-        if shares_debate(top) and (id in top.box.ballots or id in top.talk.proposal_of):
+        if shares_debate(top) and (id in top.ballot_box.ballots or id in top.talk.proposal_of):
             item = build(top, top.talk.proposal_of.get(id, id), asks=False)
     for parent, ballot in reversed(list(list_questions(service, home))):
         is_wanted = item is None or takes_votes(service, parent, ballot)

@@ -45,7 +45,7 @@ def build_endorsement_draft(
             raise Refused("unknown-endorsement", "The parent council has not asked about this.")
         effect = Instruct(source.id, parse_operation_id(decision.ballot)).data()
         # The member councils may not have the parent council's log, so send the text with the question.
-        worded = word_question(local.service, source, named, source.box.ballots.get(named))
+        worded = word_question(local.service, source, named, source.ballot_box.ballots.get(named))
         parts.append(decision.text if worded is None else worded[1])
         title = f"{decision.asker} asks: do we endorse {decision.title}?"
         notice = charter.durations.notice if charter.behaviour.delegates_only_propose else charter.endorsement.notice

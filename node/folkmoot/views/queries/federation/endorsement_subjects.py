@@ -113,7 +113,7 @@ def find_idle_endorsement_reason(service: CouncilSource, council: Council, ballo
     effect = read_effect(ballot.body.effect)
     if isinstance(effect, Instruct):
         parent = service.councils.get(effect.parent)
-        parent_ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
+        parent_ballot = None if parent is None else parent.ballot_box.ballots.get(effect.ballot)
         if parent_ballot is not None and parent_ballot.certified:
             return "the council above has counted already"
         top = list_relayed_ballots(service.councils, ballot)[-1]
@@ -136,7 +136,7 @@ def find_asking_ballot(council: Council, subject: EndorsementSubject) -> Ballot 
         and subject.referral is not find_referral(council, subject.id)
     ):
         # The same was decided again later, and has ballots of its own.
-        return council.box.ballots.get(subject.referral.end[1].get("ballot", b""))
+        return council.ballot_box.ballots.get(subject.referral.end[1].get("ballot", b""))
     return find_endorsement_ballot(council, subject.id, subject.epoch, subject.passes)
 
 

@@ -147,7 +147,7 @@ def get_endorsement(service: CouncilSource, council: Council, subject_id: bytes)
 
     subject_id: the id of a version of a proposal, the digest or the motion of another decision, or the ballot.
     """
-    ballot = council.box.ballots.get(subject_id)
+    ballot = council.ballot_box.ballots.get(subject_id)
     proposal = council.talk.proposal_of.get(subject_id)
     if ballot is not None and ballot.endorsing:
         subject: EndorsementSubject | None = get_ballot_subject(service, council, ballot)
@@ -339,7 +339,7 @@ def _find_subject_review(service: CouncilSource, council: Council, subject: Endo
     if subject.passes is None:
         return find_review(service, council, subject.id)
     parent = service.councils.get(subject.passes.parent)
-    parent_ballot = None if parent is None else parent.box.ballots.get(subject.passes.ballot)
+    parent_ballot = None if parent is None else parent.ballot_box.ballots.get(subject.passes.ballot)
     return (
         None
         if parent is None or parent_ballot is None or not parent_ballot.endorsing

@@ -248,7 +248,7 @@ def _describe_progress(
     if endorsers:
         yes = sum(1 for endorser in endorsers if endorser.state == "yes")
         yield f"is asking its own member councils: {yes} of {len(endorsers)} agree"
-    for running in child.box.running.values():
+    for running in child.ballot_box.running.values():
         effect = read_effect(running.body.effect)
         if (
             isinstance(effect, Instruct)

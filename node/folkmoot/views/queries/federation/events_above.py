@@ -59,7 +59,9 @@ class EventsAbove:
 def _list_open_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
     parts = list[object]()
     for council in list_deciding_councils(service, home):
-        parts += council.head, council.box.results, council.talk.changes
-        parts += [int.from_bytes(id) for id, one in council.box.running.items() if takes_votes(service, council, one)]
+        parts += council.head, council.ballot_box.results, council.talk.changes
+        parts += [
+            int.from_bytes(id) for id, one in council.ballot_box.running.items() if takes_votes(service, council, one)
+        ]
     cached = _OPEN_LINES.setdefault(home, CachedValue())
     return cached.of((len(parts), *parts), lambda: [one for one in list_logged_lines(service, home) if one.open])

@@ -35,7 +35,7 @@ def _list_ballots(service: CouncilSource, home: Council, id: bytes) -> list[tupl
     if (passed := find_passed_question(service, home, id)) is not None:
         found += [(one.ballot, passed.deadline) for one in passed.running]
     item = find_item_above(service, home, id)
-    if item is not None and (ballot := item.council.box.running.get(id)) is not None:
+    if item is not None and (ballot := item.council.ballot_box.running.get(id)) is not None:
         window = find_answer_window(service, home, ballot)
         found.append((ballot, None if window is None else window.end))
     return found

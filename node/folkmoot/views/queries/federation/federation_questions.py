@@ -126,7 +126,7 @@ def find_federation_question(
     ]
     best = min(found, key=lambda one: (one.stage not in ("voting", "communes"), one.stage == "lapsed"), default=None)
     # Communes can instruct their delegates in each of several votes on one text.
-    if best and (vote := parent.box.ballots.get(id)) and not vote.endorsing and is_open(service, parent, vote):
+    if best and (vote := parent.ballot_box.ballots.get(id)) and not vote.endorsing and is_open(service, parent, vote):
         return replace(
             best, stage="voting", vote=vote, asking=None, subject=None, standing=find_standing(service, parent, vote)
         )
@@ -229,12 +229,12 @@ class _Histories:
         """Return all questions, except motions in which no commune had a part."""
         council = self._council
         self._add_motions()
-        for ballot in council.box.ballots.values():
+        for ballot in council.ballot_box.ballots.values():
             if not ballot.endorsing:
                 self._add_vote(ballot)
         for version, needed in list_open_texts(self._service, council, self._outcomes.statuses):
             self._note(version, version).needed = needed
-        for ballot in council.box.ballots.values():
+        for ballot in council.ballot_box.ballots.values():
             if ballot.endorsing:
                 self._add_asking(ballot)
         seats = {id for id, member in council.branch.people.items() if member.seat is not None}

@@ -93,7 +93,9 @@ def list_instructions(service: CouncilSource, home: Council, only: bytes | None)
     """List a council's instructions for the delegates' running ballots, or for the ballot `only`."""
     answers = []
     for parent in _list_parents(service, home):
-        for ballot in filter(None, [parent.box.ballots.get(only)] if only else parent.box.running.values()):
+        for ballot in filter(
+            None, [parent.ballot_box.ballots.get(only)] if only else parent.ballot_box.running.values()
+        ):
             standing = find_standing(service, parent, ballot)
             if not only and (ballot.endorsing or not standing.takes_votes):
                 continue
@@ -125,7 +127,7 @@ def _find_proposer_reason(service: CouncilSource, home: Council, parent: bytes, 
     cause = next((id for id, (_, entry) in home.settled.items() if entry == latest), b"")
     if (motion := home.motions.get(cause)) and isinstance(motion.body, Move):
         return attachment_text(service, home, cause, motion.body.reason)
-    vote = next((one for one in home.box.ballots.values() if cause in one.certificates), None)
+    vote = next((one for one in home.ballot_box.ballots.values() if cause in one.certificates), None)
     # A ballot among several answers has a text that does not argue for the winner.
     if vote is None or not (vote.body.effect or {}).keys() & {"split", "allowed"}:
         return None

@@ -45,7 +45,7 @@ class SubjectReader:
         return find_subject(self._service.councils, council, on) in self._about
 
     def _list_ballots(self) -> list[bytes]:
-        return [id for id in self.council.box.ballots if self._is_subject(self.council.id, id)]
+        return [id for id in self.council.ballot_box.ballots if self._is_subject(self.council.id, id)]
 
     def list_anchors(self) -> list[bytes]:
         """List the anchors, in the order of the log."""

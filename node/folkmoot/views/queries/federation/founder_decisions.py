@@ -57,7 +57,7 @@ def _add_notable_epoch(numbers: list[int], parent: Council, link: BranchEpoch) -
     links = parent.branch.links
 
     def may_be_lone(entry: EpochEntry) -> bool:
-        ballot = parent.box.ballots.get(entry.get("ballot", b""))
+        ballot = parent.ballot_box.ballots.get(entry.get("ballot", b""))
         people = {id for id, member in parent.branch.people.items() if member.seat is None}
         is_early = ballot is not None and not links[ballot.epoch].seats
         return is_early or entry["kind"] == "admit" or _is_decided_by(parent, link, entry, people)
@@ -87,7 +87,7 @@ def list_lone_decisions(parent: Council) -> list[EpochEntry]:
         for entry in link.effects:
             if entry["kind"] in _HARMLESS or entry.get("referred") or "endorsed" in entry:
                 continue
-            ballot = parent.box.ballots.get(entry.get("ballot", b""))
+            ballot = parent.ballot_box.ballots.get(entry.get("ballot", b""))
             is_lone = (
                 links[link.number - 1].digest in alone
                 or set(map(parent.membership_of, entry.get("assents", ()))) == {founder}
@@ -107,7 +107,7 @@ def _is_decided_by(parent: Council, link: BranchEpoch, entry: EpochEntry, people
         members = parent.branch.links[link.number - 1].members
         return 3 * len(members.keys() & people) >= 2 * len(members)
     signers = set(map(parent.membership_of, entry.get("assents", ())))
-    ballot = parent.box.ballots.get(entry.get("ballot", b""))
+    ballot = parent.ballot_box.ballots.get(entry.get("ballot", b""))
     if ballot is not None and not ballot.standpoints.has_instructions():
         signers |= {Membership(cast.voter) for cast in ballot.casts.values()}
     return bool(signers) and signers <= people

@@ -30,9 +30,9 @@ def is_helper_ballot(service: CouncilSource, council: Council, ballot: Ballot) -
 def names_helper_ballot(service: CouncilSource, council_id: bytes, ballot_id: bytes) -> bool:
     """Return `is_helper_ballot` for the ids in an instruction. False if that ballot is not here."""
     council = service.councils.get(council_id)
-    if council is None or ballot_id not in council.box.ballots:
+    if council is None or ballot_id not in council.ballot_box.ballots:
         return False
-    return is_helper_ballot(service, council, council.box.ballots[ballot_id])
+    return is_helper_ballot(service, council, council.ballot_box.ballots[ballot_id])
 
 
 def is_losing_answer(service: CouncilSource, council: Council, ballot: Ballot) -> bool:
@@ -60,7 +60,7 @@ def find_readable_vote(service: CouncilSource, instruction: Instruct) -> Ballot 
     origin = service.councils.get(instruction.parent)
     if origin is None or origin.charter.visibility == "members":
         return None
-    return origin.box.ballots.get(instruction.ballot)
+    return origin.ballot_box.ballots.get(instruction.ballot)
 
 
 def describe_vote_above(service: CouncilSource, council: Council, ballot: Ballot) -> VoteAbove | None:

@@ -104,4 +104,4 @@ def _find_counting_ballot(service: CouncilSource, effect: Instruct) -> Ballot | 
     if parent is not None and (tier := find_passing_tier(parent, effect.ballot)) is not None:
         return max(tier.ballots, key=lambda one: find_standing(service, parent, one).end)
     asker = find_asking_council(service.councils, effect.parent, effect.ballot)
-    return None if asker is None else asker.box.ballots.get(effect.ballot)
+    return None if asker is None else asker.ballot_box.ballots.get(effect.ballot)

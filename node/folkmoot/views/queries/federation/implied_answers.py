@@ -48,7 +48,7 @@ def is_approval_of_answer(service: CouncilSource, home: Council, signed: object)
     if not isinstance(signed, Instruct) or home.head.seats:
         return False
     parent = service.councils.get(signed.parent)
-    if parent is None or (ballot := parent.box.ballots.get(signed.ballot)) is None:
+    if parent is None or (ballot := parent.ballot_box.ballots.get(signed.ballot)) is None:
         return False
     asked = find_asked_effect(service, parent, ballot)
     return asked is not None and isinstance(asked.sheet.effect, Instruct)
@@ -59,7 +59,7 @@ def find_answer_with(service: CouncilSource, signed: object) -> Instruct | None:
     if not isinstance(signed, Instruct) or signed.split != [(1, 1, "yes")]:
         return None
     parent = service.councils.get(signed.parent)
-    ballot = None if parent is None else parent.box.ballots.get(signed.ballot)
+    ballot = None if parent is None else parent.ballot_box.ballots.get(signed.ballot)
     return None if ballot is None else find_implied_answer(service, ballot)
 
 

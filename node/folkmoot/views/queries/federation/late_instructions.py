@@ -24,7 +24,7 @@ def find_vote_end(service: CouncilSource, effect: object) -> VotingEnd | None:
     way = follow_question(service.councils, service.councils[effect.parent], effect.ballot)
     ends = [max(_get_end(one, now) for one in tier.ballots) for tier in way.tiers]
     if way.origin is not None:
-        ends.append(_get_end(way.origin.box.ballots[effect.ballot], now))
+        ends.append(_get_end(way.origin.ballot_box.ballots[effect.ballot], now))
     return combine_ends(ends) if ends else None
 
 
@@ -44,7 +44,7 @@ def find_referral_failure(service: CouncilSource, council: Council, referral: Re
     if referral.end is None or referral.state != "in force" or effect["kind"] != "instruct":
         return referral.failure
     parent = service.councils.get(effect["parent"])
-    if parent is None or (above := parent.box.ballots.get(effect["ballot"])) is None:
+    if parent is None or (above := parent.ballot_box.ballots.get(effect["ballot"])) is None:
         return None
     if above.certified:
         seats = parent.branch.seats_of(council.id)

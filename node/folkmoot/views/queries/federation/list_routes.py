@@ -83,7 +83,7 @@ def list_tally_steps(service: CouncilSource, route: ListRoute) -> list[ListRoute
 
 def find_question_route(service: CouncilSource, home: Council, question: bytes) -> ListRoute | None:
     """Do as `find_list_route` for the id of a ballot."""
-    ballots = (one.box.ballots.get(question) for one in list_councils_above(service, home))
+    ballots = (one.ballot_box.ballots.get(question) for one in list_councils_above(service, home))
     return next((find_list_route(service, home, one) for one in ballots if one is not None), None)
 
 
@@ -98,7 +98,7 @@ def find_answer_route(service: CouncilSource, home: Council, effect: object) -> 
 
 def list_running_routes(service: CouncilSource, home: Council) -> list[ListRoute]:
     """List the ways to all uncounted ballots above that the members of `home` answer with lists."""
-    ballots = (one for council in list_councils_above(service, home) for one in council.box.running.values())
+    ballots = (one for council in list_councils_above(service, home) for one in council.ballot_box.running.values())
     return [route for one in ballots if (route := find_list_route(service, home, one)) is not None]
 
 

@@ -117,7 +117,7 @@ def map_recall_warnings(
     # A vote on someone who was recalled meanwhile counts as failed, but would come back to life with her mandate.
     effects = (
         read_effect(ballot.body.effect)
-        for ballot in council.box.running.values()
+        for ballot in council.ballot_box.running.values()
         if takes_votes(service, council, ballot)
         or find_standing(service, council, ballot).void == lapse_reasons.NO_MANDATE
     )
@@ -161,7 +161,7 @@ def find_waiting_mandate(council: Council, parent: bytes) -> bytes | None:
 def find_reappointment(service: CouncilSource, council: Council, parent: bytes) -> bytes | None:
     """Return the id of a running ballot that would appoint the sitting delegate's key again, even after a recall."""
     sitting = [one.device for one in list_delegates(council, parent)[:1]]
-    for ballot in council.box.running.values():
+    for ballot in council.ballot_box.running.values():
         match read_effect(ballot.body.effect):
             case Mandated(above, [first, *_]) if above == parent and first.device in sitting:
                 if takes_votes(service, council, ballot):

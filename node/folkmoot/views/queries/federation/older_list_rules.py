@@ -18,7 +18,7 @@ def describe_advice_only(service: CouncilSource, home: Council, id: bytes) -> st
     None if they do, if they are no lists, or if the council has decided.
     """
     for path in list_paths(service, home):
-        ballot = path[-1].box.running.get(id)
+        ballot = path[-1].ballot_box.running.get(id)
         if ballot is None or not takes_lists(ballot) or not takes_votes(service, path[-1], ballot):
             continue
         if find_tally_route(service, home, ballot) is not None or own_instruction(home, path[0].id, id) is not None:

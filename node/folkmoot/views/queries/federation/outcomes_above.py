@@ -81,7 +81,7 @@ class OutcomesAbove:
         if row is None or row.brief is None or row.brief.outcome == "lapsed" or row.brief.withdrawn:
             return row
         council = self._service.councils.get(parse_operation_id(row.council)) if row.council else None
-        ballot = None if council is None else council.box.ballots.get(id)
+        ballot = None if council is None else council.ballot_box.ballots.get(id)
         share = find_our_share(self._service, self._home, id, ballot)
         was_advice = share is None and ballot is not None and was_only_advice(self._home, ballot)
         return replace(row, our_share=share, was_advice=was_advice)
@@ -95,7 +95,7 @@ class OutcomesAbove:
         if not asking:
             return None
         tier = next((one for one in asking if one.until is None), asking[0])
-        ballot = tier.council.box.ballots[id]
+        ballot = tier.council.ballot_box.ballots[id]
         if ballot.endorsing:
             logged = build_endorsement_result(self._service, tier.council, ballot, tier.child)
         else:
@@ -114,7 +114,7 @@ class OutcomesAbove:
             way = follow_question(self._service.councils, council, id)
             if way.origin is not None:
                 tier = FollowedTier(way.origin, way.tiers[-1].council, until)
-                return build_vote_result(self._service, tier, way.origin.box.ballots[id], is_parent=False)
+                return build_vote_result(self._service, tier, way.origin.ballot_box.ballots[id], is_parent=False)
         return None
 
     def _list_further_tiers(self) -> Iterator[FollowedTier]:
@@ -126,7 +126,7 @@ class OutcomesAbove:
                     yield FollowedTier(path[-1], path[-2], None)
 
     def _was_asked(self, tier: FollowedTier, id: bytes) -> bool:
-        ballot = tier.council.box.ballots.get(id)
+        ballot = tier.council.ballot_box.ballots.get(id)
         if ballot is None or (ballot.endorsing and tier.child is not self._home):
             return False  # Texts from further up come with the ballots that relay them.
         return had_part_in(tier.council, ballot, tier.child)
@@ -184,7 +184,7 @@ class OutcomesAbove:
     def list_without_debate(self) -> Iterator[DecidedAnswer]:
         """Yield the outcomes in reports and in councils that were left, where members cannot follow the question."""
         ids = [id for held in self._reports for id in held.report.results]
-        ids += [id for tier in self._tiers if tier.until is not None for id in tier.council.box.ballots]
+        ids += [id for tier in self._tiers if tier.until is not None for id in tier.council.ballot_box.ballots]
         return filter(None, map(self.find_listed, ids))
 
     def find_listed(self, id: bytes) -> DecidedAnswer | None:
@@ -217,7 +217,7 @@ class OutcomesAbove:
     def find_decider(self, question: bytes) -> Council | None:
         """Return the council above that has yet to decide the ballot `question`, if the logs here show that."""
         for tier in self._tiers:
-            if (ballot := tier.council.box.ballots.get(question)) is None or tier.until is not None:
+            if (ballot := tier.council.ballot_box.ballots.get(question)) is None or tier.until is not None:
                 continue
             council, ballot, _, until = list_legs(self._service, tier.council, ballot, tier.child)[-1]
             if until is not None or not has_current_log(self._service, council.id):
@@ -254,8 +254,8 @@ class OutcomesAbove:
 
     def _find_ballot(self, id: bytes) -> Ballot | None:
         for tier in self._tiers:
-            if id in tier.council.box.ballots:
-                return tier.council.box.ballots[id]
+            if id in tier.council.ballot_box.ballots:
+                return tier.council.ballot_box.ballots[id]
         return None
 
     @cached_property
@@ -268,7 +268,7 @@ class OutcomesAbove:
         """A version or an effect's digest -> the ids of the votes on it."""
         votes = dict[bytes, list[str]]()
         for council in dict.fromkeys(tier.council for tier in self._tiers):
-            for ballot in council.box.ballots.values():
+            for ballot in council.ballot_box.ballots.values():
                 if (subject := _find_voted(council, ballot)) is not None:
                     votes.setdefault(subject, []).append(format_operation_id(ballot.id))
         return votes
@@ -319,13 +319,13 @@ def _list_dated_ballots(service: CouncilSource, parent: Council) -> list[tuple[i
         effect = ballot.body.effect
         if effect is None or (top := councils.get(effect.get("parent", b""))) is None:
             return time
-        above = top.box.ballots.get(effect.get("ballot", b""))
+        above = top.ballot_box.ballots.get(effect.get("ballot", b""))
         return time if above is None else max(time, find_latest(top, above, (*below, council)))
 
     def list_times() -> list[tuple[int, bytes]]:
-        times = [(find_latest(parent, ballot), id) for id, ballot in parent.box.ballots.items()]
+        times = [(find_latest(parent, ballot), id) for id, ballot in parent.ballot_box.ballots.items()]
         return sorted([one for one in times if one[0]], reverse=True)
 
     # The subject of a relay is decided in another council.
-    changes = [part for one in councils.values() for part in (one.head, one.box.results, len(one))]
+    changes = [part for one in councils.values() for part in (one.head, one.ballot_box.results, len(one))]
     return _DATED_BALLOTS.setdefault(parent, CachedValue()).of((len(changes), *changes), list_times)

@@ -29,7 +29,7 @@ def list_votes_through(service: CouncilSource, home: Council, middle: Council, s
     since: leave out those with a result whose deadline was before this time (ms).
     """
     for council in list_councils_above(service, middle):
-        for ballot in council.box.ballots.values():
+        for ballot in council.ballot_box.ballots.values():
             if not ballot.standpoints.counts_tallies or not ballot.body.question.options:
                 continue
             if ballot.final is not None and find_standing(service, council, ballot).end < since:

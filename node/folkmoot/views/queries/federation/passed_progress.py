@@ -170,7 +170,7 @@ def describe_lack_of_force(service: CouncilSource, home: Council, id: bytes) -> 
             return None
         return _describe_gap(service, home, question.stops_at, question.end)
     for path in list_paths(service, home):
-        ballot = path[-1].box.running.get(id)
+        ballot = path[-1].ballot_box.running.get(id)
         if ballot is not None and list_whole_answers(ballot) and takes_votes(service, path[-1], ballot):
             return _describe_gap(service, home, path[0], ballot.body.deadline) if len(path) == 2 else None
     return describe_advice_only(service, home, id)

@@ -84,7 +84,7 @@ class PassedQuestion:
     def original(self) -> Ballot | None:
         """The vote itself, if it is here and readable."""
         origin = self.way.origin
-        return None if origin is None else origin.box.ballots[self.id]
+        return None if origin is None else origin.ballot_box.ballots[self.id]
 
     @cached_property
     def words(self) -> QuestionWords | None:
@@ -109,7 +109,7 @@ class PassedQuestion:
         """What a yes would do, besides answering the question."""
         origin = self.way.origin
         if origin is not None:
-            data = origin.box.ballots[self.id].body.effect
+            data = origin.ballot_box.ballots[self.id].body.effect
             return None if data is None else build_asked_effect(self.service, origin, data)
         sheet = None if self.words is None else parse_sheet(self.words.sheet)
         return None if sheet is None else AskedEffect(sheet)
@@ -118,7 +118,11 @@ class PassedQuestion:
     def key_check(self) -> KeyCheck:
         """The warnings about teller keys that a yes would appoint. There are none for a copy."""
         origin = self.way.origin
-        return KeyCheck() if origin is None else check_ballot_keys(self.service, origin, origin.box.ballots[self.id])
+        return (
+            KeyCheck()
+            if origin is None
+            else check_ballot_keys(self.service, origin, origin.ballot_box.ballots[self.id])
+        )
 
     @cached_property
     def ballots(self) -> list[TierBallot]:
@@ -286,7 +290,7 @@ def find_passed_question(service: CouncilSource, home: Council, id: bytes) -> Pa
 def find_question_behind(service: CouncilSource, home: Council, id: bytes) -> PassedQuestion | None:
     """Do as `find_passed_question`, also for the id of any middle tier's ballot on an answer to that vote."""
     for middle, _ in _list_middles(service, home):
-        ballot = middle.box.ballots.get(id)
+        ballot = middle.ballot_box.ballots.get(id)
         effect = None if ballot is None else read_instruction(ballot)
         if effect is not None and find_passing_tier(middle, effect.ballot) is not None:
             return find_passed_question(service, home, effect.ballot)
@@ -298,7 +302,7 @@ def list_passed_questions(service: CouncilSource, home: Council, *, ended: bool 
     ids = dict[bytes, None]()
     for middle, _ in _list_middles(service, home):
         if middle.charter.behaviour.tellers_start_answers:
-            ballots = middle.box.ballots if ended else middle.box.running
+            ballots = middle.ballot_box.ballots if ended else middle.ballot_box.running
             ids |= {effect.ballot: None for effect in filter(None, map(read_tellers_answer, ballots.values()))}
     return list(filter(None, (find_passed_question(service, home, id) for id in ids)))
 

@@ -27,7 +27,7 @@ def find_matching_ballot(service: CouncilSource, source: Council, ballot: Ballot
         return None
     needs = [need.name for need in wanted.needs]
     matches: list[Ballot] = []
-    for other in target.box.ballots.values():
+    for other in target.ballot_box.ballots.values():
         question = find_pledge_question(other)
         if question is None or [need.name for need in question.needs] != needs:
             continue

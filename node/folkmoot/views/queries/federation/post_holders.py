@@ -111,7 +111,7 @@ def build_post_result(service: CouncilSource, council: Council, ballot: Ballot) 
 
 def find_post_result(service: CouncilSource, home: Council, id: bytes) -> PostResult | None:
     """Return `build_post_result` for a ballot in `home` or above it. None if its members may not read that ballot."""
-    ballot = home.box.ballots.get(id) or find_ballot_above(service, home, id)
+    ballot = home.ballot_box.ballots.get(id) or find_ballot_above(service, home, id)
     return None if ballot is None else build_post_result(service, service.councils[ballot.council], ballot)
 
 
@@ -124,7 +124,7 @@ def _list_last_terms(service: CouncilSource, council: Council, end: int | None) 
 def _may_read(home: Council, council: Council, term: _Term) -> bool:
     if council is home or shares_debate(council):
         return True
-    return any(member.person == home.id for member in council.box.ballots[term.ballot].roll.values())
+    return any(member.person == home.id for member in council.ballot_box.ballots[term.ballot].roll.values())
 
 
 def _list_seated(council: Council, end: int | None) -> set[bytes]:
@@ -146,7 +146,7 @@ def _index_terms(service: CouncilSource, council: Council) -> dict[str, list[_Te
     """Return `_Index.terms`. A recorded result never changes, so each is read only once."""
     index = _INDEXES.setdefault(council, _Index())
     for epoch, entry in list_entries(council, "decision")[index.entries_read :]:
-        ballot = council.box.ballots.get(entry.get("ballot", b""))
+        ballot = council.ballot_box.ballots.get(entry.get("ballot", b""))
         if ballot is not None and (term := _read_term(service, council, ballot, epoch)):
             terms = index.terms.setdefault(normalized_name(term.post), [])
             terms.append(term)

@@ -47,7 +47,7 @@ def _date_ballots(parent: Council, ballots: Iterable[Ballot]) -> list[tuple[int,
 def _read_results(parent: Council) -> dict[bool, _Answers]:
     """Read the communes' ballots (True) apart from the delegates' (False), since one question can have both."""
     found = {True: _Answers({}, {}, {}), False: _Answers({}, {}, {})}
-    counted = (one for one in parent.box.ballots.values() if one.certificates and not one.drawn)
+    counted = (one for one in parent.ballot_box.ballots.values() if one.certificates and not one.drawn)
     dated = _date_ballots(parent, counted if parent.head.seats else ())
     # The first endorsement of a subject follows a decision of the delegates. Any one of them can ask again.
     first = {ballot.body.endorses: ballot for _, ballot in dated if ballot.endorsing}
@@ -68,14 +68,14 @@ def _read_results(parent: Council) -> dict[bool, _Answers]:
 def map_last_answers(parent: Council) -> dict[bytes, int]:
     """Map each seat that has ever answered a ballot to the time (ms) when the latest such ballot was accepted."""
     answers = [pair for one in _read_results(parent).values() for pair in one.answered.items()]
-    for time, ballot in _date_ballots(parent, parent.box.running.values()):
+    for time, ballot in _date_ballots(parent, parent.ballot_box.running.values()):
         answers += [(seat, time) for seat in _iterate_answering_seats(ballot)]
     return dict(sorted(answers))
 
 
 def list_missing_seats(parent: Council) -> frozenset[bytes]:
     """Return the seats whose members gave no answer to the last three endorsements, whatever their delegates did."""
-    running = (one for one in parent.box.running.values() if one.endorsing)
+    running = (one for one in parent.ballot_box.running.values() if one.endorsing)
     missing = (seat for seat, times in _read_results(parent)[True].missed.items() if len(times) >= _MISSED_QUESTIONS)
     return frozenset(missing).difference(*map(_iterate_answering_seats, running))
 

@@ -112,7 +112,7 @@ def _is_vote_easier(council: Council, me: bytes, effect: Mandated | Recall, now:
 
 
 def _has_voted_yes(council: Council, ballot: bytes, me: bytes) -> bool:
-    own = [vote for vote in council.box.ballots[ballot].casts.values() if vote.voter == me]
+    own = [vote for vote in council.ballot_box.ballots[ballot].casts.values() if vote.voter == me]
     return {vote.choice == "yes" for vote in list_last_votes(council, own)} == {True}
 
 

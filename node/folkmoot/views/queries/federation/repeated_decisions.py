@@ -76,5 +76,5 @@ def _still_binds(service: CouncilSource, effect: HandUp | Instruct) -> bool:
     if isinstance(effect, HandUp):
         return not effect.handed
     parent = service.councils.get(effect.parent)
-    ballot = None if parent is None else parent.box.running.get(effect.ballot)
+    ballot = None if parent is None else parent.ballot_box.running.get(effect.ballot)
     return parent is not None and ballot is not None and takes_votes(service, parent, ballot)

@@ -51,7 +51,7 @@ def list_requested_instructions(
 def describe_instruct_effect(service: CouncilSource, effect: Instruct) -> str:
     """Return the vote that an instruction prescribes, in English."""
     parent = find_asking_council(service.councils, effect.parent, effect.ballot)
-    ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
+    ballot = None if parent is None else parent.ballot_box.ballots.get(effect.ballot)
     instruction = apply_instruction({}, 0, effect.data()).get((effect.parent, effect.ballot))
     if parent is not None and ballot is not None and instruction is not None:
         return describe_instruction(build_shown_question(PeopleNames(service, parent), ballot), instruction)
@@ -100,7 +100,7 @@ def _count_support(council: Council, fact: GoverningOperation) -> tuple[set[Memb
 def _list_from_ballots(
     service: CouncilSource, council: Council, ballot: bytes, me: bytes | None
 ) -> Iterator[WordAnswer]:
-    for own_ballot in council.box.ballots.values():
+    for own_ballot in council.ballot_box.ballots.values():
         effect = read_effect(own_ballot.body.effect)
         if not isinstance(effect, Instruct) or effect.ballot != ballot or own_ballot.endorsing:
             continue

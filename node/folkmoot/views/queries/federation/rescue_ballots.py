@@ -38,7 +38,7 @@ def list_belief_ballots(service: CouncilSource, parent: Council, seat: bytes) ->
         return []
     return [
         (ballot, effect)
-        for _, ballot in sorted(parent.box.running.items())
+        for _, ballot in sorted(parent.ballot_box.running.items())
         if isinstance(effect := read_effect(ballot.body.effect), Believe)
         and effect.seat == seat
         and can_accept_rescues(ballot.charter)

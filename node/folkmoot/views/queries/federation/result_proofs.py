@@ -32,7 +32,7 @@ def list_result_proofs(service: CouncilSource, home: Council, ids: Iterable[byte
     """Yield the proofs of those of these ballots, in `home` or above it, that have one for the members of `home`."""
     names = PeopleNames(service, home)
     for id in dict.fromkeys(ids):
-        ballot = home.box.ballots.get(id) or find_ballot_above(service, home, id)
+        ballot = home.ballot_box.ballots.get(id) or find_ballot_above(service, home, id)
         if ballot is not None and find_certificate(ballot) is not None:
             seal = compute_ballot_seal(service.councils[ballot.council], ballot)
             has_votes = ballot.council == home.id and can_recount(ballot)

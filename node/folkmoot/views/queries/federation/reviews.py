@@ -197,7 +197,7 @@ def _find_second_reading(
         return None
     standings = {
         ballot.id: find_standing(service, council, ballot)
-        for ballot in council.box.ballots.values()
+        for ballot in council.ballot_box.ballots.values()
         if epoch is not None and ballot.body.endorses == subject and ballot.epoch >= epoch
     }
     opened = (id for id, one in standings.items() if not one.never_opened)

@@ -71,7 +71,7 @@ def _list_standings_in_parent(
     service: CouncilSource, council: Council, parent: Council, running: bool, since: int
 ) -> Iterator[StandAnswer]:
     names = PeopleNames(service, parent)
-    ballots = parent.box.running if running else parent.box.ballots
+    ballots = parent.ballot_box.running if running else parent.ballot_box.ballots
     for ballot in ballots.values():
         if ballot.final is not None and find_standing(service, parent, ballot).end < since:
             continue

@@ -265,7 +265,9 @@ def list_tier_questions(service: CouncilSource, home: Council, only: bytes | Non
     middles = [home] if home.head.refers else [one for one in list_parents(home) if find_seat(one, home.id)]
     for middle in filter(instructs_by_ballot, middles):
         for origin in list_parents(middle):
-            for above in filter(None, [origin.box.ballots.get(only)] if only else origin.box.running.values()):
+            for above in filter(
+                None, [origin.ballot_box.ballots.get(only)] if only else origin.ballot_box.running.values()
+            ):
                 if above.endorsing or above.drawn or above.body.hidden or is_helper_ballot(service, origin, above):
                     continue
                 if find_tally_route(service, middle, above) is not None:

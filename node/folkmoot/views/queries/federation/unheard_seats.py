@@ -132,7 +132,7 @@ def list_believable_epochs(parent: Council, seat: bytes) -> list[bytes]:
 
 def is_effect_proposed(service: CouncilSource, parent: Council, effect: Believe | SeatChild) -> bool:
     """Return whether an effect has a ballot or a supported motion, or waits for the member councils."""
-    ballots = (one for one in parent.box.running.values() if read_effect(one.body.effect) == effect)
+    ballots = (one for one in parent.ballot_box.running.values() if read_effect(one.body.effect) == effect)
     if any(is_undecided(service, parent, one) for one in ballots):
         return True
     motions = (motion for motion in parent.pending().motions.values() if motion.effect == effect)

@@ -394,7 +394,7 @@ def _list_copies(service: CouncilSource, home: Council, parent: Council, wording
 
 def _is_moved(service: CouncilSource, parent: Council, version: bytes) -> bool:
     """Return whether a version was adopted, was put to a vote that has not failed, or has a delegate's agreement."""
-    ballots = (parent.box.ballots[id] for id in parent.box.adopting.get(version, ()))
+    ballots = (parent.ballot_box.ballots[id] for id in parent.ballot_box.adopting.get(version, ()))
     motions = parent.pending().motions.values()
     return (
         find_adoption(parent, version) is not None

@@ -7,7 +7,7 @@ from folkmoot_protocol.council.council import Council
 
 def list_answering_devices(service: CouncilSource, council: Council, me: bytes) -> set[bytes]:
     """Return the keys that have signed a vote, an assent or a proxy for `me` in anything that is still undecided."""
-    ballots = [ballot for ballot in council.box.running.values() if is_undecided(service, council, ballot)]
+    ballots = [ballot for ballot in council.ballot_box.running.values() if is_undecided(service, council, ballot)]
     casts = [ballot.cast(id) for ballot in ballots for id in ballot.list_votes()]
     for assembly in council.assemblies.values():
         if service.clock() < assembly.ends and not assembly.is_cancelled:

@@ -95,7 +95,7 @@ def describe_early_decisions(service: CouncilSource, new: Council, old: Council,
     rules = gettext("the rules of %(council)s were changed", council=names.council(new.id))
     votes = [
         gettext("a vote on “%(title)s” began without you", title=find_ballot_title(service, new, ballot) or "…")
-        for ballot in new.box.running.values()
+        for ballot in new.ballot_box.running.values()
         if ballot.body.epoch in early
     ]
     decided = [rules if one["kind"] == "charter" else describe_effect(service, new, names, one) for one in entries]
@@ -103,7 +103,7 @@ def describe_early_decisions(service: CouncilSource, new: Council, old: Council,
 
 
 def _find_ballot_epoch(council: Council, entry: EpochEntry) -> bytes | None:
-    ballot = council.box.ballots.get(entry.get("ballot", b""))
+    ballot = council.ballot_box.ballots.get(entry.get("ballot", b""))
     return None if ballot is None else ballot.body.epoch
 
 

@@ -49,7 +49,7 @@ def _iterate_contributions(service: CouncilSource, council: Council, membership:
     They are built one by one, because most members have written more than is shown.
     """
     talk = council.talk
-    ballots = council.box.ballots
+    ballots = council.ballot_box.ballots
     times = {
         item.id: item.versions[item.id].time
         for item in talk.proposals.values()

@@ -59,7 +59,7 @@ def list_admissions(council: Council, request: bytes) -> list[Motion]:
 def _measure_progress(council: Council, request: bytes) -> tuple[bool, bool, bool, bool, int]:
     pending = council.pending()
     motions = list_admissions(council, request)
-    ballots = (ballot for ballot in council.box.running.values() if ballot.accepted())
+    ballots = (ballot for ballot in council.ballot_box.running.values() if ballot.accepted())
     return (
         request in council.coming().members,
         find_waiting(council, Admit(request)) is not None,

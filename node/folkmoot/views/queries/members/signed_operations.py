@@ -165,7 +165,7 @@ def _find_subject(service: CouncilSource, council: Council, id: bytes, body: Any
     while (remark := talk.remarks.get(candidates[-1] or b"")) is not None:
         candidates.append(remark.on)  # A reply has the same subject as the comment that it answers.
     for candidate in candidates:
-        if (ballot := council.box.ballots.get(candidate or b"")) is not None:
+        if (ballot := council.ballot_box.ballots.get(candidate or b"")) is not None:
             return ballot.id, find_ballot_title(service, council, ballot)
         if (proposal := talk.proposals.get(talk.proposal_of.get(candidate or b"", b""))) is not None:
             return proposal.id, proposal_title(service, council, proposal)

@@ -202,7 +202,7 @@ def _list_end_reasons(service: CouncilSource, council: Council, motions: Sequenc
         return {None} if passed.running else set()
     if isinstance(effect, Instruct):
         parent = find_asking_council(service.councils, effect.parent, effect.ballot)
-        ballot = None if parent is None else parent.box.ballots.get(effect.ballot)
+        ballot = None if parent is None else parent.ballot_box.ballots.get(effect.ballot)
         is_open = effect.parent in council.head.parents and (
             parent is None or ballot is None or takes_votes(service, parent, ballot)
         )

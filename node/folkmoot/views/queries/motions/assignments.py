@@ -61,7 +61,7 @@ def list_assigned_decisions(council: Council) -> list[bytes]:
     """
     decisions = set[bytes]()
     for subject in council.beside.undertaken:
-        ballot = council.box.ballots.get(subject)
+        ballot = council.ballot_box.ballots.get(subject)
         version = subject if ballot is None else ballot.adopts
         if version is not None:
             text = council.head.in_force(council.talk.proposal_of.get(version, b""))
@@ -76,7 +76,7 @@ def _is_in_force(council: Council, decision: bytes) -> bool:
 
     decision: the id of a ballot, or of a version of a proposal.
     """
-    ballot = council.box.ballots.get(decision)
+    ballot = council.ballot_box.ballots.get(decision)
     head = council.head
     version = decision if ballot is None else ballot.adopts
     if version is None:
@@ -110,13 +110,13 @@ def _list_subjects(council: Council, decision: bytes) -> list[set[bytes]]:
     For an adopted text there is one set for each version that led to it, the earliest first, with the ids of the
     version and of the ballots to adopt it. For any other decision there is one set, with the id of its ballot.
     """
-    ballots = council.box.ballots
+    ballots = council.ballot_box.ballots
     version = ballots[decision].adopts if decision in ballots else decision
     if version not in council.talk.proposal_of:
         return [{decision}]
     versions = council.talk.proposals[council.talk.proposal_of[version]].versions
     subjects = []
     while version in versions:
-        subjects.append({version, *council.box.adopting.get(version, ())})
+        subjects.append({version, *council.ballot_box.adopting.get(version, ())})
         version = versions[version].replaces
     return subjects[::-1]

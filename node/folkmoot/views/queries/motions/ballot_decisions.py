@@ -34,7 +34,9 @@ ENDORSEMENT_EFFECTS: Final = frozenset({"in-force", "returned"})
 @cached_by_results
 def list_counted_ballots(council: Council) -> list[tuple[int, bytes]]:
     """Return `(time of the result in ms, ballot id)` for each counted ballot, the oldest first."""
-    return sorted((ballot.final.time, ballot.id) for ballot in council.box.ballots.values() if ballot.final is not None)
+    return sorted(
+        (ballot.final.time, ballot.id) for ballot in council.ballot_box.ballots.values() if ballot.final is not None
+    )
 
 
 def build_ballot_decision(

@@ -24,7 +24,7 @@ def list_elections(service: CouncilSource, council: Council, names: PeopleNames)
 
     An election that no candidate won also replaces the one before. One whose opener weighted the votes does not.
     """
-    ballots = [council.box.ballots[id] for id in council.head.resolved]
+    ballots = [council.ballot_box.ballots[id] for id in council.head.resolved]
     elections = [one for one in ballots if opens_election(one.body) and not has_chosen_weights(one.body)]
     latest = dict[tuple[str, str], CommitteeElection]()
     for ballot in sorted(elections, key=lambda one: _get_order(council, one), reverse=True):

@@ -75,7 +75,7 @@ def _group_decisions(service: CouncilSource, council: Council) -> dict[str, list
     decisions: dict[str, list[CommitteeDecision]] = {}
     for link in reversed(council.branch.links):
         for effect in link.effects:
-            ballot = council.box.ballots.get(effect.get("ballot", b""))
+            ballot = council.ballot_box.ballots.get(effect.get("ballot", b""))
             if ballot is not None and ballot.body.committee is not None:
                 decision = _build_decision(service, council, ballot, link.number, effect)
                 decisions.setdefault(ballot.body.committee, []).append(decision)

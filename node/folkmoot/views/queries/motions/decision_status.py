@@ -136,7 +136,7 @@ def _list_round_winners(council: Council, effect: OfficeEntry) -> Sequence[Membe
     if "step" not in effect:
         return ()
     results = (one for found in council.head.results.values() for one in found if one.office == effect["office"])
-    ballots = council.box.ballots
+    ballots = council.ballot_box.ballots
     return next(
         (
             one.winners

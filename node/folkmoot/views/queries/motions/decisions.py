@@ -132,7 +132,7 @@ def _list_results(
         return None if is_step else build_ballot_decision(service, council, names, ballot)
 
     for time, id in reversed(list_counted_ballots(council)):
-        yield _Candidate(time, partial(build, council.box.ballots[id]))
+        yield _Candidate(time, partial(build, council.ballot_box.ballots[id]))
 
 
 def _list_results_above(outcomes: OutcomesAbove, *, with_steps: bool) -> Iterator[_Candidate]:

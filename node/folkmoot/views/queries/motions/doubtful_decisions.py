@@ -63,7 +63,7 @@ def describe_adoption_doubt(council: Council, proposal: bytes, language: Languag
     if entry is None:
         return None
     if "ballot" in entry:
-        return describe_ballot_doubt(council, council.box.ballots[entry["ballot"]], language)
+        return describe_ballot_doubt(council, council.ballot_box.ballots[entry["ballot"]], language)
     return describe_motion_doubt(council, entry["reason"], language)
 
 

@@ -44,7 +44,7 @@ class GroupSeats:
 
     def map_seats(self, role: str) -> dict[str, int]:
         """Map each group to its number of seats in a role: the agreed one, or else that of its election."""
-        ballots = self._council.box.ballots
+        ballots = self._council.ballot_box.ballots
         seats = {
             one.committee: ballots[parse_operation_id(one.ballot)].body.question.seats
             for one in self._list_elections(role)

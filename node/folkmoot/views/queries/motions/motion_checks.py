@@ -136,7 +136,7 @@ def _check_instruction(service: CouncilSource, council: Council, effect: Instruc
             passed.check_answer(choice)
         return
     parent = find_asking_council(service.councils, effect.parent, effect.ballot)
-    if parent is None or (ballot := parent.box.ballots.get(effect.ballot)) is None:
+    if parent is None or (ballot := parent.ballot_box.ballots.get(effect.ballot)) is None:
         return  # Members can agree to an instruction before its ballot has reached their node.
     names = PeopleNames(service, council)
     answer = build_ballot_answer(service, parent, ballot, voter=NO_VOTER)

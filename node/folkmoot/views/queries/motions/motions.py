@@ -211,7 +211,7 @@ def _find_late_instruction_reason(service: CouncilSource, council: Council, effe
         or (parent := find_asking_council(service.councils, effect.parent, effect.ballot)) is None
     ):
         return None
-    ballot = parent.box.ballots.get(effect.ballot)
+    ballot = parent.ballot_box.ballots.get(effect.ballot)
     return None if ballot is None or not ballot.certified else "the council above has counted already"
 
 

@@ -209,7 +209,7 @@ def _list_proposed_effects(council: Council) -> Iterator[object]:
     """Yield the changes that open motions and running ballots propose, and those that await endorsement."""
     yield from (waiting.effect for waiting in council.head.pending.values())
     yield from (motion.effect for motion in council.pending().motions.values())
-    yield from (read_effect(ballot.body.effect) for ballot in council.box.running.values())
+    yield from (read_effect(ballot.body.effect) for ballot in council.ballot_box.running.values())
 
 
 def is_already_done(council: Council, reason: bytes, done: EpochEntry, effect: Effect) -> bool:
@@ -239,7 +239,7 @@ def is_already_done(council: Council, reason: bytes, done: EpochEntry, effect: E
     fact = council.motions.get(reason)
     if fact is not None:
         return isinstance(fact.body, Move) and _are_equal_effects(fact.body.effect, effect)
-    ballot = next((other for other in council.box.ballots.values() if reason in other.certificates), None)
+    ballot = next((other for other in council.ballot_box.ballots.values() if reason in other.certificates), None)
     decided = None if ballot is None else read_effect(ballot.body.effect)
     return decided is not None and _are_equal_effects(decided, effect)
 

@@ -38,7 +38,7 @@ def list_related_items(
     warnings = list[str]()
     if subject is None or wanted is None:
         return []
-    for ballot in council.box.running.values():
+    for ballot in council.ballot_box.running.values():
         is_related = (
             ballot.body.effect is not None and find_decision_subject(effect_data(ballot.body.effect)) == subject
         )

@@ -20,7 +20,7 @@ def find_subject(council: Council, decision: bytes) -> bytes:
 
     decision: the id of the adopted version, or of the ballot.
     """
-    ballot = council.box.ballots.get(decision)
+    ballot = council.ballot_box.ballots.get(decision)
     version = decision if ballot is None else ballot.adopts
     return decision if version is None else council.talk.proposal_of.get(version, decision)
 
@@ -44,7 +44,7 @@ def get_author(council: Council, subject: bytes) -> Membership | None:
 
     subject: the id of the proposal or the ballot.
     """
-    ballot = council.box.ballots.get(subject)
+    ballot = council.ballot_box.ballots.get(subject)
     return council.talk.proposals[subject].author if ballot is None else ballot.opener
 
 
@@ -82,7 +82,7 @@ def _list_classified_decisions(council: Council) -> Iterator[bytes]:
     Each is given as the id of the adopted version of a text, or of the ballot.
     """
     for subject in sorted(council.beside.classified):
-        ballot = council.box.ballots.get(subject)
+        ballot = council.ballot_box.ballots.get(subject)
         proposal = council.talk.proposals.get(subject)
         if proposal is not None:
             text = council.head.in_force(subject)

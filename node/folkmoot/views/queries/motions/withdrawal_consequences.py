@@ -37,7 +37,7 @@ def list_withdrawal_consequences(
         else _mark_withdrawn(before, operation)
     )
     warnings = [] if erased else list(_list_copy_warnings(service, council, names, operation))
-    for ballot in council.box.ballots.values():
+    for ballot in council.ballot_box.ballots.values():
         if ballot.id in council.head.decided:
             continue
         effect = read_effect(ballot.body.effect)

@@ -31,7 +31,9 @@ def build_terms(service: CouncilSource, home: Council, id: bytes) -> TermsAnswer
         for council in service.councils.values():
             if subject in council.talk.proposal_of:
                 return _build_text_terms(service, council, subject, ballot)
-        ballots = (one.box.ballots[subject] for one in service.councils.values() if subject in one.box.ballots)
+        ballots = (
+            one.ballot_box.ballots[subject] for one in service.councils.values() if subject in one.ballot_box.ballots
+        )
         ballot = next(ballots, None)
         if (missing := _describe_missing(service, home, subject, ballot)) is not None:
             return TermsAnswer(missing=missing)

@@ -17,7 +17,7 @@ from folkmoot_protocol.council.council import Council
 class LogProgress(NamedTuple):
     """How much of a council's log has been read.
 
-    ballot_changes: its growing `box.changed`, which is replaced if the log is folded again.
+    ballot_changes: its growing `ballot_box.changed`, which is replaced if the log is folded again.
     changes_read: how long that list was.
     reports: the numbers of its head counts, by their subject.
     """
@@ -31,9 +31,9 @@ class LogProgress(NamedTuple):
 
 def read_progress(service: CouncilSource, council: Council) -> LogProgress:
     """Return the progress of someone who has read the whole log."""
-    box = council.box
+    ballot_box = council.ballot_box
     reports = count_readable_reports(service, council)
-    return LogProgress(council.head.number, box.results, box.changed, len(box.changed), reports)
+    return LogProgress(council.head.number, ballot_box.results, ballot_box.changed, len(ballot_box.changed), reports)
 
 
 def list_change_times(council: Council, before: LogProgress, now: LogProgress) -> Iterator[int]:
@@ -46,7 +46,7 @@ def list_change_times(council: Council, before: LogProgress, now: LogProgress) -
     if before.epoch == now.epoch and before.results == now.results and before.reports == now.reports:
         return
     yield from (get_epoch_time(council, link.number) for link in links[1:])
-    ballots = council.box.ballots
+    ballots = council.ballot_box.ballots
     changed = set(now.ballot_changes[before.changes_read :])
     if subjects := {subject for subject, _ in before.reports.items() ^ now.reports.items()}:
         changed.update(id for id in ballots if compute_report_subject(id) in subjects)

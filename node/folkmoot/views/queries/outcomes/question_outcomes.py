@@ -89,7 +89,7 @@ class QuestionOutcomes:
         council = self._council
         if id in council.talk.proposal_of:
             return self._follow_version(council.talk.proposals[council.talk.proposal_of[id]], id)
-        if (ballot := council.box.ballots.get(id)) is not None:
+        if (ballot := council.ballot_box.ballots.get(id)) is not None:
             return self._follow_endorsement(ballot) if ballot.endorsing else self._follow_vote(ballot)
         return self._follow_motion(id) if id in council.motions else QuestionOutcome()
 
@@ -100,7 +100,7 @@ class QuestionOutcomes:
     def _follow_version(self, proposal: Proposal, id: bytes) -> QuestionOutcome:
         council = self._council
         statuses = self.statuses
-        votes = [council.box.ballots[one] for one in council.box.adopting.get(id, ())]
+        votes = [council.ballot_box.ballots[one] for one in council.ballot_box.adopting.get(id, ())]
         if (entry := find_adoption(council, id)) is not None:
             return self._follow_entry(entry, next((one for one in votes if entry["reason"] in one.certificates), None))
         for vote in votes:
@@ -110,7 +110,7 @@ class QuestionOutcomes:
         setback = statuses.find_setback(proposal, wording or Wording(proposal.versions[id]))
         outcome = QuestionOutcome("lapsed", setback, vote=next(reversed(votes), None))
         if setback is not None and setback.ballot is not None:
-            outcome.vote = council.box.ballots[parse_operation_id(setback.ballot)]
+            outcome.vote = council.ballot_box.ballots[parse_operation_id(setback.ballot)]
         motions = (one.id for one in statuses.adoptions.get(proposal.id, ()) if get_adoption(one).version == id)
         if any(map(council.passed, motions)) or (wording and not statuses.is_rejected(proposal, wording)):
             return replace(outcome, stage="delegates")

@@ -71,7 +71,9 @@ def find_text_setback(
     """
     rows = council.dag.rows
     ended = list[tuple[int, Setback]]()
-    for ballot in (council.box.ballots[id] for version in versions for id in council.box.adopting.get(version, ())):
+    for ballot in (
+        council.ballot_box.ballots[id] for version in versions for id in council.ballot_box.adopting.get(version, ())
+    ):
         setback = find_vote_setback(service, council, ballot)
         if setback is not None and not find_standing(service, council, ballot).never_opened:
             ended.append((rows[ballot.id], setback))

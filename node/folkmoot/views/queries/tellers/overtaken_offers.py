@@ -87,9 +87,9 @@ def _list_participants(council: Council, effect: EpochEntry) -> set[Membership |
         return set()
     if "ballot" not in effect or "assents" in effect:
         return {council.membership_of(assent) for assent in effect.get("assents", ())}
-    ballot = council.box.ballots.get(effect["ballot"])
+    ballot = council.ballot_box.ballots.get(effect["ballot"])
     # An instruction names the other council's ballot.
-    ballots = council.box.ballots.values() if effect["kind"] == "instruct" or ballot is None else [ballot]
+    ballots = council.ballot_box.ballots.values() if effect["kind"] == "instruct" or ballot is None else [ballot]
     return {
         one.whose(cast) for one in ballots if effect.get("reason") in one.certificates for cast in one.casts.values()
     }

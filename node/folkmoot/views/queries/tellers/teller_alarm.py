@@ -9,7 +9,9 @@ from folkmoot.views.queries.cache import cache_value
 from folkmoot_protocol.council.council import Council
 from folkmoot_protocol.council.teller_tasks.withheld_epochs import is_next_epoch_withheld, list_ballots_out_of_term
 
-list_alarming_ballots = cache_value(list_ballots_out_of_term, lambda council: (council.head, council.box.results))
+list_alarming_ballots = cache_value(
+    list_ballots_out_of_term, lambda council: (council.head, council.ballot_box.results)
+)
 
 
 def describe_key_alarm(service: CouncilSource, council: Council, names: PeopleNames) -> str | None:

@@ -57,7 +57,9 @@ def _describe_waits(local: NodeContext, service: CouncilSource, council: Council
     waits = dict[tuple[str, frozenset[bytes]], bool]()
     connected = list_reachable_nodes(local)
     lost = list_lost_tellers(local, council)
-    ballots = (_find_ballot_delay(local, council, ballot, connected, lost) for ballot in council.box.running.values())
+    ballots = (
+        _find_ballot_delay(local, council, ballot, connected, lost) for ballot in council.ballot_box.running.values()
+    )
     for delay in filter(None, [_find_epoch_delay(council, service.earliest_clock(), lost), *ballots]):
         everyone = frozenset(teller.node for teller in delay.tellers)
         missing = frozenset(teller.node for teller in delay.tellers if teller.key not in delay.done)
@@ -124,7 +126,7 @@ def _find_ballot_delay(
         text = _OPENING
         is_overdue = age >= DAY_MS
         done = {teller for teller, _ in ballot.accepts.values()} | ballot.declines.keys()
-        if not done and len(council.box.running) > MAX_MEMBER_BALLOTS:
+        if not done and len(council.ballot_box.running) > MAX_MEMBER_BALLOTS:
             return None  # Working tellers leave ballots beyond their opener's quota unanswered.
     elif phase in ("open", "counting") and is_running and attempt.number and ballot.profile.n > 1:
         text = _EXTENDED
@@ -174,6 +176,6 @@ def _find_epoch_delay(council: Council, now: int, lost: Set[bytes]) -> _Delay | 
     is_overdue = could_be_overdue and any(time <= now - _PATIENCE_MS for time in times)
     if not (is_overdue or (lost and times)):
         return None
-    begun = council.box.epochs.get(link.digest)
+    begun = council.ballot_box.epochs.get(link.digest)
     done = set() if begun is None else set(begun.agreement.said)
     return _Delay(_DECISION if is_overdue else _AGREED, link.tellers, done, is_overdue)

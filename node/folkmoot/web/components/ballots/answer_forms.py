@@ -51,7 +51,7 @@ def build_answer_form(visit: Visit, id: str, page: str | None = None) -> AnswerF
     page: the page that the item asks about. None if the reader has just answered it.
     """
     item_id = parse_operation_id(id)
-    if (ballot := visit.council.box.ballots.get(item_id)) is not None:
+    if (ballot := visit.council.ballot_box.ballots.get(item_id)) is not None:
         return _build_ballot_form(visit, ballot)
     if (proposal := visit.council.talk.proposals.get(item_id)) is not None:
         return _build_proposal_form(visit, proposal, page)

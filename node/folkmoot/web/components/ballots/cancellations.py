@@ -49,6 +49,6 @@ def map_opener_cancellations(visit: Visit) -> dict[str, Cancellation]:
 
     Other members' requests stay on the ballot's page, so that no one can put a warning on every home page.
     """
-    ballots = (one for one in visit.council.box.ballots.values() if one.withdrawals and not one.certified)
+    ballots = (one for one in visit.council.ballot_box.ballots.values() if one.withdrawals and not one.certified)
     found = (build_cancellation(visit, ballot) for ballot in ballots)
     return {one.ballot: one for one in found if one is not None and one.by_opener}

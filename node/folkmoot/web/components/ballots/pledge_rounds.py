@@ -54,7 +54,7 @@ def apply_parent_result(visit: Visit, own_ballot: Ballot, result: ResultLine) ->
     """
     for parent_id in visit.council.head.parents & visit.service.councils.keys():
         parent = visit.service.councils[parent_id]
-        for ballot in parent.box.ballots.values():
+        for ballot in parent.ballot_box.ballots.values():
             if (totals := counted(ballot)) and find_matching_ballot(
                 visit.service, parent, ballot, visit.council
             ) is own_ballot:
@@ -164,7 +164,7 @@ def find_parent_ballot_path(visit: Visit, own_ballot: Ballot) -> str | None:
     """
     for parent_id in visit.council.head.parents & visit.service.councils.keys():
         parent = visit.service.councils[parent_id]
-        for ballot in parent.box.running.values():
+        for ballot in parent.ballot_box.running.values():
             if find_matching_ballot(visit.service, parent, ballot, visit.council) is own_ballot:
                 return f"{visit.path}/question/{format_operation_id(ballot.id)}"
     return None

@@ -30,7 +30,7 @@ def list_amendment_news(visit: Visit, first: int) -> Iterator[PastEvent]:
             if (
                 version.id in written
                 and visit.me not in informed
-                and not any(map(council.box.adopting.get, wording.ids))
+                and not any(map(council.ballot_box.adopting.get, wording.ids))
             ):
                 name = visit.names.person(author).name
                 words = visit.names.language.gettext("%(name)s proposes a change to what we decided.", name=name)

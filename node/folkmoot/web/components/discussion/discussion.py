@@ -134,7 +134,7 @@ def list_message_ids(council: Council, *subjects: bytes) -> list[bytes]:
 def is_under_secret_vote(council: Council, subject: bytes) -> bool:
     """Return whether a subject is a secret or hidden vote, or such a vote is running on its proposal."""
     roots = list_roots(council, find_discussion(council, subject))
-    ballots = [council.box.ballots.get(subject), *map(council.box.running.get, roots)]
+    ballots = [council.ballot_box.ballots.get(subject), *map(council.ballot_box.running.get, roots)]
     return any(ballot is not None and (ballot.secret or ballot.body.hidden) for ballot in ballots)
 
 

@@ -208,7 +208,7 @@ def _name(visit: Visit, version: bytes, shown: Version) -> str:
 def _map_committee_ballots(council: Council) -> Mapping[bytes, list[tuple[Ballot, bytes]]]:
     """Map each proposal to the ballots of committees about it, each with the version that it names."""
     ballots = defaultdict[bytes, list[tuple[Ballot, bytes]]](list)
-    for ballot in council.box.ballots.values():
+    for ballot in council.ballot_box.ballots.values():
         for pin in ballot.body.pins if ballot.body.committee is not None else ():
             if pin in council.talk.proposal_of:
                 ballots[council.talk.proposal_of[pin]].append((ballot, pin))

@@ -89,7 +89,7 @@ def build_message(visit: Visit, id: bytes) -> LastMessage:
     reader = get_reader(visit)
     language = reader.language
     words = ""
-    if read_visible(visit, id) is not None and id not in council.box.ballots:
+    if read_visible(visit, id) is not None and id not in council.ballot_box.ballots:
         words = read_words(visit.service, council, id)
         if id in council.talk.proposal_of:
             body = council.talk.proposals[council.talk.proposal_of[id]].versions[id].body

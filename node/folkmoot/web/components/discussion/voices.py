@@ -49,7 +49,7 @@ def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, a
     """
     council = visit.council
     remarks = visit.council.talk.remarks
-    vote = ballot if isinstance(ballot, Ballot) else council.box.ballots.get(ballot or id)
+    vote = ballot if isinstance(ballot, Ballot) else council.ballot_box.ballots.get(ballot or id)
     subject = id if vote is None else vote.id
     page = visit.get_version_path(id) if subject in council.talk.proposal_of else visit.get_page_path(subject)
     messages = [one for one in list_contributions(council, find_discussion(council, subject)) if one in remarks]

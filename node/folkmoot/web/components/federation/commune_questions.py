@@ -99,7 +99,7 @@ def list_open_questions(visit: Visit) -> OpenQuestions:
     now = get_reader(visit).now
     surveys = hooks.list_commune_questions.collect(faults, visit)
     questions: list[tuple[bool, int, Ballot | CommuneQuestion]] = []
-    running = filter(asks_member_councils, visit.council.box.running.values())
+    running = filter(asks_member_councils, visit.council.ballot_box.running.values())
     undecided = (one for one in running if find_standing(visit.service, visit.council, one).phase != "failed")
     for ballot in keep_one_per_question(visit.service, visit.council, undecided):
         standing = find_standing(visit.service, visit.council, ballot)

@@ -88,7 +88,7 @@ def build_decision_path(
 
 
 def _has_voted(visit: Visit, item: WordAnswer) -> bool:
-    return item.sort == "ballot" and bool(visit.council.box.ballots[parse_operation_id(item.id)].own(visit.me))
+    return item.sort == "ballot" and bool(visit.council.ballot_box.ballots[parse_operation_id(item.id)].own(visit.me))
 
 
 def _get_item_path(visit: Visit, item: WordAnswer) -> str:

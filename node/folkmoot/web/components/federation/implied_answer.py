@@ -28,7 +28,7 @@ def plan_own_seat_answer(visit: Visit, signed: Instruct, seen: str) -> TellingAn
 
 def plan_voted_answer(visit: Visit, ballot: str) -> TellingAnswer | None:
     """Return the steps for the answer that goes with a yes in one of this council's ballots, or None."""
-    found = visit.council.box.ballots.get(parse_operation_id(ballot))
+    found = visit.council.ballot_box.ballots.get(parse_operation_id(ballot))
     if found is None or visit.me not in visit.council.head.list_voters():
         return None
     answer = find_answer_in_vote(visit.service, found, "yes")

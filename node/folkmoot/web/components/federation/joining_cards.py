@@ -22,7 +22,9 @@ def list_joining_pairs(visit: Visit, forms: Mapping[str, AnswerForm]) -> Iterato
             continue
         item = find_item_above(visit.service, visit.council, parse_operation_id(id))
         asked = (
-            None if item is None else find_asked_effect(visit.service, item.council, item.council.box.ballots[item.id])
+            None
+            if item is None
+            else find_asked_effect(visit.service, item.council, item.council.ballot_box.ballots[item.id])
         )
         if item is not None and asked is not None and isinstance(effect := asked.sheet.effect, Join | Mandated):
             (joins if isinstance(effect, Join) else mandates)[item.council.id, asked.sheet.council, effect.parent] = id

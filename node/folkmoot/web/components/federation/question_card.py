@@ -40,7 +40,7 @@ def build_question_card(visit: Visit, id: str) -> AnswerForm | None:
     if item is None or not item.asks:
         return None
     parent = item.council
-    ballot = item.council.box.ballots[item.id]
+    ballot = item.council.ballot_box.ballots[item.id]
     if ballot.body.endorses is None or (window := find_answer_window(service, visit.council, ballot)) is None:
         return None
     endorsement = get_endorsement(service, parent, ballot.id)

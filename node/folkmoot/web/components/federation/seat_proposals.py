@@ -46,7 +46,7 @@ def plan_seat_proposal(visit: Visit, margin: FederationMargin | None, effect: Se
     is_waiting = find_waiting(council, effect) is not None and not takes_rescue_ballot(council, margin, effect)
     if is_waiting or (isinstance(effect, CharterChange) and effect.charter == waiting_charter):
         return SeatProposal("waiting")
-    for ballot in council.box.running.values():
+    for ballot in council.ballot_box.running.values():
         if read_effect(ballot.body.effect) == effect and is_open(visit.service, council, ballot):
             return SeatProposal("open", page=f"b/{format_operation_id(ballot.id)}")
     if way == "motion" and (motions := build_motion_plan(council, effect, visit.me, visit.service.clock()).motions):

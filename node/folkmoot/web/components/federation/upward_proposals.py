@@ -139,7 +139,7 @@ def _describe_past_outcome(visit: Visit, text: UpwardProposalAnswer) -> str:
     version = parse_operation_id(text.last_copy.version)
     outcomes = OutcomesAbove(visit.service, visit.council)
     destination = visit.service.councils.get(parse_operation_id(text.destination))
-    votes = () if destination is None else destination.box.adopting.get(version, ())
+    votes = () if destination is None else destination.ballot_box.adopting.get(version, ())
     results = [outcomes.find_for_subject(version), *map(outcomes.find, votes)]
     latest = max(filter(None, results), key=lambda one: one.time, default=None)
     if latest is None:

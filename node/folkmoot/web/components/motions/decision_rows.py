@@ -54,7 +54,7 @@ def find_adopted(visit: Visit, decision: DecidedAnswer) -> tuple[Proposal, Versi
         return None
     talk = visit.council.talk
     on = parse_operation_id(decision.on)
-    ballot = visit.council.box.ballots.get(on)
+    ballot = visit.council.ballot_box.ballots.get(on)
     version = on if ballot is None else ballot.adopts
     if version is None or version not in talk.proposal_of:
         return None

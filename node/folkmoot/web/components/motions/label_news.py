@@ -18,7 +18,7 @@ def list_label_news(visit: Visit, since: int) -> Iterator[PastEvent]:
     council = visit.council
     language = visit.names.language
     for subject in council.beside.classified:
-        ballot = council.box.ballots.get(subject)
+        ballot = council.ballot_box.ballots.get(subject)
         if not (subject in council.head.adopted if ballot is None else ballot.certified):
             continue
         labels = (one for one in council.beside.about(subject) if isinstance(one.body, Classify))
