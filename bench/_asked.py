@@ -148,10 +148,12 @@ def _fill_placeholders(hall: PageClient, council: Council, me: bytes) -> dict[st
         "proposal": proposals[-1],
         "revised": revised.id,
         "revision": revised.ordered()[-1].id,
-        "suggestion": council.beside.suggestions(*revised.versions)[-1][0].id,
+        "suggestion": council.annotations.suggestions(*revised.versions)[-1][0].id,
         "talk": list(council.talks.said)[-1],
         "app": next(
-            annotation.body.on for annotation in council.beside.said.values() if isinstance(annotation.body, SayInApp)
+            annotation.body.on
+            for annotation in council.annotations.said.values()
+            if isinstance(annotation.body, SayInApp)
         ),
         "ballot": list(council.ballot_box.ballots)[-1],
         "motion": list(council.motions)[-1],

@@ -23,7 +23,7 @@ def open_talk(c: Commune, who: str, _: bytes, how: int) -> bytes:
 
 def like(c: Commune, who: str, on: bytes, _: int) -> None:
     """likes a comment or a suggestion"""
-    if c.member(who) in (c.council.membership_of(on), *c.council.beside.likers(on, c.council.head.members)):
+    if c.member(who) in (c.council.membership_of(on), *c.council.annotations.likers(on, c.council.head.members)):
         raise ImpossibleAction("it is her own, or she likes it already")
     c.say(who, "talk.like", {"on": on, "likes": True}, on)
 

@@ -67,7 +67,7 @@ def suggest_late(c: Commune, who: str, on: bytes, how: int) -> bytes:
 
 
 def _get_suggestion(c: Commune, id: bytes) -> Suggest:
-    body = c.council.beside.suggestion(id)
+    body = c.council.annotations.suggestion(id)
     if body is None or c.council.erased(id):
         raise ImpossibleAction("there is no such suggestion")
     return body
@@ -87,7 +87,9 @@ def answer_suggestion(c: Commune, who: str, on: bytes, how: int) -> bytes:
 
 def _list_suggestions(c: Commune, proposal: Proposal) -> list[bytes]:
     """List the ids of the suggestions that can be read, in the order of the log."""
-    suggestions = sorted(c.council.beside.suggestions(*proposal.versions), key=lambda one: (one[0].depth, one[0].id))
+    suggestions = sorted(
+        c.council.annotations.suggestions(*proposal.versions), key=lambda one: (one[0].depth, one[0].id)
+    )
     return [one.id for one, body in suggestions if not c.council.erased(one.id) and read_words(c, body.on).text]
 
 

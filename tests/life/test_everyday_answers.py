@@ -102,7 +102,7 @@ QUESTIONS = {
         9,
         "/p/{}",
         (deed("take_on"), deed("give_up")),
-        lambda council, on, ben: ben in council.beside.undertaking(on).people,
+        lambda council, on, ben: ben in council.annotations.undertaking(on).people,
         ("You are doing this.", "no one has taken it on"),
     ),
     "rota task": Question(

@@ -253,7 +253,7 @@ def _list_erasures(council: Council) -> list[_Erasure]:
     """
     requests = council.talk.erasures
     in_bulk = sum(subject.count_operations() for subject in council.fold.bulk_subjects)
-    counts = (len(council.passes.said), len(council.beside.said), in_bulk)
+    counts = (len(council.passes.said), len(council.annotations.said), in_bulk)
     key = (council.head.digest, sum(map(len, requests.values())), *counts)
     cached = _erasures.get(council)
     if cached is None or cached[0] != key:

@@ -63,7 +63,7 @@ def find_body(council: Council, id: bytes) -> Body | None:
     if id in council.talk.proposal_of:
         return council.talk.proposals[council.talk.proposal_of[id]].versions[id].body
     record = (
-        council.beside.said.get(id)
+        council.annotations.said.get(id)
         or council.ballot_box.ballots.get(id)
         or council.talks.said.get(id)
         or council.motions.get(id)
@@ -128,7 +128,7 @@ def read_text(service: CouncilSource, council: Council, key: TextKey, loaded: st
     text = attachment_text(service, council, id, index) if loaded is None else loaded
     if text is None or is_about_name(service, council, id):
         return None
-    suggestion = council.beside.suggestion(id)
+    suggestion = council.annotations.suggestion(id)
     if suggestion is not None and index in (suggestion.text, suggestion.title):
         return _read_suggested(service, council, suggestion, index, text)
     for imported in operation_hooks.imported_texts.values:

@@ -66,7 +66,7 @@ def _name_untitled(council: Council, id: bytes, language: Language) -> str:
 
 
 def _describe_author(council: Council, id: bytes, name: str, language: Language) -> str:
-    if council.beside.suggestion(id) is not None:
+    if council.annotations.suggestion(id) is not None:
         return language.gettext("A suggestion by %(name)s", name=name)
     if id not in council.talk.proposal_of:
         return name

@@ -206,7 +206,7 @@ class Visit:
             return f"{self.path}/{'b' if id in ballots else 'p'}/{format_operation_id(id)}"
         if id in talk.proposal_of:
             return f"{self.get_page_path(talk.proposal_of[id])}?text={format_operation_id(id)}"
-        if (suggestion := self.council.beside.suggestion(id)) is not None:
+        if (suggestion := self.council.annotations.suggestion(id)) is not None:
             return f"{self.get_page_path(talk.proposal_of[suggestion.on])}/s/{format_operation_id(id)}"
         if (anchor := self.council.anchors.said.get(id)) is not None:
             return f"{self.path}/question/{format_operation_id(anchor.body.on)}"

@@ -247,9 +247,9 @@ class CoreCouncil:
         return self.fold.ballot_box.assemblies.all
 
     @property
-    def beside(self) -> Annotations:
+    def annotations(self) -> Annotations:
         """The annotations, such as who carries out a decision. They are not part of the state that nodes agree on."""
-        return self.fold.beside
+        return self.fold.annotations
 
     @property
     def talks(self) -> Talks:

@@ -128,19 +128,19 @@ class CoreFold:
         self.ballot_box = BallotBox(council, lookup)
         self._erasures = Erasures(dag, branch, self.talk, self.ballot_box, self._get_adopted_texts, self.membership_of)
         self.talks = Talks()
-        self.beside = Annotations(self.talk, self.ballot_box, talks=self.talks)
-        self.edit_erasures = EditErasures(self.talk, self.beside, self._erasures.erased)
+        self.annotations = Annotations(self.talk, self.ballot_box, talks=self.talks)
+        self.edit_erasures = EditErasures(self.talk, self.annotations, self._erasures.erased)
         self.name_erasures = NameErasures(
-            branch, self.talk, self.talks, self.ballot_box, self.beside, self._erasures.erased
+            branch, self.talk, self.talks, self.ballot_box, self.annotations, self._erasures.erased
         )
         self.anchors = Anchors()
         self.passes = Passes(self.talk, branch, charters, self._erasures.erased)
-        self.beside.hideable.append(self.passes)
+        self.annotations.hideable.append(self.passes)
         self._subjects: list[Subject[Any]] = []
         self._subject_of: dict[type[Body], Subject[Any]] = {}
         self.bulk_subjects: list[BulkSubject] = []
         self._bulk_subject_of: dict[type[Body], BulkSubject] = {}
-        self._register(self.talks, self.beside, self.anchors)
+        self._register(self.talks, self.annotations, self.anchors)
         # Maps a motion to every assent that it ever had, with the assent's author.
         self._assents: dict[bytes, dict[bytes, Membership]] = {}
         self.withdrawals: dict[bytes, set[bytes]] = {}

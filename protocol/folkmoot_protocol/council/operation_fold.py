@@ -52,7 +52,7 @@ class OperationFold(CoreFold):
         self.signups = Signups(dag, branch)
         self.postings = Postings()
         self.meetings = Meetings(self._get_members_at)
-        self.beside.hideable.append(self.meetings)
+        self.annotations.hideable.append(self.meetings)
         # This must not be a lambda, because the council is pickled for the next start.
         precedence = Precedence(dag, branch, charters, self._get_assents, self.ballot_box.closes_of)
         rights = AccountingRights(dag, standings, branch, charters, precedence)

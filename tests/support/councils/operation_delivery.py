@@ -67,16 +67,18 @@ def closure(envelopes: Sequence[Envelope], tips: Iterable[bytes]) -> list[Envelo
 
 def assert_consistent(council: Council) -> None:
     """Assert that the data that a council updates step by step equals the same data computed from scratch."""
-    undertaken = [posting.body.on for posting in council.beside.said.values() if isinstance(posting.body, Undertake)]
-    assert council.beside.undertaken == Counter(undertaken)
-    beside = sorted(council.beside.said.values(), key=lambda posting: (posting.depth, posting.id))
-    assert council.beside.hides == {posting.id: posting for posting in beside if isinstance(posting.body, Hide)}
+    undertaken = [
+        posting.body.on for posting in council.annotations.said.values() if isinstance(posting.body, Undertake)
+    ]
+    assert council.annotations.undertaken == Counter(undertaken)
+    beside = sorted(council.annotations.said.values(), key=lambda posting: (posting.depth, posting.id))
+    assert council.annotations.hides == {posting.id: posting for posting in beside if isinstance(posting.body, Hide)}
     app_entries = [posting for posting in beside if isinstance(posting.body, SayInApp)]
     for app, after in {
         (posting.body.on, time) for posting in app_entries for time in (-1, posting.time - 1, posting.time)
     }:
         later = [(posting, posting.body) for posting in app_entries if posting.body.on == app and posting.time > after]
-        assert council.beside.entries(app, after) == later
+        assert council.annotations.entries(app, after) == later
     for ballot in council.ballot_box.ballots.values():
         certified = ballot.certified
         assert ballot.final == (certified[max(certified)] if certified else None)
@@ -155,7 +157,7 @@ def comparable_state(council: Council) -> dict[str, Any]:
         "settled": council.settled,
         "motions": sorted(council.motions),
         "proposals": council.talk.data(),
-        "annotations": (council.beside.said, council.beside.suggested),
+        "annotations": (council.annotations.said, council.annotations.suggested),
         "talks": council.talks.said,
         "ballot keys": council.ballot_box.keys.all,
         "ballots": {id: _describe_ballot(ballot) for id, ballot in council.ballot_box.ballots.items()},

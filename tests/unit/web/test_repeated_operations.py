@@ -159,8 +159,8 @@ async def test_talks_suggestions_and_likes_are_signed_again_with_the_new_ids(hal
         hall.node.service.get_council(hall.world.council.id),
         (id for _, id in signed),
     )
-    assert [one.id for one, _ in council.beside.suggestions(new_text)] == [new_suggestion]
-    assert council.beside.likers(new_suggestion, council.head.members) == [council.id]
+    assert [one.id for one, _ in council.annotations.suggestions(new_text)] == [new_suggestion]
+    assert council.annotations.likers(new_suggestion, council.head.members) == [council.id]
     assert list(council.talks.said) == [new_talk]
 
 

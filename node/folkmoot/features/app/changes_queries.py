@@ -79,7 +79,7 @@ class _EntryList:
         next_number = self.number + 1
         previous = self.entries
         self.entries = {}
-        for annotation, body in council.beside.entries(proposal):
+        for annotation, body in council.annotations.entries(proposal):
             state = _get_entry_state(council, names, annotation)
             cached = previous.pop(annotation.id, None)
             if cached is None or cached.state != state:

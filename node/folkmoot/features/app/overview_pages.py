@@ -43,7 +43,7 @@ def _list_new_entries(visit: Visit, app: App, after: int) -> list[tuple[Annotati
     after: only later posts are listed (ms).
     """
     entries = []
-    for annotation, body in visit.council.beside.entries(app.proposal, after):
+    for annotation, body in visit.council.annotations.entries(app.proposal, after):
         title = title_text(visit.service, visit.council, annotation.id, body.title)
         if annotation.author != visit.me and title is not None and not is_hidden(visit.council, annotation.id):
             entries.append((annotation, collapse_spaces(title)))
@@ -56,7 +56,7 @@ def find_page_path(council: Council, id: bytes) -> str | None:
 
     None if the operation `id` is not such a post.
     """
-    annotation = council.beside.said.get(id)
+    annotation = council.annotations.said.get(id)
     if annotation is None or not isinstance(annotation.body, SayInApp):
         return None
     return f"a/{format_operation_id(annotation.body.on)}#{format_operation_id(id)}"
@@ -65,5 +65,5 @@ def find_page_path(council: Council, id: bytes) -> str | None:
 @hooks.find_comment_template.implement
 def find_comment_template(council: Council, id: bytes) -> str | None:
     """Give what members posted in an app the page of a comment."""
-    annotation = council.beside.said.get(id)
+    annotation = council.annotations.said.get(id)
     return "app_comment.html" if annotation is not None and isinstance(annotation.body, SayInApp) else None

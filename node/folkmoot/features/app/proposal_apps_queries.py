@@ -161,7 +161,7 @@ def list_used_apps(service: CouncilSource, council: Council, names: PeopleNames,
 
     def iter_apps() -> Iterator[App]:
         for proposal, version in _list_adopted_versions(council):
-            if version not in _TEXTS_WITHOUT_APP and (since is None or council.beside.entries(proposal, since)):
+            if version not in _TEXTS_WITHOUT_APP and (since is None or council.annotations.entries(proposal, since)):
                 app = find_app(service, council, names, council.talk.proposals[proposal])
                 if app is not None:
                     yield app

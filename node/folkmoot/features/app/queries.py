@@ -27,7 +27,7 @@ def list_app_entries(service: CouncilSource, council: Council, proposal: bytes) 
     names = PeopleNames(service, council)
     return [
         build_app_entry(service, council, names, annotation, body)
-        for annotation, body in council.beside.entries(proposal)
+        for annotation, body in council.annotations.entries(proposal)
     ]
 
 

@@ -85,14 +85,14 @@ def _list_sources(council: Council, meeting: Meeting, decided: list[DecidedAnswe
     for text in texts:
         yield from ({erasure} for erasure in council.talk.erasures.get(text, ()))
     for note in meeting.notes:
-        yield from ({one.id} for one in council.beside.about(note.id) if isinstance(one.body, Hide))
+        yield from ({one.id} for one in council.annotations.about(note.id) if isinstance(one.body, Hide))
     for decision in decided:
         if decision.sort == "ballot":
             yield set(council.ballot_box.ballots[parse_operation_id(decision.id)].certificates)
         elif decision.epoch is not None:
             yield {council.branch.links[decision.epoch].operation}
         if decision.deed is not None and decision.on is not None:
-            annotations = council.beside.about(*map(parse_operation_id, (decision.id, decision.on)))
+            annotations = council.annotations.about(*map(parse_operation_id, (decision.id, decision.on)))
             yield from ({one.id} for one in annotations if isinstance(one.body, Undertake))
 
 

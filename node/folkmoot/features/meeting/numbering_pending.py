@@ -105,7 +105,9 @@ class MeetingStart:
         """List the operations that can bring up a proposal that was a draft, inactive or refused at the start."""
         council = self._council
         assents = self._list_assents(proposal.versions)
-        marks = {one.id: one.body.draft for one in council.beside.about(proposal.id) if isinstance(one.body, MarkDraft)}
+        marks = {
+            one.id: one.body.draft for one in council.annotations.about(proposal.id) if isinstance(one.body, MarkDraft)
+        }
         drafts = [draft for id, draft in marks.items() if id not in self.late] or [any(marks.values())]
         if drafts[-1] and self.late.issuperset(assents):
             return [*assents, *(id for id, draft in marks.items() if not draft)]
@@ -172,7 +174,7 @@ class MeetingStart:
                 yield ballot.id, "vote"
                 if ballot.id in self.late and ballot.adopts in council.talk.proposal_of:
                     yield council.talk.proposal_of[ballot.adopts], "text"
-        for decision in council.beside.undertaken:
+        for decision in council.annotations.undertaken:
             id = council.talk.proposal_of.get(decision, decision)
             if (id in answered or id in decided) and self._was_under_review(decision):
                 yield id, "again"
@@ -195,7 +197,7 @@ class MeetingStart:
         for id in self.late:
             if id in talk.remarks:
                 yield talk.proposal_of.get(talk.remarks[id].on, talk.remarks[id].on)
-            elif (annotation := self._council.beside.said.get(id)) is not None:
+            elif (annotation := self._council.annotations.said.get(id)) is not None:
                 yield talk.proposal_of.get(annotation.body.on, annotation.body.on)
         for motion in self._council.pending().motions.values():
             if self.late.isdisjoint(motion.assents):
@@ -215,8 +217,8 @@ class MeetingStart:
         for version, erasures in council.talk.erasures.items():
             if version in council.talk.proposal_of and erasures and erasures.keys() <= self.late:
                 yield council.talk.proposal_of[version]
-        for id in self.late & council.beside.said.keys():
-            body = council.beside.said[id].body
+        for id in self.late & council.annotations.said.keys():
+            body = council.annotations.said[id].body
             if isinstance(body, MarkDraft) and body.on not in self.late and is_draft(council, body.on):
                 yield body.on
         for motion in council.pending().motions.values():
@@ -239,7 +241,7 @@ class MeetingStart:
 
     def _was_under_review(self, decision: bytes) -> bool:
         """Return whether members were asked to look at a decision again when the meeting began."""
-        bodies = [one.body for one in self._council.beside.about(decision) if one.id not in self.late]
+        bodies = [one.body for one in self._council.annotations.about(decision) if one.id not in self.late]
         again = next((body.again for body in reversed(bodies) if isinstance(body, Undertake) and body.again), None)
         day = today(self.time, self._zone)
         return again is not None and day - REVIEW_PERIOD < date.fromisoformat(again) <= day

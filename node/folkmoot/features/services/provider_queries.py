@@ -37,7 +37,7 @@ def list_providers_before(council: Council, names: PeopleNames, draw: Ballot, te
     adopting = (ballot for version in versions for ballot in council.ballot_box.adopting.get(version, ()))
     volunteers = {
         one.author
-        for one in council.beside.about(*versions, *adopting)
+        for one in council.annotations.about(*versions, *adopting)
         if isinstance(one.body, Undertake) and one.body.does and council.dag.builds_on(draw.id, [one.id])
     }
     erased = {who for who in draw.whole if council.erased(who) and names.own_name(who) is None}

@@ -169,7 +169,7 @@ def describe_operation(
     def describe_commented(target: bytes) -> str:
         if target in talk.proposal_of or target in council.talks.said:
             return get_title(target)
-        if (suggestion := council.beside.suggestion(target)) is not None:
+        if (suggestion := council.annotations.suggestion(target)) is not None:
             return f"a suggestion for {get_title(suggestion.on)}"
         if target in council.ballot_box.ballots:
             return describe_ballot(service, council, council.ballot_box.ballots[target])

@@ -207,9 +207,9 @@ class _QuietProposals:
         council = self._council
         if id in self._erased or id in self._active or len(proposal.versions) > 1 or proposal.withdrawn:
             return None
-        if id in council.beside.suggested or council.ballot_box.adopting.get(id) or self._needed <= 1:
+        if id in council.annotations.suggested or council.ballot_box.adopting.get(id) or self._needed <= 1:
             return None
-        if is_reserved(council, id) or id in council.beside.drafted:
+        if is_reserved(council, id) or id in council.annotations.drafted:
             return None
         if id in self._known:
             return self._known[id]
@@ -426,7 +426,7 @@ def _is_author_silent(council: Council, statuses: ProposalStatuses, proposal: Pr
     signers = {member for fact in adoptions if fact.id in pending for member, _ in pending[fact.id].assents.values()}
     signers |= {fact.membership for fact in adoptions if fact.membership and _is_motion_void(council, fact)}
     # The author of a draft has to learn that someone else has ended it.
-    if proposal.id in council.beside.drafted:
+    if proposal.id in council.annotations.drafted:
         return False
     return version.author not in signers and not _is_from_lost_device(council, version)
 

@@ -49,7 +49,7 @@ def find_ignored_reason(council: Council, id: bytes) -> str | None:
 
     It stays in the log, since what its author signed offline may build on it.
     """
-    said = council.beside.said.get(id)
+    said = council.annotations.said.get(id)
     if said is None or not isinstance(said.body, Undertake):
         return hooks.find_ignored_reason.ask(council, id)
     report = said.body

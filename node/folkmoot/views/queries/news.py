@@ -121,7 +121,7 @@ def _list_hide_requests(
     The item says who asked and why, so that no one's comments are hidden without their knowledge.
     """
     by_target = defaultdict[bytes, list[Annotation]](list)
-    for annotation in council.beside.hides.values():
+    for annotation in council.annotations.hides.values():
         if (
             isinstance(annotation.body, Hide)
             and annotation.body.hidden

@@ -299,7 +299,7 @@ def find_title(service: CouncilSource, council: Council, id: bytes) -> str | Non
         return find_ballot_title(service, council, ballot)
     if (talk := council.talks.said.get(id)) is not None:
         return load_title(service, council, id, talk.body.title)
-    if (suggestion := council.beside.suggestion(id)) is not None:
+    if (suggestion := council.annotations.suggestion(id)) is not None:
         id = suggestion.on
     proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, b""))
     return None if proposal is None else proposal_title(service, council, proposal)

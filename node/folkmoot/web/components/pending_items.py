@@ -230,7 +230,7 @@ def describe_silent_members(visit: Visit, id: str) -> str | None:
         for comment in council.talk.thread.get(target, ())
     }
     commenters |= {council.membership_of(version) for version in versions}
-    commenters |= {suggestion.author for suggestion, _ in council.beside.suggestions(*versions)}
+    commenters |= {suggestion.author for suggestion, _ in council.annotations.suggestions(*versions)}
     silent = item.can.get("motion.assent", frozenset()) - item.answered - commenters - {visit.me}
     names = sorted((visit.names.person(member).name for member in silent), key=str.casefold)
     if not names:

@@ -153,7 +153,7 @@ def _list_changes(service: VisitorView, council: Council, old: bytes, new: bytes
 
 def _format_alert_line(hall: Hall, box: Mailbox, line: AlertLine) -> str:
     quoted = [f"> {line.words}"] if line.words else []
-    if box.settings.words and (suggestion := line.council.beside.suggestion(line.id)) is not None:
+    if box.settings.words and (suggestion := line.council.annotations.suggestion(line.id)) is not None:
         service = VisitorView(hall.local.service, hall.load_language(box.language), reader=ANY_READER)
         quoted = [*_list_changes(service, line.council, suggestion.on, line.id), *quoted]
     return "\n".join([line.headline, *quoted, hall.public_address.origin + line.path])

@@ -167,9 +167,9 @@ def _describe(council: Council, event: DiscussionEvent, item: NewsAnswer, reader
     name = item.people[0].name
     if item.kind == "talk" and event.id in council.talk.proposals:
         sentence = language.gettext("%(name)s has shared a draft.", name=name)
-    elif item.kind == "answered" and council.beside.suggestion(event.id):
+    elif item.kind == "answered" and council.annotations.suggestion(event.id):
         sentence = language.gettext("%(name)s suggests a change to your text.", name=name)
-    elif item.kind == "answered" and event.id not in council.talk.remarks and event.id not in council.beside.said:
+    elif item.kind == "answered" and event.id not in council.talk.remarks and event.id not in council.annotations.said:
         sentence = language.gettext("%(people)s cannot live with it", people=name)
     else:
         return describe_news(item, reader)

@@ -113,7 +113,9 @@ def mute_member(visit: VisitDependency, data: JSONBody[MuteRequest]) -> Response
 def show_suggestion(visit: VisitDependency, proposal: FromPath[str], suggestion: FromPath[str]) -> Redirect:
     """Redirect to a suggestion among the messages about its proposal."""
     id = parse_operation_id(suggestion)
-    if (body := visit.council.beside.suggestion(id)) is None or body.on not in get_proposal(visit, proposal).versions:
+    if (body := visit.council.annotations.suggestion(id)) is None or body.on not in get_proposal(
+        visit, proposal
+    ).versions:
         raise AccessDenied
     return Redirect(get_comment_path(visit, id))
 
@@ -137,12 +139,14 @@ def _get_comment(visit: Visit, id: bytes, *, is_of_feature: bool) -> _Comment:
     if (
         envelope is None
         or not (fields := list_text_fields(envelope.operation.kind))
-        or not (is_of_feature or id in council.talk.remarks or id in council.beside.said or id in council.talks.said)
+        or not (
+            is_of_feature or id in council.talk.remarks or id in council.annotations.said or id in council.talks.said
+        )
     ):
         raise AccessDenied
     body = envelope.operation.body
     text_indexes = [body[name] for name in fields if body.get(name) is not None]
-    suggestion = council.beside.suggestion(id)
+    suggestion = council.annotations.suggestion(id)
     # A suggestion copies the whole text on which it is based, so it must not outlive that text's erasure.
     is_copy_hidden = suggestion is not None and is_base_erased(council, suggestion)
     readable = [body[name] for name in fields if body.get(name) is not None and (name == "note" or not is_copy_hidden)]
@@ -171,7 +175,7 @@ def _format_namings(visit: Visit, id: bytes) -> str:
         return ""
     return " ".join(
         f"{format_operation_id(one.id)}/{one.body.names}"
-        for one in council.beside.about(id)
+        for one in council.annotations.about(id)
         if isinstance(one.body, NameFiles) and one.body.names not in council.erased(one.id)
     )
 
@@ -188,7 +192,7 @@ def _get_comment_path(visit: Visit, id: bytes) -> str:
     if (argument := visit.council.passes.said.get(id)) is not None:
         on = argument.body.on
         return visit.get_page_path(on) if on in visit.council else f"{visit.path}/question/{format_operation_id(on)}"
-    annotation = visit.council.beside.said.get(id)
+    annotation = visit.council.annotations.said.get(id)
     if id in visit.council.talks.said or (annotation is not None and isinstance(annotation.body, SayInApp)):
         return visit.get_page_path(id)
     return get_comment_path(visit, id)

@@ -263,7 +263,7 @@ def _list_changes(
     # The pending items are cached, and arranging the versions of all decided proposals again would take long.
     items = list_pending_items(visit.service, council, get_reader(visit).language.zone)
     versions: list[bytes] = [parse_operation_id(item.id) for item in items if "proposal.amend" in item.can]
-    versions += [text.version for text in adopted.values() if text.version in council.beside.suggested]
+    versions += [text.version for text in adopted.values() if text.version in council.annotations.suggested]
     versions += [id for id, message in last.items() if id in adopted and is_later(message, id)]
     for id in adopted.keys() & {council.talk.proposal_of.get(version, b"") for version in versions}:
         proposal = council.talk.proposals[id]

@@ -66,7 +66,7 @@ def warm_first_page(service: CouncilSource, council: Council) -> Iterator[None]:
     if council.talk.remarks:
         is_paper_vote_comment("")  # Its first call loads the catalogues of all languages.
         yield
-    suggestions = sorted(council.beside.suggestions(*council.beside.suggested), key=lambda one: -one[0].depth)
+    suggestions = sorted(council.annotations.suggestions(*council.annotations.suggested), key=lambda one: -one[0].depth)
     for annotation, suggestion in suggestions[:_MAX_SUGGESTIONS]:
         compare_versions(service, council, suggestion.on, annotation.id, quick=True)
         yield

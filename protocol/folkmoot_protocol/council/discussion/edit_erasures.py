@@ -19,9 +19,9 @@ class EditErasures:
     erased: returns the indexes of an operation's attachments that its author or the council has erased.
     """
 
-    def __init__(self, talk: Discussion, beside: Annotations, erased: Callable[[bytes], frozenset[int]]) -> None:
+    def __init__(self, talk: Discussion, annotations: Annotations, erased: Callable[[bytes], frozenset[int]]) -> None:
         self._talk = talk
-        self._beside = beside
+        self._annotations = annotations
         self._erased = erased
 
     def has_erased_text(self, operation: bytes) -> bool:
@@ -35,7 +35,7 @@ class EditErasures:
 
         A suggestion keeps its note, which has only its author's own words.
         """
-        edit = self._beside.said.get(operation)
+        edit = self._annotations.said.get(operation)
         if edit is None or not isinstance(edit.body, EditComment | Suggest) or not self.has_erased_text(edit.body.on):
             return frozenset()
         title = edit.body.title if isinstance(edit.body, Suggest) else None
@@ -43,9 +43,11 @@ class EditErasures:
 
     def list_of(self, operation: bytes) -> list[AttachmentsErased]:
         """Return the events that delete the edits of an erased text. Empty for any other operation."""
-        annotations = self._beside.about(operation) if self.has_erased_text(operation) else []
+        annotations = self._annotations.about(operation) if self.has_erased_text(operation) else []
         return [AttachmentsErased(one.id, indices) for one in annotations if (indices := self.erased(one.id))]
 
     def list_all(self) -> list[AttachmentsErased]:
         """Return the events that delete the edits of all erased texts."""
-        return [event for base in (*self._beside.edited, *self._beside.suggested) for event in self.list_of(base)]
+        return [
+            event for base in (*self._annotations.edited, *self._annotations.suggested) for event in self.list_of(base)
+        ]

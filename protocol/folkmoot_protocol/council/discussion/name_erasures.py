@@ -28,26 +28,26 @@ class NameErasures:
         talk: Discussion,
         talks: Talks,
         ballot_box: BallotBox,
-        beside: Annotations,
+        annotations: Annotations,
         erased: Callable[[bytes], frozenset[int]],
     ) -> None:
         self._branch = branch
         self._talk = talk
         self._talks = talks
         self._ballot_box = ballot_box
-        self._beside = beside
+        self._annotations = annotations
         self._erased = erased
 
     def erased(self, operation: bytes) -> frozenset[int]:
         """Return the index of the names in a `talk.names` of an erased file, and none for any other operation."""
-        naming = self._beside.said.get(operation)
+        naming = self._annotations.said.get(operation)
         if naming is not None and isinstance(naming.body, NameFiles) and self._has_erased_file(naming.body.on):
             return frozenset({naming.body.names})
         return frozenset()
 
     def list_of(self, operation: bytes) -> list[AttachmentsErased]:
         """Return the events that delete the names of an operation's files. Empty unless one of them is erased."""
-        annotations = self._beside.about(operation) if self._has_erased_file(operation) else []
+        annotations = self._annotations.about(operation) if self._has_erased_file(operation) else []
         return [
             AttachmentsErased(one.id, frozenset({one.body.names}))
             for one in annotations

@@ -48,7 +48,7 @@ def open_simple_ballot(world: World, **more: Any) -> bytes:
 
 
 def list_affected(world: World, *on: bytes) -> list[bytes]:
-    return [annotation.author for annotation in world.council.beside.touched(*on)]
+    return [annotation.author for annotation in world.council.annotations.touched(*on)]
 
 
 def test_the_last_annotation_of_each_member_shows_who_is_strongly_affected(world: World) -> None:
@@ -85,10 +85,10 @@ def test_votes_about_people_do_not_ask_who_is_strongly_affected(world: World, ki
 def test_comments_are_hidden_while_a_majority_of_answers_asks_for_it(world: World) -> None:
     yard = world.proposal(ADA)
     rude = comment(world, BEN, yard)
-    author, beside = membership(world, BEN), world.council.beside
+    author, annotations = membership(world, BEN), world.council.annotations
 
     def is_hidden(roll: set[Membership] | None = None) -> bool:
-        return beside.folding(rude, author, world.council.head.members if roll is None else roll)[1]
+        return annotations.folding(rude, author, world.council.head.members if roll is None else roll)[1]
 
     assert not is_hidden()
     annotate(world, ADA, "hide", rude, hidden=True, reason=0, words="Rude.")
@@ -102,7 +102,7 @@ def test_comments_are_hidden_while_a_majority_of_answers_asks_for_it(world: Worl
     assert is_hidden()
     annotate(world, ADA, "hide", rude, hidden=False)
     assert not is_hidden()
-    assert [annotation.author for annotation in beside.folding(rude, author, world.council.head.members)[0]] == [
+    assert [annotation.author for annotation in annotations.folding(rude, author, world.council.head.members)[0]] == [
         membership(world, who) for who in (BEN, CYD, DOV, ADA)
     ]
 
@@ -111,7 +111,7 @@ def test_the_last_summary_applies_and_the_others_stay_readable(world: World) -> 
     yard = world.proposal(ADA)
     first = annotate(world, BEN, "summary", yard, text=0, words="For: air.")
     second = annotate(world, CYD, "summary", yard, first, text=0, words="For: air. Against: noise.", replaces=first)
-    assert [said.id for said in world.council.beside.summaries(yard)] == [first, second]
+    assert [said.id for said in world.council.annotations.summaries(yard)] == [first, second]
 
 
 def test_the_assigned_member_reports_progress(world: World) -> None:
@@ -119,7 +119,7 @@ def test_the_assigned_member_reports_progress(world: World) -> None:
     ben, cyd = membership(world, BEN), membership(world, CYD)
 
     def get_progress() -> tuple[tuple[Membership, ...], bytes | None]:
-        assignment = world.council.beside.undertaking(yard)
+        assignment = world.council.annotations.undertaking(yard)
         return assignment.people, None if assignment.word is None else assignment.word.id
 
     annotate(world, CYD, "touch", yard, touched=True)
@@ -140,10 +140,10 @@ def test_the_assigned_member_reports_progress(world: World) -> None:
 
 def test_the_authors_classification_as_a_rule_takes_precedence(world: World) -> None:
     yard, ballot = world.proposal(ADA), open_simple_ballot(world)
-    ada, beside = membership(world, ADA), world.council.beside
+    ada, annotations = membership(world, ADA), world.council.annotations
 
     def rule(on: bytes) -> bool | None:
-        found = beside.classification(on, ada)
+        found = annotations.classification(on, ada)
         return None if found is None else found[1]
 
     annotate(world, CYD, "deed", yard, does=True)
@@ -159,17 +159,17 @@ def test_the_authors_classification_as_a_rule_takes_precedence(world: World) -> 
     assert rule(yard) is None
     annotate(world, BEN, "rule", ballot, rule=True)
     assert rule(ballot) is True
-    assert beside.classified == {yard: 5, ballot: 1}
+    assert annotations.classified == {yard: 5, ballot: 1}
 
 
 def test_the_author_names_the_files(world: World) -> None:
     yard = world.proposal(ADA)
     annotate(world, ADA, "touch", yard, touched=True)
-    assert world.council.beside.names(yard) is None
+    assert world.council.annotations.names(yard) is None
     annotate(world, ADA, "names", yard, names=0, words="plan.pdf")
     named = annotate(world, ADA, "names", yard, names=0, words="the plan.pdf")
     annotate(world, ADA, "touch", yard, touched=False)
-    found = world.council.beside.names(yard)
+    found = world.council.annotations.names(yard)
     assert found is not None
     assert found.id == named
 
@@ -179,16 +179,16 @@ def test_only_the_proposer_marks_a_proposal_as_a_draft(world):
     label = annotate(world, ADA, "draft", yard, draft=True)
     wrong = [annotate(world, who, "draft", on, draft=True) for who, on in ((BEN, yard), (ADA, label))]
     assert [world.council.without_effect[id].rule for id in wrong] == ["draft", "draft"]
-    assert world.council.beside.drafted == {yard: 1}
+    assert world.council.annotations.drafted == {yard: 1}
 
 
 def test_only_the_author_edits_a_comment(world: World) -> None:
     yard = world.proposal(ADA)
     original = comment(world, BEN, yard)
-    assert world.council.beside.edits(original) == []
+    assert world.council.annotations.edits(original) == []
     edits = [annotate(world, BEN, "edit", original, text=0, words=words) for words in ("Oak.", "Larch.")]
     annotate(world, ADA, "edit", original, text=0, words="Plastic.")
-    assert [one.id for one in world.council.beside.edits(original)] == edits
+    assert [one.id for one in world.council.annotations.edits(original)] == edits
 
 
 def test_invalid_annotations_name_the_broken_rule(world: World) -> None:
@@ -245,11 +245,11 @@ def test_entries_in_an_app_belong_to_its_proposal(world: World) -> None:
         (enter(later=True), "body"),
     ):
         assert get_broken_rule(world, entry) == rule
-    assert [said.id for said, _ in world.council.beside.entries(app)] == [plain, counted]
-    assert world.council.beside.entries(bench) == []
+    assert [said.id for said, _ in world.council.annotations.entries(app)] == [plain, counted]
+    assert world.council.annotations.entries(bench) == []
     assert world.council.head.digest == before
     annotate(world, ADA, "hide", plain, hidden=True, reason=0, words="That was mine.")
-    assert world.council.beside.folding(plain, membership(world, CYD), world.council.head.members)[1]
+    assert world.council.annotations.folding(plain, membership(world, CYD), world.council.head.members)[1]
 
 
 def test_dropped_annotations_return_when_an_operation_refers_to_them(world: World) -> None:
@@ -260,17 +260,17 @@ def test_dropped_annotations_return_when_an_operation_refers_to_them(world: Worl
     concurrent = world.say(BEN, "talk.touch", {"on": yard, "touched": True}, deps=before)
     world.say(BEN, "talk.deed", {"on": yard, "does": True}, deps=before)
     assert list_affected(world, yard) == [ben]
-    assert world.council.beside.undertaken == {yard: 1}
+    assert world.council.annotations.undertaken == {yard: 1}
     record = world.council.compose(basis)
     assert record is not None
     assert isinstance(world.insert(world.teller.seal(world.council, record)), InsertedOperation)
     late = world.say(BEN, "talk.touch", {"on": yard, "touched": True}, deps=before)
     assert list_affected(world, yard) == []
-    assert world.council.beside.undertaken == {}
+    assert world.council.annotations.undertaken == {}
     for annotation in (concurrent, late):
         comment(world, CYD, annotation)
         assert list_affected(world, yard) == [ben]
-    assert len(world.council.beside.said) == 2
+    assert len(world.council.annotations.said) == 2
     assert copy_council(world).digest() == world.council.digest()
 
 
@@ -287,14 +287,14 @@ def test_a_node_without_these_kinds_has_the_same_state_digest(monkeypatch: pytes
         return council
 
     newer = [build_council(*history) for history in histories]
-    assert {type(one.body) for council in newer for one in council.beside.said.values()} == set(
+    assert {type(one.body) for council in newer for one in council.annotations.said.values()} == set(
         ANNOTATION_KINDS.values()
     )
     for kind in (*ANNOTATION_KINDS, *TALK_KINDS):
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
     for council, history in zip(newer, histories, strict=True):
         older = build_council(*history)
-        assert not older.beside.said
+        assert not older.annotations.said
         assert not older.talks.said
         assert (older.digest(), older.head.digest) == (council.digest(), council.head.digest)
 
@@ -306,7 +306,7 @@ def suggest(world: World, who: Person, on: bytes) -> bytes:
 def test_only_a_version_can_get_a_suggestion(world: World) -> None:
     heating = world.proposal(ADA)
     stoves = suggest(world, BEN, heating)
-    assert [annotation.id for annotation, _ in world.council.beside.suggestions(heating)] == [stoves]
+    assert [annotation.id for annotation, _ in world.council.annotations.suggestions(heating)] == [stoves]
     assert list(world.council.talk.proposals[heating].versions) == [heating]
     assert get_broken_rule(world, suggest(world, CYD, stoves)) == "suggest"
 
@@ -317,7 +317,7 @@ def test_the_last_like_of_each_present_member_counts(world: World) -> None:
         for who, likes in ((CYD, True), (DOV, True), (ADA, True), (DOV, True), (CYD, False)):
             annotate(world, who, "like", target, likes=likes)
         roll = {membership(world, who) for who in (CYD, DOV)}
-        assert world.council.beside.likers(target, roll) == [membership(world, DOV)]
+        assert world.council.annotations.likers(target, roll) == [membership(world, DOV)]
     assert get_broken_rule(world, annotate(world, CYD, "like", heating, likes=True)) == "like"
 
 
@@ -326,7 +326,7 @@ def test_talks_and_suggestions_can_be_hidden(world: World) -> None:
     assert world.council.talks.said[slugs].author == membership(world, BEN)
     for target in (slugs, suggest(world, BEN, world.proposal(ADA))):
         annotate(world, CYD, "hide", target, hidden=True, reason=0, words="Rude.")
-        assert world.council.beside.folding(target, membership(world, BEN), world.council.head.members)[1]
+        assert world.council.annotations.folding(target, membership(world, BEN), world.council.head.members)[1]
 
 
 def test_talk_and_suggestion_are_forgotten_when_the_log_no_longer_keeps_them(world: World) -> None:
@@ -336,9 +336,9 @@ def test_talk_and_suggestion_are_forgotten_when_the_log_no_longer_keeps_them(wor
     basis = tuple(world.council.heads())
     world.say(BEN, "talk.open", {"title": 0}, deps=before, texts=("Slugs",))
     world.say(BEN, "proposal.suggest", {"on": heating, "text": 0}, deps=(heating,), texts=("Two stoves.",))
-    talks, beside = world.council.talks, world.council.beside
-    assert (len(talks.said), talks.changes, beside.suggested) == (1, 1, {heating: 1})
+    talks, annotations = world.council.talks, world.council.annotations
+    assert (len(talks.said), talks.changes, annotations.suggested) == (1, 1, {heating: 1})
     record = world.council.compose(basis)
     assert record is not None
     assert isinstance(world.insert(world.teller.seal(world.council, record)), InsertedOperation)
-    assert (talks.said, talks.changes, beside.suggestions(heating)) == ({}, 2, [])
+    assert (talks.said, talks.changes, annotations.suggestions(heating)) == ({}, 2, [])

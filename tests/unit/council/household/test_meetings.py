@@ -254,7 +254,7 @@ def test_an_insult_in_the_minutes_can_be_hidden(world: World) -> None:
     for who in (ADA, DOV):
         hide = world.say(who, "talk.hide", {"on": insult, "hidden": True, "reason": 0}, (insult,), texts=("Rude",))
         assert get_broken_rule(world, hide) is None
-    assert world.council.beside.folding(insult, membership(world, BEN), world.council.head.members)[1]
+    assert world.council.annotations.folding(insult, membership(world, BEN), world.council.head.members)[1]
 
 
 def test_a_departed_members_late_operations_are_dropped(world: World) -> None:

@@ -30,7 +30,7 @@ def list_edits(council: Council, comment: bytes) -> list[Annotation]:
 
     Erased edits are left out, and all of them if the comment itself was erased.
     """
-    edits = council.beside.edits(comment)
+    edits = council.annotations.edits(comment)
     return [edit for edit in edits if getattr(edit.body, "text", None) not in council.erased(edit.id)]
 
 
@@ -73,7 +73,7 @@ def hide_erased_quote(council: Council, operation: bytes, text: str) -> str:
     """
     if not text.startswith(">"):
         return text
-    edit = council.beside.said.get(operation)
+    edit = council.annotations.said.get(operation)
     remark = council.talk.remarks.get(edit.body.on if edit and isinstance(edit.body, EditComment) else operation)
     if remark is None or remark.on not in council.talk.proposal_of:
         return text

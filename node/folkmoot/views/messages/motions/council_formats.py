@@ -262,7 +262,7 @@ class CouncilFormats(EffectFormats):
         """Quote the title under which something was written, unless it is hidden or is what would be erased."""
         while id in self._council.talk.remarks:
             id = self._council.talk.remarks[id].on
-        if self._council.beside.folding(id, self._council.membership_of(id), self._council.head.members)[1]:
+        if self._council.annotations.folding(id, self._council.membership_of(id), self._council.head.members)[1]:
             return None
         title = None if self.format_is_title(self.effect["attachment"]) else self._find_title(self._council, id)
         return title and self.quote(title)

@@ -31,7 +31,7 @@ class RuleLabel(NamedTuple):
 def find_file_naming(council: Council, on: bytes) -> Annotation | None:
     """Return the annotation that names the files of the operation `on`, or None."""
     dag = council.dag
-    namings = [one for one in council.beside.about(on) if isinstance(one.body, NameFiles)]
+    namings = [one for one in council.annotations.about(on) if isinstance(one.body, NameFiles)]
     answers = _list_first_answers(council, on, [on]) if namings else []
     if not answers:
         return namings[-1] if namings else None
@@ -45,13 +45,13 @@ def find_file_naming(council: Council, on: bytes) -> Annotation | None:
 def find_rule_label(council: Council, subject: bytes) -> RuleLabel:
     """Return the label of a proposal or ballot. One that was only added after the first answers can still change."""
     author = council.membership_of(subject)
-    labels = [one for one in council.beside.about(subject) if isinstance(one.body, Classify)]
+    labels = [one for one in council.annotations.about(subject) if isinstance(one.body, Classify)]
     proposal = council.talk.proposals.get(subject)
     answers: list[int] = []
     if labels:
         answers = _list_first_answers(council, subject, [] if proposal is None else proposal.versions)
-    frozen = council.beside.classification(subject, author, _select_seen(council, labels, answers))
-    label = frozen or council.beside.classification(subject, author)
+    frozen = council.annotations.classification(subject, author, _select_seen(council, labels, answers))
+    label = frozen or council.annotations.classification(subject, author)
     return RuleLabel(None) if label is None else RuleLabel(label[1], label[0].author, frozen is not None)
 
 

@@ -24,7 +24,7 @@ def list_affected_by_proposal(
     text = find_current_text(council, proposal).version
     # A statement about an alternative is not outdated either.
     current = proposal.versions.keys() - {version.id for version in list_bases(proposal, text)}
-    annotations = council.beside.touched(*proposal.versions)
+    annotations = council.annotations.touched(*proposal.versions)
     return _build_answers(
         service, council, names, [item for item in annotations if item.author in council.head.members], current
     )
@@ -66,7 +66,7 @@ def _list_annotations(council: Council, ballot: Ballot) -> list[Annotation]:
     proposals = {council.talk.proposal_of[id] for id in _list_voted_versions(council, ballot)}
     versions = [version for id in sorted(proposals) for version in council.talk.proposals[id].versions]
     # While a vote is open, members who have left do not ask others to reconsider. Afterwards the list stays as it was.
-    of_voters = (one for one in council.beside.touched(ballot.id, *versions) if one.author in ballot.roll)
+    of_voters = (one for one in council.annotations.touched(ballot.id, *versions) if one.author in ballot.roll)
     return [one for one in of_voters if ballot.certified or one.author in council.head.members]
 
 

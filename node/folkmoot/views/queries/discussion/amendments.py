@@ -109,7 +109,7 @@ class AmendmentTracer:
         key = (
             self._history,
             rounds,
-            [(self._council.erased(id), self._council.beside.names(id)) for id in self._list_past(rounds)],
+            [(self._council.erased(id), self._council.annotations.names(id)) for id in self._list_past(rounds)],
         )
         known, past = cache.get(self._proposal.id, (None, Amendments()))
         if known != key:

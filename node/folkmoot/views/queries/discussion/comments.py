@@ -85,7 +85,7 @@ def find_informed_replies(council: Council, replies: Mapping[bytes, bytes]) -> s
 def get_comment_subject(council: Council, operation: bytes) -> bytes:
     """Return the proposal, ballot, motion or question that a discussion is about, given any comment in it."""
     talk = council.talk
-    annotations = council.beside.said
+    annotations = council.annotations.said
     while operation in talk.remarks or operation in annotations:
         operation = talk.remarks[operation].on if operation in talk.remarks else annotations[operation].body.on
     return hooks.find_question.ask(council, operation) or talk.proposal_of.get(operation, operation)

@@ -144,7 +144,7 @@ class _EventFinder:
         later = council.dag.ids[position + 1 :]
         sources: tuple[Container[bytes], ...] = (
             council.talk.remarks,
-            council.beside.said,
+            council.annotations.said,
             council.talks.said,
             self._blocks,
         )
@@ -172,7 +172,7 @@ class _EventFinder:
 
     def _read_text(self, id: bytes) -> str | None:
         council = self._council
-        if id in council.talk.remarks or id in council.talks.said or council.beside.suggestion(id):
+        if id in council.talk.remarks or id in council.talks.said or council.annotations.suggestion(id):
             return read_announced_text(self._service, council, id)
         if is_hidden(council, id):
             return None
@@ -248,19 +248,19 @@ def _list_erased_suggestions(council: Council, me: bytes) -> Iterator[Discussion
 
 def _find_target(council: Council, id: bytes) -> bytes | None:
     """Return what a message answers, or the id itself if it begins a talk. None for other operations."""
-    if (message := council.talk.remarks.get(id) or council.beside.suggestion(id)) is not None:
+    if (message := council.talk.remarks.get(id) or council.annotations.suggestion(id)) is not None:
         return message.on
-    if (annotation := council.beside.said.get(id)) is not None and isinstance(annotation.body, Touch):
-        return annotation.body.on if annotation in council.beside.touched(annotation.body.on) else None
+    if (annotation := council.annotations.said.get(id)) is not None and isinstance(annotation.body, Touch):
+        return annotation.body.on if annotation in council.annotations.touched(annotation.body.on) else None
     return id if id in council.talks.said else None
 
 
 def _find_shared_draft(council: Council, id: bytes) -> bytes | None:
     """Return the proposal that this operation first called a draft, if it still is one."""
-    label = council.beside.said.get(id)
+    label = council.annotations.said.get(id)
     if label is None or not isinstance(label.body, MarkDraft) or council.erased(label.body.on):
         return None
-    first = next(one for one in council.beside.about(label.body.on) if isinstance(one.body, MarkDraft))
+    first = next(one for one in council.annotations.about(label.body.on) if isinstance(one.body, MarkDraft))
     return label.body.on if first.id == id and is_draft(council, label.body.on) else None
 
 
@@ -291,21 +291,21 @@ def read_words(service: CouncilSource, council: Council, id: bytes) -> str:
 def list_written(council: Council, me: bytes, subject: bytes) -> list[bytes]:
     """List what a member wrote in a discussion, including the text or question that it is about."""
     roots = list_roots(council, subject)
-    ids = (*roots, *list_contributions(council, subject), *(one.id for one in council.beside.touched(*roots)))
+    ids = (*roots, *list_contributions(council, subject), *(one.id for one in council.annotations.touched(*roots)))
     return [id for id in ids if get_writer(council, id) == me]
 
 
 def _list_statements(council: Council) -> list[Annotation]:
-    said = council.beside.said
+    said = council.annotations.said
     return _CACHES.setdefault(council, _Cache()).statements.of(
         (council.head, len(said)), lambda: [one for one in said.values() if isinstance(one.body, Touch | MarkDraft)]
     )
 
 
 def _list_suggestions(council: Council) -> list[tuple[Annotation, Suggest]]:
-    beside = council.beside
+    annotations = council.annotations
     return _CACHES.setdefault(council, _Cache()).suggestions.of(
-        (council.head, beside.suggested.total()), lambda: beside.suggestions(*beside.suggested)[::-1]
+        (council.head, annotations.suggested.total()), lambda: annotations.suggestions(*annotations.suggested)[::-1]
     )
 
 

@@ -94,7 +94,7 @@ def find_discussion(council: Council, operation: bytes) -> bytes:
         chain.append(operation)
         operation = roots.get(operation) or remarks[operation].on
     roots.update(dict.fromkeys(chain, operation))
-    annotation = council.beside.said.get(operation)
+    annotation = council.annotations.said.get(operation)
     if annotation is not None:
         operation = annotation.body.on
     if operation in council.anchors.said:
@@ -121,7 +121,7 @@ def list_roots(council: Council, subject: bytes) -> list[bytes]:
 def list_contributions(council: Council, subject: bytes) -> list[bytes]:
     """List the comments and suggestions of a discussion, with all replies."""
     roots = list_roots(council, subject)
-    annotations = council.beside.about(*roots)
+    annotations = council.annotations.about(*roots)
     statements = [annotation.id for annotation in annotations if isinstance(annotation.body, Touch)]
     suggestions = [annotation.id for annotation in annotations if isinstance(annotation.body, Suggest)]
     return [*list_comment_ids(council, [*roots, *statements, *suggestions]), *suggestions]
@@ -129,7 +129,7 @@ def list_contributions(council: Council, subject: bytes) -> list[bytes]:
 
 def get_writer(council: Council, operation: bytes) -> bytes | None:
     """Return the membership of an operation's author. None for the founding one, which stands for the whole council."""
-    record = council.talk.remarks.get(operation) or council.beside.said.get(operation)
+    record = council.talk.remarks.get(operation) or council.annotations.said.get(operation)
     if record is not None:
         return record.author
     return None if operation == council.id else council.membership_of(operation)
@@ -155,13 +155,13 @@ def read_announced_text(service: CouncilSource, council: Council, id: bytes) -> 
 
     None if no one is told of it: it is hidden or erased, or is a note, such as on a paper vote.
     """
-    if council.beside.about(id) and is_hidden(council, id):
+    if council.annotations.about(id) and is_hidden(council, id):
         return None
     erased = council.erased(id)
     if (talk := council.talks.said.get(id)) is not None:
         texts = title_text(service, council, id, talk.body.title), attachment_text(service, council, id, talk.body.text)
         return None if talk.body.title in erased else "\n".join(filter(None, texts))
-    if (suggestion := council.beside.suggestion(id)) is not None:
+    if (suggestion := council.annotations.suggestion(id)) is not None:
         return None if suggestion.text in erased else attachment_text(service, council, id, suggestion.note) or ""
     index = council.talk.remarks[id].text
     plain = _get_cache(council).plain
@@ -176,4 +176,4 @@ def read_announced_text(service: CouncilSource, council: Council, id: bytes) -> 
         if len(plain) > _MAX_CACHED:
             plain.clear()
         plain.add(id)
-    return comment_text(service, council, id) or "" if council.beside.edits(id) else ""
+    return comment_text(service, council, id) or "" if council.annotations.edits(id) else ""

@@ -7,9 +7,9 @@ from folkmoot_protocol.council.operations.kinds import Adopt, Move
 
 def is_draft(council: Council, proposal: bytes) -> bool:
     """Return whether the proposer calls a proposal a draft, and no motion, ballot or agenda has ever named it."""
-    if proposal not in council.beside.drafted or council.withdrawn(proposal):
+    if proposal not in council.annotations.drafted or council.withdrawn(proposal):
         return False
-    if not [one.body.draft for one in council.beside.about(proposal) if isinstance(one.body, MarkDraft)][-1]:
+    if not [one.body.draft for one in council.annotations.about(proposal) if isinstance(one.body, MarkDraft)][-1]:
         return False
     if proposal in council.head.adopted:
         return False

@@ -46,7 +46,7 @@ def find_hide_requests(council: Council, id: bytes) -> tuple[Sequence[HideReques
     """Return each member's latest request to hide or show a comment or a feature's text, and whether it is hidden."""
     if (found := hooks.find_hide_requests.ask(council, id)) is not None:
         return found
-    latest, folded = council.beside.folding(id, council.membership_of(id), council.head.members)
+    latest, folded = council.annotations.folding(id, council.membership_of(id), council.head.members)
     return [
         HideRequest(one.id, one.author, one.time, one.body.hidden, one.body.reason)
         for one in latest
@@ -56,7 +56,7 @@ def find_hide_requests(council: Council, id: bytes) -> tuple[Sequence[HideReques
 
 def is_hidden(council: Council, comment: bytes) -> bool:
     """Return whether the comment with this id is hidden, so that readers have to expand it to see its text."""
-    return council.beside.folding(comment, council.membership_of(comment), council.head.members)[1]
+    return council.annotations.folding(comment, council.membership_of(comment), council.head.members)[1]
 
 
 def list_appeals(council: Council) -> Iterator[tuple[Annotation, frozenset[Membership]]]:
@@ -64,10 +64,10 @@ def list_appeals(council: Council) -> Iterator[tuple[Annotation, frozenset[Membe
 
     Each comes with a set of members: the author, and those who have answered the appeal.
     """
-    comments = {annotation.body.on for annotation in council.beside.hides.values()}
+    comments = {annotation.body.on for annotation in council.annotations.hides.values()}
     for comment in sorted(comments):
         author = council.membership_of(comment)
-        latest, folded = council.beside.folding(comment, author, council.head.members)
+        latest, folded = council.annotations.folding(comment, author, council.head.members)
         appeal_index = next((index for index, annotation in enumerate(latest) if _is_appeal(annotation, author)), None)
         if folded and appeal_index is not None:
             yield latest[appeal_index], frozenset(annotation.author for annotation in latest[appeal_index:])

@@ -166,7 +166,7 @@ def build_proposal_answer(
     versions = proposal.ordered()
     arranged = statuses.arrange(proposal)
     roots = [version.id for version in versions] + [fact.id for fact in adoptions]
-    annotations = council.beside.about(*proposal.versions)
+    annotations = council.annotations.about(*proposal.versions)
     # Members can also reply to annotations, such as a statement by someone who is strongly affected.
     roots += [annotation.id for annotation in annotations if not isinstance(annotation.body, SayInApp)]
     shown = None if newest is None or brief else select_newest_comments(council, roots, newest)
@@ -223,7 +223,7 @@ def build_proposal_answer(
                 summary.time,
                 attachment_text(service, council, summary.id, getattr(summary.body, "text", None)),
             )
-            for summary in council.beside.summaries(proposal.id)
+            for summary in council.annotations.summaries(proposal.id)
         ],
         rule=is_rule(council, proposal.id),
         closes=hooks.check_closing_report.ask(council, proposal, None if adopted is None else adopted.version),

@@ -16,7 +16,7 @@ from folkmoot_protocol.ids import format_operation_id
 
 def list_suggestions(council: Council, proposal: Proposal) -> Iterator[tuple[Annotation, Suggest]]:
     """Yield the suggestions for a proposal that were not withdrawn by erasing their text, in the order of the log."""
-    for annotation, body in council.beside.suggestions(*proposal.versions):
+    for annotation, body in council.annotations.suggestions(*proposal.versions):
         if not is_withdrawn(council, annotation.id, body):
             yield annotation, body
 
@@ -36,7 +36,7 @@ def is_base_erased(council: Council, suggestion: Suggest) -> bool:
 
 def read_suggested_text(service: CouncilSource, council: Council, suggestion: bytes) -> str | None:
     """Return the whole text of a suggestion. None if it has not arrived, or if it or its base was erased."""
-    body = council.beside.suggestion(suggestion)
+    body = council.annotations.suggestion(suggestion)
     if body is None or is_base_erased(council, body):
         return None
     return attachment_text(service, council, suggestion, body.text)
@@ -56,7 +56,9 @@ def build_suggestion_answer(
         text=None if erased else attachment_text(service, council, annotation.id, body.text),
         erased=erased,
         note=attachment_text(service, council, annotation.id, body.note),
-        likes=[format_operation_id(member) for member in council.beside.likers(annotation.id, council.head.members)],
+        likes=[
+            format_operation_id(member) for member in council.annotations.likers(annotation.id, council.head.members)
+        ],
         folding=build_hiding_answer(service, council, names, annotation.id),
     )
 

@@ -71,7 +71,7 @@ def _get_cache(council: Council) -> _Cache:
 
 def locate_version(council: Council, id: bytes) -> tuple[Proposal, Version]:
     """Return a version with its proposal. For a suggestion, that is the version on which it is based."""
-    suggestion = council.beside.suggestion(id)
+    suggestion = council.annotations.suggestion(id)
     id = id if suggestion is None else suggestion.on
     proposal = council.talk.proposals[council.talk.proposal_of[id]]
     return proposal, proposal.versions[id]
@@ -234,7 +234,7 @@ async def compare_in_thread(service: CouncilSource, council: Council, old: bytes
 
 
 def _read_title(service: CouncilSource, council: Council, id: bytes) -> str:
-    suggestion = council.beside.suggestion(id)
+    suggestion = council.annotations.suggestion(id)
     suggested = None if suggestion is None else load_title(service, council, id, suggestion.title)
     return suggested or proposal_title(service, council, *locate_version(council, id)) or ""
 

@@ -74,7 +74,7 @@ class SubjectReader:
         council = self.council
         language = self.names.language
         author = self.names.person(get_writer(council, id)).name
-        if (suggestion := council.beside.suggestion(id)) is not None:
+        if (suggestion := council.annotations.suggestion(id)) is not None:
             note = attachment_text(self._service, council, id, suggestion.note) or ""
             label = language.gettext("Suggestion")
             parts = (label, note, *self._describe_suggestion(id, suggestion))

@@ -32,13 +32,13 @@ def _find_using_version(service: CouncilSource, home: Council, text: UpwardPropo
     if council is None or text.amends is None or text.arrived is None or text.has_left:
         return None
     id = parse_operation_id(text.arrived)
-    if (body := council.beside.suggestion(id)) is None:
+    if (body := council.annotations.suggestion(id)) is None:
         return None
     proposal = council.talk.proposals[council.talk.proposal_of[body.on]]
     rivals = QuestionOutcomes(service, council).statuses.list_open(proposal)[:_MAX_RIVALS]
     versions = [find_current_text(council, proposal).version, find_base_version(council, proposal)]
     for version in (*versions, *(one.version for one in rivals)):
-        is_used = find_taking_version(service, council, council.beside.said[id], body, version)
+        is_used = find_taking_version(service, council, council.annotations.said[id], body, version)
         if is_used and find_version_above(service, home, version.id):
             return version.id
     return None

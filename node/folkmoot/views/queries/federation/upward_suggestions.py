@@ -60,7 +60,7 @@ def list_suggested_copies(
     seats = parent.branch.seats_of(home.id)
     wording = read_wording(service, home, draft)
     base_title, _ = read_wording(service, parent, base)
-    for annotation, body in parent.beside.suggestions(base):
+    for annotation, body in parent.annotations.suggestions(base):
         title = base_title if body.title is None else load_title(service, parent, annotation.id, body.title)
         if annotation.author in seats and (title, read_suggested_text(service, parent, annotation.id)) == wording:
             yield annotation.id

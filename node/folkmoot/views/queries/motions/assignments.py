@@ -20,11 +20,11 @@ def get_assignment(council: Council, decision: bytes) -> Assignment:
     roll = council.head.members
     subjects = set[bytes]()
     for ids in _list_subjects(council, decision):
-        report = council.beside.undertaking(*subjects, roll=roll).word
+        report = council.annotations.undertaking(*subjects, roll=roll).word
         if report is not None and isinstance(report.body, Undertake) and report.body.stands == "done":
             subjects = set()
         subjects |= ids
-    return council.beside.undertaking(*subjects, roll=roll)
+    return council.annotations.undertaking(*subjects, roll=roll)
 
 
 def build_assignment_answer(
@@ -60,7 +60,7 @@ def list_assigned_decisions(council: Council) -> list[bytes]:
     For an adopted text this is the id of its version in force, and for any other decision the id of its ballot.
     """
     decisions = set[bytes]()
-    for subject in council.beside.undertaken:
+    for subject in council.annotations.undertaken:
         ballot = council.ballot_box.ballots.get(subject)
         version = subject if ballot is None else ballot.adopts
         if version is not None:
@@ -95,7 +95,7 @@ def list_contributors_since(council: Council, decision: bytes, since: int) -> fr
     talk = council.talk
     contributions = [
         (annotation.author, annotation.time)
-        for annotation in council.beside.about(*subjects)
+        for annotation in council.annotations.about(*subjects)
         if not isinstance(annotation.body, Classify)
     ]
     contributions += [

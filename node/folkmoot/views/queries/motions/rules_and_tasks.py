@@ -30,12 +30,12 @@ def is_rule(council: Council, subject: bytes) -> bool | None:
 
     subject: the id of the proposal or the ballot.
     """
-    if not council.beside.classified[subject]:
+    if not council.annotations.classified[subject]:
         return None
-    if council.beside.classified[subject] > 1:
+    if council.annotations.classified[subject] > 1:
         return find_rule_label(council, subject).rule
     # Lists ask this for every decision, and a single label counts whether it is frozen or not.
-    classification = council.beside.classification(subject, get_author(council, subject))
+    classification = council.annotations.classification(subject, get_author(council, subject))
     return None if classification is None else classification[1]
 
 
@@ -81,7 +81,7 @@ def _list_classified_decisions(council: Council) -> Iterator[bytes]:
 
     Each is given as the id of the adopted version of a text, or of the ballot.
     """
-    for subject in sorted(council.beside.classified):
+    for subject in sorted(council.annotations.classified):
         ballot = council.ballot_box.ballots.get(subject)
         proposal = council.talk.proposals.get(subject)
         if proposal is not None:

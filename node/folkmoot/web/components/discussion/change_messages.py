@@ -80,7 +80,7 @@ def _find_lineage(proposal: Proposal, text: Version) -> set[bytes]:
 
 def _find_base(council: Council, proposal: Proposal, id: bytes) -> bytes | None:
     """Return the version on which a suggestion or a version is based. None if its own words may no longer be shown."""
-    suggestion = council.beside.suggestion(id)
+    suggestion = council.annotations.suggestion(id)
     if suggestion is None:
         return None if is_version_erased(council, id) else proposal.versions[id].replaces
     return None if suggestion.text in council.erased(id) else suggestion.on

@@ -124,7 +124,9 @@ def list_message_ids(council: Council, *subjects: bytes) -> list[bytes]:
     ids = set[bytes]()
     for subject in subjects:
         roots = list_roots(council, subject)
-        last = {one.author: (one.id, one.body) for one in council.beside.about(*roots) if isinstance(one.body, Touch)}
+        last = {
+            one.author: (one.id, one.body) for one in council.annotations.about(*roots) if isinstance(one.body, Touch)
+        }
         ids.update(id for id, body in last.values() if body.touched and body.text is not None)
         ids.update(id for id in roots if id in council.talks.said or (id != subject and id in council.talk.proposal_of))
         ids.update(list_contributions(council, subject))

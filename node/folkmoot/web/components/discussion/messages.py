@@ -91,7 +91,7 @@ def read_message(visit: Visit, id: bytes, *, is_secret: bool) -> Message:
     index = remarks[id].text if body is None else getattr(body, "note", getattr(body, "text", None))
     text = comment_text(service, council, id) if body is None else attachment_text(service, council, id, index)
     files = list_operation_files(service, council, id) if kind in ("comment", "talk") else []
-    folding = build_hiding_answer(service, council, visit.names, id) if council.beside.about(id) else None
+    folding = build_hiding_answer(service, council, visit.names, id) if council.annotations.about(id) else None
     message = Message(
         id=format_operation_id(id),
         kind=kind,
@@ -111,7 +111,7 @@ def read_message(visit: Visit, id: bytes, *, is_secret: bool) -> Message:
         message.text = "\n\n".join(filter(None, (title, text))) or None
         message.is_erased = bool(council.erased(id))
     if not is_secret:
-        message.likers = [visit.names.person(member) for member in council.beside.likers(id, council.head.members)]
+        message.likers = [visit.names.person(member) for member in council.annotations.likers(id, council.head.members)]
         if body is None and remarks[id].on not in remarks and (objection := parse_objection(text)) is not None:
             message.text = objection
             message.is_objection = True

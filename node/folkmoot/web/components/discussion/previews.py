@@ -196,7 +196,7 @@ def _list_sources(visit: Visit, proposal: Proposal, base: Version, ids: Sequence
     line = {version.id for version in (base, *list_bases(proposal, base))}
     sources = list[Source]()
     for id in sorted(known, key=lambda id: (dag.depth[dag.rows[id]], id)):
-        suggestion = council.beside.suggestion(id)
+        suggestion = council.annotations.suggestion(id)
         version = proposal.versions.get(id)
         if suggestion is not None and suggestion.on in proposal.versions:
             origin = proposal.versions[suggestion.on]

@@ -121,7 +121,9 @@ def build_erasure(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, 
         [f"{format_operation_id(one.id)}:{one.body.text}" for one in erasable if (one.author == visit.me) == is_own]
         for is_own in (True, False)
     )
-    suggestions = sum(one.text not in council.erased(said.id) for said, one in council.beside.suggestions(version.id))
+    suggestions = sum(
+        one.text not in council.erased(said.id) for said, one in council.annotations.suggestions(version.id)
+    )
     return Erasure(" ".join(map(str, sorted(indexes))), suggestions, own, others, len(erasable) < len(later))
 
 

@@ -59,11 +59,11 @@ def map_last_messages(visit: Visit, first: int) -> dict[bytes, bytes]:
     last = dict[bytes, bytes]()
     remarks = council.talk.remarks
     talks = council.talks.said
-    annotations = council.beside.said
+    annotations = council.annotations.said
     versions = council.talk.proposal_of
     find_subject = cache(partial(find_discussion, council))
     for id in reversed(council.dag.ids[first:]):
-        message = council.beside.suggestion(id) if id in annotations else remarks.get(id)
+        message = council.annotations.suggestion(id) if id in annotations else remarks.get(id)
         if message or id in talks or id in versions:
             subject = find_subject(message.on if message else id)
             if subject not in last and read_visible(visit, id) is not None:

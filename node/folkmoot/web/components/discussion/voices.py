@@ -150,7 +150,7 @@ def _list_objections(
         statements = statements if ballot else list_affected_by_proposal(service, council, visit.names, proposal)
     for one in statements:
         touch = parse_operation_id(one.touch)
-        yield council.beside.said[touch].author, "affected", touch, one.text
+        yield council.annotations.said[touch].author, "affected", touch, one.text
 
 
 def _map_related(visit: Visit, id: bytes) -> dict[bytes, Kind]:

@@ -17,11 +17,11 @@ def list_label_news(visit: Visit, since: int) -> Iterator[PastEvent]:
     """Yield a line for each decision that was made without a label, and labelled by someone else after `since` (ms)."""
     council = visit.council
     language = visit.names.language
-    for subject in council.beside.classified:
+    for subject in council.annotations.classified:
         ballot = council.ballot_box.ballots.get(subject)
         if not (subject in council.head.adopted if ballot is None else ballot.certified):
             continue
-        labels = (one for one in council.beside.about(subject) if isinstance(one.body, Classify))
+        labels = (one for one in council.annotations.about(subject) if isinstance(one.body, Classify))
         last = max(labels, key=lambda one: council.dag.rows[one.id])
         # Older programs recorded no arrivals, so the estimate is still needed.
         time = max(get_arrival(visit.service, council, last.id), _estimate_arrival(council, last))
