@@ -132,7 +132,7 @@ def _asked(
 
 def find_revised_proposal(council: Council) -> Proposal:
     """Return the proposal with the most versions: the house rules."""
-    return max(council.talk.proposals.values(), key=lambda proposal: len(proposal.versions))
+    return max(council.discussion.proposals.values(), key=lambda proposal: len(proposal.versions))
 
 
 def _fill_placeholders(hall: PageClient, council: Council, me: bytes) -> dict[str, object]:
@@ -142,7 +142,7 @@ def _fill_placeholders(hall: PageClient, council: Council, me: bytes) -> dict[st
     council: the one whose pages are requested.
     me: the id of the member who requests them.
     """
-    proposals, revised, now = list(council.talk.proposals), find_revised_proposal(council), time.time()
+    proposals, revised, now = list(council.discussion.proposals), find_revised_proposal(council), time.time()
     ids = {
         "council": council.id,
         "proposal": proposals[-1],
@@ -166,7 +166,7 @@ def _fill_placeholders(hall: PageClient, council: Council, me: bytes) -> dict[st
     values: dict[str, object] = {name: format_operation_id(id) for name, id in ids.items()}
     values |= dict.fromkeys(("member", "membership", "voter", "of"), values["me"])
     values |= dict.fromkeys(("operation", "id"), values["proposal"])
-    values["word"] = format_operation_id(list(council.talk.remarks)[-1])
+    values["word"] = format_operation_id(list(council.discussion.remarks)[-1])
     secret = hall.hall.calendar_links.create_link(council.id, me, "en")
     digits = hall.hall.invitation_codes.add_key_renewal(council.id, me, me)
     days = {"today": time.strftime("%Y-%m-%d"), "year": time.strftime("%Y"), "week": int(now - 7 * DAY_SECONDS) * 1000}

@@ -27,7 +27,7 @@ def run(quick: bool) -> dict[str, Any]:
     """
     with TemporaryDirectory() as folder, run_hall(Path(folder) / "hall") as hall, ExitStack() as stack:
         own = stack.enter_context(run_adas_node(Path(folder) / "ada", hall))
-        (proposal,) = hall.world.council.talk.proposals
+        (proposal,) = hall.world.council.discussion.proposals
         headers = sign_in_headers(own, ADA)
         path = own.path.removeprefix(own.url)
         events = stack.enter_context(closing(open_connection(own)))

@@ -209,7 +209,7 @@ def test_an_epoch_restores_dropped_operations_in_its_basis() -> None:
     outcome = world.insert(late)
     assert isinstance(outcome, InsertedOperation)
     assert not outcome.kept
-    assert late.operation.id not in world.council.talk.proposals
+    assert late.operation.id not in world.council.discussion.proposals
     world.say(ada, "member.absent", {})
     record = world.council.compose([*world.council.heads(), late.operation.id])
     assert isinstance(record, ComposedEpoch)
@@ -218,7 +218,7 @@ def test_an_epoch_restores_dropped_operations_in_its_basis() -> None:
     assert broken_rule(insert_signed_epoch(world, forged)) == "epoch-reasons"
     assert comparable_state(world.council) == before  # a refused epoch leaves nothing behind
     assert isinstance(insert_signed_epoch(world, record), InsertedOperation)
-    assert late.operation.id in world.council.talk.proposals
+    assert late.operation.id in world.council.discussion.proposals
 
 
 # --- one record, several operations -----------------------------------------------------------

@@ -221,7 +221,7 @@ def test_operations_after_a_members_removal_are_not_kept() -> None:
         assert isinstance(outcome, InsertedOperation)
         assert not outcome.kept
     assert (len(world.council), world.council.digest()) == (size, digest)
-    assert before in world.council.talk.proposals  # what she wrote as a member stays
+    assert before in world.council.discussion.proposals  # what she wrote as a member stays
     assert broken_rule(world.insert(world.draft(cyd.device_seed(), "merge", {}))) == "standing"
 
 

@@ -18,7 +18,7 @@ def share_draft(c, who, _, how):
 
 
 def _check_own(c, who, on):
-    if on not in c.council.talk.proposals or get_proposal(c, on).author != c.member(who):
+    if on not in c.council.discussion.proposals or get_proposal(c, on).author != c.member(who):
         raise ImpossibleAction("it is not her proposal")
 
 
@@ -53,7 +53,7 @@ class AmendmentsFeature(Feature):
 
     def can(self, c, who):
         yield OfferedAction(share_draft)
-        for proposal in c.council.talk.proposals.values():
+        for proposal in c.council.discussion.proposals.values():
             if proposal.author == c.member(who):
                 yield from (OfferedAction(deed, proposal.id) for deed in (call_draft, rename_files))
             if proposal.id in c.council.head.adopted:

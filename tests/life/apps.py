@@ -33,12 +33,12 @@ class AppsFeature(Feature):
     back: ClassVar[Mapping[Deed, Deed]] = {bring_cake: erase_cake}
 
     def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
-        for proposal in c.council.talk.proposals.values():
+        for proposal in c.council.discussion.proposals.values():
             if not c.council.withdrawn(proposal.id):
                 yield OfferedAction(bring_cake, proposal.id)
 
     def shows(self, c: Commune) -> Iterator[str]:
-        for proposal in c.council.talk.proposals:
+        for proposal in c.council.discussion.proposals:
             for entry in list_app_entries(c.shelf, c.council, proposal):
                 if not entry.erased:
                     yield f"{entry.author}: {entry.title}"

@@ -189,7 +189,7 @@ class AssembliesFeature(Feature):
             yield OfferedAction(allow_assemblies)
             return
         yield OfferedAction(gather)
-        yield from (OfferedAction(gather, proposal) for proposal in list(c.council.talk.proposals)[-1:])
+        yield from (OfferedAction(gather, proposal) for proposal in list(c.council.discussion.proposals)[-1:])
         for assembly in queries.list_assemblies(c.council):
             if queries.is_over(assembly, c.world.clock):
                 continue

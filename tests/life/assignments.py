@@ -18,7 +18,7 @@ def _get_decision(c: Commune, on: bytes) -> bytes:
     """Return the id of the version that is in force if `on` is a proposal, and `on` itself if it is a ballot. Raise
     `ImpossibleAction` if nothing is decided.
     """
-    in_force = c.council.head.in_force(on) if on in c.council.talk.proposals else None
+    in_force = c.council.head.in_force(on) if on in c.council.discussion.proposals else None
     if in_force is None and on not in c.council.ballot_box.ballots:
         raise ImpossibleAction("nothing is decided there")
     return on if in_force is None else in_force.version
@@ -69,11 +69,11 @@ class AssignmentsFeature(Feature):
     back: ClassVar[Mapping[Deed, Deed]] = {take_on: give_up}
 
     def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
-        for subject in [*c.council.talk.proposals, *c.council.ballot_box.ballots]:
+        for subject in [*c.council.discussion.proposals, *c.council.ballot_box.ballots]:
             yield OfferedAction(call_rule, subject)
             yield OfferedAction(call_task, subject)
         for decision in list_assigned_decisions(c.council):
-            on = c.council.talk.proposal_of.get(decision, decision)
+            on = c.council.discussion.proposal_of.get(decision, decision)
             assignment = get_assignment(c.council, decision)
             yield OfferedAction(done if c.member(who) in assignment.people else take_on, on, 2)
             yield OfferedAction(give_up if c.member(who) in assignment.people else look_again, on)
@@ -86,5 +86,5 @@ class AssignmentsFeature(Feature):
             if is_rule(c.council, find_subject(c.council, decision)):
                 continue
             if word.body.stands != "done" and day_start(word.body.by, None) <= c.world.clock:
-                on = c.council.talk.proposal_of.get(decision, decision)
+                on = c.council.discussion.proposal_of.get(decision, decision)
                 yield ExpectedItem(frozenset({on}), f"what {c.called(word.author)} took on")

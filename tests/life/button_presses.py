@@ -34,7 +34,7 @@ def _dispute_entry(c: Commune, who: str, on: bytes, _: int) -> None:
 
 def _agree(c: Commune, who: str, on: bytes, how: int) -> None:
     """agrees; if it is a proposal, to the first open version or merge for which they have something left to sign"""
-    proposal = c.council.talk.proposals.get(on)
+    proposal = c.council.discussion.proposals.get(on)
     for choice in () if proposal is None else list_choices(c, proposal):
         with suppress(ImpossibleAction):
             return agree_to_version(c, who, choice.ids[0])
@@ -135,7 +135,7 @@ def find_broken_button(c: Commune) -> str | None:
 
 
 def _press_button(c: Commune, button: _Button) -> str | None:
-    c.apart, proposal = {}, c.council.talk.proposals.get(parse_operation_id(button.about.id))
+    c.apart, proposal = {}, c.council.discussion.proposals.get(parse_operation_id(button.about.id))
     has_rivals = proposal is not None and len(list_choices(c, proposal)) > 1  # each of them is a question of its own
     try:
         button.do(c, button.who, parse_operation_id(button.about.id), 0)

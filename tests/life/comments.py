@@ -78,7 +78,7 @@ class CommentsFeature(Feature):
     back: ClassVar[Mapping[Deed, Deed]] = {fold: unfold, touch: untouch, like: unlike}
 
     def can(self, c: Commune, who: str) -> Iterator[OfferedAction]:
-        for proposal in c.council.talk.proposals.values():
+        for proposal in c.council.discussion.proposals.values():
             yield OfferedAction(remark, proposal.id)
             if proposal.author == c.member(who):
                 yield OfferedAction(erase_words, proposal.id)
@@ -88,7 +88,7 @@ class CommentsFeature(Feature):
                 yield OfferedAction(remark, operation.id)
             elif operation.kind in ("comment.write", "proposal.suggest"):
                 yield OfferedAction(like, operation.id)
-        for comment_id, comment in c.council.talk.remarks.items():
+        for comment_id, comment in c.council.discussion.remarks.items():
             if comment.author == c.member(who):
                 yield OfferedAction(erase_words, comment_id)
                 yield OfferedAction(edit_words, comment_id)

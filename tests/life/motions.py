@@ -70,7 +70,7 @@ def agree(c: Commune, who: str, on: bytes, _: int) -> None:
         raise ImpossibleAction("it is about them")
     if not c.has_vote(who):
         raise ImpossibleAction("they have no shares")
-    if on in c.council.talk.proposal_of:
+    if on in c.council.discussion.proposal_of:
         agree_to_version(c, who, find_asked(c, on))
     else:
         c.agree(who, on)
@@ -78,10 +78,10 @@ def agree(c: Commune, who: str, on: bytes, _: int) -> None:
 
 def disagree(c: Commune, who: str, on: bytes, _: int) -> None:
     """withdraws their agreement"""
-    if on not in c.council.talk.proposal_of:
+    if on not in c.council.discussion.proposal_of:
         c.disagree(who, on)
         return
-    choices = list_choices(c, get_proposal(c, on)) if on in c.council.talk.proposals else [find_choice(c, on)]
+    choices = list_choices(c, get_proposal(c, on)) if on in c.council.discussion.proposals else [find_choice(c, on)]
     if not withdraw_from(c, who, next((one.ids for one in choices if one and c.member(who) in one.yes), [])):
         raise ImpossibleAction("she did not agree")
 
@@ -230,7 +230,7 @@ class MotionsFeature(Feature):
                 yield OfferedAction(question, on)
             else:
                 yield OfferedAction(disagree, on)
-        for proposal in council.talk.proposals.values():
+        for proposal in council.discussion.proposals.values():
             if not council.withdrawn(proposal.id):
                 yield OfferedAction(change, proposal.id)
                 if proposal.versions[proposal.id].author == me and council.adopted(proposal.id) is None:
@@ -239,7 +239,7 @@ class MotionsFeature(Feature):
     def open(self, c: Commune) -> Iterator[ExpectedItem]:
         shelf, council = c.shelf, c.council
         here, pending = c.here(), council.pending()
-        for proposal in council.talk.proposals.values():
+        for proposal in council.discussion.proposals.values():
             for choice in self._list_asked(c, proposal)[:1]:
                 answered = self._list_decided(c, choice)
                 if choice.yes or c.called(choice.versions[0].author) in here or len(answered) < len(here):
@@ -290,7 +290,7 @@ class MotionsFeature(Feature):
         return {cast.voter for ballot in ballots for id, cast in ballot.casts.items() if order.index(id) > start}
 
     def waits(self, c: Commune, who: str) -> Iterator[ExpectedItem]:
-        for proposal in c.council.talk.proposals.values():
+        for proposal in c.council.discussion.proposals.values():
             choices = self._list_asked(c, proposal)
             alternatives = [one for one in choices if one.role == "alternative"]
             is_settled = c.council.adopted(proposal.id) != c.council.head.adopted.get(proposal.id)

@@ -72,9 +72,9 @@ class Choice(NamedTuple):
 
 def get_proposal(c: Commune, version: bytes) -> Proposal:
     """Return the proposal to which a version belongs. Raise `ImpossibleAction` if the id is not that of a version."""
-    if version not in c.council.talk.proposal_of:
+    if version not in c.council.discussion.proposal_of:
         raise ImpossibleAction("it is not a text")
-    return c.council.talk.proposals[c.council.talk.proposal_of[version]]
+    return c.council.discussion.proposals[c.council.discussion.proposal_of[version]]
 
 
 def get_version(c: Commune, id: bytes) -> Version:

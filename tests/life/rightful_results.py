@@ -25,7 +25,7 @@ def find_wrongful_results(council: Council) -> Iterator[str]:
         for effect in link.effects:
             if effect["kind"] == "agenda":
                 versions = (item.version for item in council.assemblies[effect["call"]].agenda if item.version)
-                held[effect["call"]] = {council.talk.proposal_of[one] for one in versions if effect["held"]}
+                held[effect["call"]] = {council.discussion.proposal_of[one] for one in versions if effect["held"]}
             elif effect["kind"] == "adopt" and "assents" in effect and effect["proposal"] in chain(*held.values()):
                 yield "members adopted a text that an assembly was about to decide"
         for effect in link.effects[:1]:

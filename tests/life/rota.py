@@ -139,7 +139,7 @@ class RotaFeature(Feature):
             is_over = date.fromisoformat(body.day) + timedelta(days=body.days) <= c.day
             has_shifts = any(count_needed_shifts(c.council, date.fromisoformat(body.day), body.days).values())
             if has_shifts and not is_replaced and not is_over and any(who not in members for who, _ in body.people):
-                on = c.council.talk.proposal_of[body.on]
+                on = c.council.discussion.proposal_of[body.on]
                 yield ExpectedItem(frozenset({on}), "a list that is proposed and has tasks for who has left")
 
     def shows(self, c: Commune) -> Iterator[str]:

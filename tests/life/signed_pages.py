@@ -52,7 +52,7 @@ def find_misleading_pages(c: Commune) -> list[str]:
     They are read by the member who agrees to the fewest versions, since she has the most buttons, and by one who
     agrees to the most.
     """
-    proposals = sorted(c.council.talk.proposals.values(), key=lambda one: -len(one.versions))[:_MAX_PROPOSALS]
+    proposals = sorted(c.council.discussion.proposals.values(), key=lambda one: -len(one.versions))[:_MAX_PROPOSALS]
     choices = [choice for proposal in proposals for choice in list_choices(c, proposal)]
     names = [name for name in c.staying() if has_phone(c, name) and c.has_vote(name)]
     names.sort(key=lambda name: sum(c.member(name) in choice.yes for choice in choices))
@@ -173,7 +173,7 @@ class _PageReader:
             match, row = _PROPOSAL_LINK.search(link.attributes["href"]), link.closest("li")
             if match is None or row is None:
                 continue
-            proposal = c.council.talk.proposals[parse_operation_id(match[1])]
+            proposal = c.council.discussion.proposals[parse_operation_id(match[1])]
             version = parse_operation_id(match[2]) if match[2] else find_text(c, proposal).id
             if version not in adopted:
                 self.problems.append("Decided leads to a version that was not adopted")
@@ -194,9 +194,9 @@ class _PageReader:
     async def read_ballots(self) -> None:
         """Read the pages of the votes that would adopt a text. They must show that version and no other."""
         c = self._c
-        texts = {tuple(list_lines(read_words(c, id).text)) for id in c.council.talk.proposal_of} - {()}
+        texts = {tuple(list_lines(read_words(c, id).text)) for id in c.council.discussion.proposal_of} - {()}
         for ballot in c.council.ballot_box.ballots.values():
-            if ballot.adopts not in c.council.talk.proposal_of:
+            if ballot.adopts not in c.council.discussion.proposal_of:
                 continue
             page = await self._open(f"/b/{format_operation_id(ballot.id)}")
             shown = [one for one in page.select(".doc") if tuple(one.read()) in texts]
@@ -279,7 +279,7 @@ class _PageReader:
     def _list_forms(self, page: Element) -> list[Element]:
         """List the forms that agree to a version, or to a motion that would adopt one."""
         council = self._c.council
-        versions = {*council.talk.proposal_of}
+        versions = {*council.discussion.proposal_of}
         versions |= {id for id, one in council.pending().motions.items() if hasattr(one.effect, "version")}
         return [
             form

@@ -32,7 +32,7 @@ def list_lines(text: str | None) -> list[str]:
 
 def is_decided(c: Commune, version: bytes) -> bool:
     """Return whether a version is the adopted one, or the one in force."""
-    head, proposal = c.council.head, c.council.talk.proposal_of[version]
+    head, proposal = c.council.head, c.council.discussion.proposal_of[version]
     return any(one and one.version == version for one in (head.adopted.get(proposal), head.in_force(proposal)))
 
 
@@ -44,12 +44,12 @@ def list_plan_versions(c: Commune, plan: AgreeingAnswer) -> set[bytes]:
 
 def find_misquoted_texts(c: Commune, name: str) -> Iterator[str]:
     """Yield a message for each text that the API or the terminal gives to the member `name` in other words."""
-    for proposal in c.council.talk.proposals.values():
+    for proposal in c.council.discussion.proposals.values():
         answer = build_proposal_answer(c.shelf, c.council, proposal)
         yield from _check_answer(c, name, proposal, answer)
         yield from _check_terminal(c, name, proposal, answer)
     for ballot in c.council.ballot_box.ballots.values():
-        if ballot.adopts in c.council.talk.proposal_of:
+        if ballot.adopts in c.council.discussion.proposal_of:
             title, text = read_words(c, ballot.adopts)
             given = [
                 (one.title if title else None, one.text)

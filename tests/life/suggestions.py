@@ -247,7 +247,7 @@ class SuggestionsFeature(Feature):
         me = c.member(who)
         yield OfferedAction(propose_fees, often=2)
         yield OfferedAction(let_guests_read)
-        for proposal in c.council.talk.proposals.values():
+        for proposal in c.council.discussion.proposals.values():
             if c.council.withdrawn(proposal.id):
                 continue
             for deed in (suggest_change, propose_other, comment_on_paragraph, still_agree):

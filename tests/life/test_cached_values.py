@@ -143,7 +143,7 @@ def test_cached_values_equal_newly_computed_ones(seed: int, monkeypatch: pytest.
             fresh = c.copy()
             assert compute_page_values(c.shelf, c.council) == compute_page_values(fresh.shelf, fresh.council)
             assert read_cached_values(c.council, c.council) == read_cached_values(fresh.council, c.council)
-            for proposal in c.council.talk.proposals:
+            for proposal in c.council.discussion.proposals:
                 entries = [
                     msgspec.json.decode(one) for one in get_app_changes(c.shelf, c.council, proposal).entries or ()
                 ]

@@ -154,7 +154,7 @@ def test_status_of_a_rejected_text_reports_the_vote() -> None:
     c = commune_after(
         "Ada propose; Ben ask_text 1; Ada vote 2 1; Ben vote 2 1; Cyd vote 2 1; Dov vote 2 1; Ada a_day - 2"
     )
-    proposal = c.council.talk.proposals[c.made[1]]
+    proposal = c.council.discussion.proposals[c.made[1]]
     shown = build_proposal_line(
         c.shelf, c.council, ProposalStatuses(c.shelf, c.council, PeopleNames(c.shelf, c.council)), proposal
     )

@@ -11,7 +11,7 @@ __all__ = ["find_text_faults"]
 
 def find_text_faults(c, items):
     """Yield a sentence for each broken law. items: the product's pending items by id."""
-    for proposal in c.council.talk.proposals.values():
+    for proposal in c.council.discussion.proposals.values():
         answer = build_proposal_answer(c.shelf, c.council, proposal, brief=True)
         requests = [one for item in items.get(proposal.id, ()) for one in item.requests if one.members]
         if answer.standing.draft != is_draft(c, proposal):

@@ -27,7 +27,7 @@ def find_asked(c: Commune, on: bytes) -> bytes:
 
     The id of a proposal stands for the version about which members are asked first. Any other id stands for itself.
     """
-    proposal = c.council.talk.proposals.get(on)
+    proposal = c.council.discussion.proposals.get(on)
     return on if proposal is None else next((one.ids[0] for one in list_choices(c, proposal)), on)
 
 

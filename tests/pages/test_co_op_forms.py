@@ -91,7 +91,7 @@ def test_groups_and_an_elected_board_are_proposed(co_op: CoOp) -> None:
     "tests/pages/test_main_pages.py::test_member_starts_a_vote",
 )
 def test_a_committee_votes_on_the_text_that_was_handed_to_it(co_op: CoOp) -> None:
-    (proposal,) = co_op.world.council.talk.proposals
+    (proposal,) = co_op.world.council.discussion.proposals
     lea = co_op.open(LEA, f"/new?committee=Neighbours&handed={format_operation_id(proposal)}")
     expect(lea.get_by_label("What do you want to know?")).to_have_value("Move the ramp?")
     press_button(lea, "Ask Neighbours")

@@ -82,7 +82,7 @@ def test_summary_of_reasons_keeps_its_earlier_versions(phones: Phones, hall: Run
 def test_only_members_can_be_muted(hall: RunningHall) -> None:
     path = hall.path.removeprefix(hall.url)
     headers = sign_in_headers(hall, BEN)
-    (proposal, *_) = hall.world.council.talk.proposals
+    (proposal, *_) = hall.world.council.discussion.proposals
     for member in (format_operation_id(proposal), "", "nobody"):
         assert post_json(hall, f"{path}/unread", {"member": member, "muted": True}, **headers).status in (400, 403), (
             member

@@ -90,7 +90,7 @@ def like_idea(house: RunningHall, title: str, people: Sequence[Person]) -> None:
 def withdraw_proposals(hall: RunningHall) -> None:
     """Withdraw the proposals with which a hall starts, so that nothing waits for its members."""
     council = hall.world.council
-    for proposal in council.talk.proposals:
+    for proposal in council.discussion.proposals:
         hall.node.say(
             ADA, council.id, "proposal.withdraw", {"proposal": proposal}, needs=[format_operation_id(proposal)]
         )

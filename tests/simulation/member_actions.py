@@ -55,24 +55,26 @@ def _open(people: "People", voice: "Actor") -> None:
 def _amend_proposal(people: "People", voice: "Actor") -> None:
     version = _pick_version(people, voice)
     if version is not None:
-        body = {"proposal": voice.council.talk.proposal_of[version], "replaces": version, "text": 0}
+        body = {"proposal": voice.council.discussion.proposal_of[version], "replaces": version, "text": 0}
         people.say(voice, "proposal.amend", body, (version,), (attachment(f"better {people.acts}"),))
 
 
 def _pick_version(people: "People", voice: "Actor") -> bytes | None:
-    versions = sorted(voice.council.talk.proposal_of)
+    versions = sorted(voice.council.discussion.proposal_of)
     return people.chance.choice(versions) if versions else None
 
 
 def _withdraw_proposal(people: "People", voice: "Actor") -> None:
-    own_ids = [p.id for _, p in sorted(voice.council.talk.proposals.items()) if p.author == voice.member.membership]
+    own_ids = [
+        p.id for _, p in sorted(voice.council.discussion.proposals.items()) if p.author == voice.member.membership
+    ]
     if own_ids:
         proposal = people.chance.choice(own_ids)
         people.say(voice, "proposal.withdraw", {"proposal": proposal}, (proposal,))
 
 
 def _erase_own_comment(people: "People", voice: "Actor") -> None:
-    remarks = voice.council.talk.remarks
+    remarks = voice.council.discussion.remarks
     own_ids = sorted(id for id, remark in remarks.items() if remark.author == voice.member.membership)
     if own_ids:
         target = people.chance.choice(own_ids)
@@ -129,7 +131,7 @@ def _withdraw_assent(people: "People", voice: "Actor") -> None:
 def _move_adoption(people: "People", voice: "Actor") -> None:
     version = _pick_version(people, voice)
     if version is not None:
-        proposal = voice.council.talk.proposal_of[version]
+        proposal = voice.council.discussion.proposal_of[version]
         adopted = voice.council.head.adopted.get(proposal)
         effect = {"kind": "adopt", "proposal": proposal, "version": version}
         _move(people, voice, effect | ({} if adopted is None else {"replaces": adopted.version}), (version,))

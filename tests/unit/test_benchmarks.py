@@ -79,7 +79,9 @@ def test_the_house_rules_of_years_have_the_stated_size():
     rules = find_revised_proposal(council)
     assert len(rules.versions) == 20
     assert len(council.annotations.suggestions(*rules.versions)) == 50
-    assert sum(remark.time >= rules.versions[rules.id].time for remark in council.talk.remarks.values()) == 200 + 1
+    assert (
+        sum(remark.time >= rules.versions[rules.id].time for remark in council.discussion.remarks.values()) == 200 + 1
+    )
     assert rules.id not in council.head.adopted
 
 

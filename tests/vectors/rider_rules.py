@@ -16,7 +16,7 @@ __all__ = ["adopt_by_twins", "attach_riders", "hold_assembly", "riders_assembly_
 
 def _build_riders(council: Council, text: bytes) -> dict[str, dict[str, Any]]:
     """Return the bodies of a closing and of a list for a day of its own, by kind."""
-    periods, day = council.book.periods(), f"2027-03-{1 + list(council.talk.proposals).index(text):02}"
+    periods, day = council.book.periods(), f"2027-03-{1 + list(council.discussion.proposals).index(text):02}"
     plan = {"day": day, "days": 1, "tasks": [["Bins", "plain"]], "people": [[council.id, 4]], "shifts": [[0, 0, 0]]}
     closing = {"balances": compute_balances_digest({}), "after": periods[-1].close if periods else None}
     return {"rota.list": {"on": text, **plan}, "book.close": {"on": text, **closing}}

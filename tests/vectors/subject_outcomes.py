@@ -129,37 +129,40 @@ def _describe_orders(council: Council) -> dict[str, Any]:
 
 def _describe_annotations(council: Council) -> dict[str, Any]:
     """Return the annotations on proposals and ballots. Those on a proposal's versions are listed under the proposal."""
-    annotations, talk, roll = council.annotations, council.talk, council.head.members
-    about = {id: tuple(proposal.versions) for id, proposal in talk.proposals.items()}
+    annotations, discussion, roll = council.annotations, council.discussion, council.head.members
+    about = {id: tuple(proposal.versions) for id, proposal in discussion.proposals.items()}
     about |= {id: (id,) for id, ballot in council.ballot_box.ballots.items() if not is_about_people(ballot)}
     touched = {
         on.hex(): sorted(annotation.author.hex() for annotation in annotations.touched(*ids))
         for on, ids in about.items()
     }
-    authors = {id: remark.author for id, remark in talk.remarks.items()}
+    authors = {id: remark.author for id, remark in discussion.remarks.items()}
     authors |= {
         id: said.author
         for id, said in (annotations.said | council.meetings.said | council.ideas.said | council.talks.said).items()
     }
     deeds = {}
-    for on in [*talk.proposal_of, *council.ballot_box.ballots]:
+    for on in [*discussion.proposal_of, *council.ballot_box.ballots]:
         if annotations.undertaken[on]:
             done = annotations.undertaking(on, roll=roll)
             deeds[on.hex()] = {
                 "people": sorted(who.hex() for who in done.people if who in roll),
                 "word": None if done.word is None else done.word.id.hex(),
             }
-    owners = {id: proposal.author for id, proposal in talk.proposals.items()}
+    owners = {id: proposal.author for id, proposal in discussion.proposals.items()}
     owners |= {id: ballot.opener for id, ballot in council.ballot_box.ballots.items()}
     rules = {on: annotations.classification(on, owner) for on, owner in owners.items() if annotations.classified[on]}
     files = {
         on.hex(): annotation.id.hex() for on in council.dag.ids if (annotation := annotations.names(on)) is not None
     }
     entries = {
-        app.hex(): _format_ids(annotation.id for annotation, _ in annotations.entries(app)) for app in talk.proposals
+        app.hex(): _format_ids(annotation.id for annotation, _ in annotations.entries(app))
+        for app in discussion.proposals
     }
     edits = {
-        on.hex(): _format_ids(one.id for one in annotations.edits(on)) for on in talk.remarks if annotations.edits(on)
+        on.hex(): _format_ids(one.id for one in annotations.edits(on))
+        for on in discussion.remarks
+        if annotations.edits(on)
     }
     suggestions = {
         on.hex(): _format_ids(one.id for one, _ in annotations.suggestions(on)) for on in annotations.suggested

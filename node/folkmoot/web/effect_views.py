@@ -106,9 +106,9 @@ def _map_notes(visit: Visit, effect: Mapping[str, Any]) -> dict[str, str]:
 def _find_address(visit: Visit, id: bytes | None) -> str:
     if id is None or id not in visit.council.dag.rows:
         return ""
-    if id in visit.council.talk.remarks:
+    if id in visit.council.discussion.remarks:
         return f"{visit.path}/w/{format_operation_id(id)}"
-    path = visit.get_version_path(id) if id in visit.council.talk.proposal_of else visit.get_page_path(id)
+    path = visit.get_version_path(id) if id in visit.council.discussion.proposal_of else visit.get_page_path(id)
     # Operations without a page get the address of a motion.
     return path if id in visit.council.motions or not path.startswith(f"{visit.path}/m/") else ""
 

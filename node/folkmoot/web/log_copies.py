@@ -170,9 +170,9 @@ def list_roll(link: BranchEpoch) -> list[Any]:
 def _list_adopted(council: Council, link: BranchEpoch) -> Iterator[tuple[bytes, bytes]]:
     """Yield each version that an epoch adopts, with the version that has its title."""
     for effect in link.effects:
-        if effect["kind"] in ("adopt", "in-force") and effect["version"] in council.talk.proposal_of:
+        if effect["kind"] in ("adopt", "in-force") and effect["version"] in council.discussion.proposal_of:
             version = effect["version"]
-            titled = council.talk.proposals[council.talk.proposal_of[version]].titled(version)
+            titled = council.discussion.proposals[council.discussion.proposal_of[version]].titled(version)
             yield version, version if titled is None else titled.id
 
 
@@ -251,7 +251,7 @@ def _list_erasures(council: Council) -> list[_Erasure]:
     Phones read the council's own erasures from its epochs. The words of passes that have ended are included, and
     so is all else that is erased with something: edits, suggestions, the names of files, and copies in the accounts.
     """
-    requests = council.talk.erasures
+    requests = council.discussion.erasures
     in_bulk = sum(subject.count_operations() for subject in council.fold.bulk_subjects)
     counts = (len(council.passes.said), len(council.annotations.said), in_bulk)
     key = (council.head.digest, sum(map(len, requests.values())), *counts)
@@ -264,7 +264,7 @@ def _list_erasures(council: Council) -> list[_Erasure]:
                 found += [(id, index, by) for index in indexes if index in erased]
         found += [(id, index, id) for id in council.passes.said for index in sorted(council.passes.erased(id))]
         for edit in council.fold.list_derived_erasures():
-            unreported = edit.indices - council.talk.erased(edit.operation)
+            unreported = edit.indices - council.discussion.erased(edit.operation)
             found += [(edit.operation, index, edit.operation) for index in unreported]
         cached = _erasures[council] = (key, sorted(found, key=lambda erasure: council.dag.rows[erasure[2]]))
     return cached[1]

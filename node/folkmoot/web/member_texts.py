@@ -44,7 +44,7 @@ def list_texts(council: Council, id: bytes) -> Iterator[tuple[TextKey, int]]:
 
     The time of a ballot's text is its deadline.
     """
-    if (remark := council.talk.remarks.get(id)) is not None:
+    if (remark := council.discussion.remarks.get(id)) is not None:
         yield (id, remark.text), remark.time
         return
     body = find_body(council, id)
@@ -60,8 +60,8 @@ def list_texts(council: Council, id: bytes) -> Iterator[tuple[TextKey, int]]:
 
 def find_body(council: Council, id: bytes) -> Body | None:
     """Return the fields of an operation that has an effect and may have texts. None for comments."""
-    if id in council.talk.proposal_of:
-        return council.talk.proposals[council.talk.proposal_of[id]].versions[id].body
+    if id in council.discussion.proposal_of:
+        return council.discussion.proposals[council.discussion.proposal_of[id]].versions[id].body
     record = (
         council.annotations.said.get(id)
         or council.ballot_box.ballots.get(id)
@@ -108,7 +108,7 @@ def find_subject(council: Council, id: bytes) -> bytes:
 
 
 def _find_ballot_of_vote(council: Council, id: bytes) -> Ballot | None:
-    if id in council.talk.remarks or find_body(council, id) is not None:
+    if id in council.discussion.remarks or find_body(council, id) is not None:
         return None
     return next((ballot for ballot in council.ballot_box.ballots.values() if id in ballot.casts), None)
 
@@ -145,16 +145,16 @@ def is_shown(council: Council, id: bytes) -> bool:
     unless it is secret.
     """
     body = find_body(council, id)
-    if body is None and id not in council.talk.remarks:
+    if body is None and id not in council.discussion.remarks:
         ballot = _find_ballot_of_vote(council, id)
         return ballot is not None and not ballot.secret and id in (find_counted_votes(ballot) or ())
     if isinstance(body, EditComment):
-        remark = council.talk.remarks.get(body.on)
+        remark = council.discussion.remarks.get(body.on)
         return remark is not None and remark.text not in council.erased(body.on) and is_shown(council, body.on)
     if is_folded(council, id) or is_withdrawn_question(council, get_comment_subject(council, id)):
         return False
-    if id in council.talk.proposal_of and is_version_erased(council, id):
-        current = find_current_text(council, council.talk.proposals[council.talk.proposal_of[id]])
+    if id in council.discussion.proposal_of and is_version_erased(council, id):
+        current = find_current_text(council, council.discussion.proposals[council.discussion.proposal_of[id]])
         return current.why == "decided" and current.version.id == id
     match body:
         case Suggest():
@@ -177,16 +177,16 @@ def find_page(council: Council, id: bytes) -> str:
         id = ballot.id
     while isinstance(body := find_body(council, id), EditComment | NameFiles | Hide):
         id = body.on
-    talk = council.talk
+    discussion = council.discussion
     name = format_operation_id(id)
-    if id in talk.proposal_of:
-        proposal = talk.proposals[talk.proposal_of[id]]
+    if id in discussion.proposal_of:
+        proposal = discussion.proposals[discussion.proposal_of[id]]
         is_text = find_current_text(council, proposal).version.id == id
         return f"p/{format_operation_id(proposal.id)}{'' if is_text else f'?text={name}'}"
     if id in council.anchors.said:
         return f"question/{format_operation_id(council.anchors.said[id].body.on)}"
     if isinstance(body, Suggest):
-        return f"p/{format_operation_id(talk.proposal_of[body.on])}/s/{name}"
+        return f"p/{format_operation_id(discussion.proposal_of[body.on])}/s/{name}"
     if (texts := find_feature_texts(council, id)) is not None:
         return texts.find_page(council, id) or f"w/{name}"
     return f"{'b' if id in council.ballot_box.ballots else _PAGES.get(type(body), 'w')}/{name}"
@@ -207,7 +207,7 @@ def _read_suggested(service: CouncilSource, council: Council, body: Suggest, ind
     """Return a suggestion's title if it is new, or the sentences of its text that its base does not have."""
     if is_base_erased(council, body):
         return None
-    proposal = council.talk.proposals[council.talk.proposal_of[body.on]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[body.on]]
     base = proposal.versions[body.on] if index == body.text else proposal.titled(body.on) or proposal.versions[body.on]
     before = attachment_text(service, council, base.id, base.body.text if index == body.text else base.body.title)
     if before is None:

@@ -133,9 +133,10 @@ def draft_assent(visit: VisitDependency, what: FromPath[str], data: JSONBody[Ass
     """
     member = visit.me if data.voter is None else Membership(parse_operation_id(data.voter))
     id: bytes = parse_operation_id(what)
-    talk = visit.council.talk
-    if id in talk.proposal_of:  # The id of a proposal is that of its first version, and pages mean exactly that one.
-        proposal = talk.proposals[talk.proposal_of[id]]
+    discussion = visit.council.discussion
+    # The id of a proposal is that of its first version, and pages mean exactly that one.
+    if id in discussion.proposal_of:
+        proposal = discussion.proposals[discussion.proposal_of[id]]
         plan = build_version_plan(visit.service, visit.council, proposal, id, member, data.holds, data.matter)
     else:
         plan = build_assent_plan(visit.service, visit.council, id, member)

@@ -99,7 +99,7 @@ def _find_list(council: Council, id: bytes) -> str | None:
     """
     if is_folded(council, id):
         return None
-    if id in council.talk.remarks:
+    if id in council.discussion.remarks:
         subject = get_comment_subject(council, id)
         if list_edits(council, id) or find_body(council, subject) is None:
             return None
@@ -108,7 +108,7 @@ def _find_list(council: Council, id: bytes) -> str | None:
     if texts is not None and (listing := texts.find_list(council, id)) is not None:
         return listing
     body = find_body(council, id)
-    if body is None or getattr(body, "files", None) or council.talk.thread.get(id) or not is_shown(council, id):
+    if body is None or getattr(body, "files", None) or council.discussion.thread.get(id) or not is_shown(council, id):
         return None
     listed = body.on if isinstance(body, SayInApp) else id  # The list of all texts has the words of a post in an app.
     page = find_page(council, listed).partition("?")[0]

@@ -33,7 +33,7 @@ def list_parts(council: Council, entry: TextKey) -> list[TextKey]:
     A version may have inherited its title. A vote also has the title of the version that it would adopt.
     """
     id = entry[0]
-    body = None if id in council.talk.remarks else find_body(council, id)
+    body = None if id in council.discussion.remarks else find_body(council, id)
     if body is None or find_import(body) is not None:
         return [entry]
     ballot = council.ballot_box.ballots.get(id)
@@ -43,9 +43,9 @@ def list_parts(council: Council, entry: TextKey) -> list[TextKey]:
 
 
 def _find_version_title(council: Council, version: bytes | None) -> TextKey | None:
-    if version is None or version not in council.talk.proposal_of:
+    if version is None or version not in council.discussion.proposal_of:
         return None
-    titled = council.talk.proposals[council.talk.proposal_of[version]].titled(version)
+    titled = council.discussion.proposals[council.discussion.proposal_of[version]].titled(version)
     return None if titled is None or titled.body.title is None else (titled.id, titled.body.title)
 
 

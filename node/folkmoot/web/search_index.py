@@ -112,7 +112,7 @@ _Hit = tuple[int, TextKey]  # The time is negated, so that the newest text sorts
 
 def is_in_force(council: Council, id: bytes) -> bool:
     """Return whether an operation is the version of a text that is in force."""
-    text = council.head.in_force(council.talk.proposal_of[id]) if id in council.talk.proposal_of else None
+    text = council.head.in_force(council.discussion.proposal_of[id]) if id in council.discussion.proposal_of else None
     return text is not None and text.version == id
 
 
@@ -195,7 +195,7 @@ class _CouncilTexts:
         if texts:
             self._new.append((hit, "\n".join(texts)))  # No term has a line break, so no phrase spans two texts.
             id = hit[1][0]
-            if id in council.talk.proposal_of or id in council.ballot_box.ballots:
+            if id in council.discussion.proposal_of or id in council.ballot_box.ballots:
                 self._proposed.append(self._new[-1])
 
     def find_decided(self, words: Sequence[str]) -> Iterator[_Hit]:
@@ -313,7 +313,7 @@ class _Repetitions:
         body = find_body(council, id)
         if find_import(body) is not None:
             return True  # Each of its texts is another entry.
-        if id in council.talk.proposal_of:
+        if id in council.discussion.proposal_of:
             if result.subject not in self._versions:
                 self._versions[result.subject] = self._search_current_text(council, result.subject)
             if self._versions[result.subject].setdefault((result.before, result.match, result.after), id) != id:
@@ -324,7 +324,7 @@ class _Repetitions:
         return is_new
 
     def _search_current_text(self, council: Council, proposal: bytes) -> dict[Excerpt, bytes]:
-        current = find_current_text(council, council.talk.proposals[proposal]).version.id
+        current = find_current_text(council, council.discussion.proposals[proposal]).version.id
         entries = list_entries(council, current) if is_shown(council, current) else ()
         excerpts = (search_entry(self._service, council, key, self._terms) for key, _ in entries)
         return {excerpt: current for excerpt in excerpts if excerpt is not None}

@@ -68,9 +68,9 @@ def _name_untitled(council: Council, id: bytes, language: Language) -> str:
 def _describe_author(council: Council, id: bytes, name: str, language: Language) -> str:
     if council.annotations.suggestion(id) is not None:
         return language.gettext("A suggestion by %(name)s", name=name)
-    if id not in council.talk.proposal_of:
+    if id not in council.discussion.proposal_of:
         return name
-    current = find_current_text(council, council.talk.proposals[council.talk.proposal_of[id]])
+    current = find_current_text(council, council.discussion.proposals[council.discussion.proposal_of[id]])
     if current.version.id == id:
         return name
     if current.why == "decided":

@@ -137,8 +137,8 @@ class Visit:
         later = [
             hall.service.get_rows(council.id)[council.dag.rows[id]] - 1
             for council in self._councils
-            for id in council.talk.since(marks.time)
-            if council.talk.remarks[id].time <= now
+            for id in council.discussion.since(marks.time)
+            if council.discussion.remarks[id].time <= now
         ]
         return ReadMarks(self.position, now, min(later, default=self.position.row), {})
 
@@ -193,7 +193,7 @@ class Visit:
 
     def get_version_path(self, version: bytes) -> str:
         """Return the path of the page that shows exactly this version of a proposal, even if it is the first."""
-        return f"{self.get_page_path(self.council.talk.proposal_of[version])}?text={format_operation_id(version)}"
+        return f"{self.get_page_path(self.council.discussion.proposal_of[version])}?text={format_operation_id(version)}"
 
     def get_page_path(self, id: bytes) -> str:
         """Return the path of the page that shows an operation, such as a ballot, proposal, motion or accounting entry.
@@ -201,13 +201,13 @@ class Visit:
         For a vote, this is its ballot's page. For an operation without a page, it is that of the latest comment on it.
         """
         ballots = self.council.ballot_box.ballots
-        talk = self.council.talk
-        if id in ballots or id in talk.proposals:
+        discussion = self.council.discussion
+        if id in ballots or id in discussion.proposals:
             return f"{self.path}/{'b' if id in ballots else 'p'}/{format_operation_id(id)}"
-        if id in talk.proposal_of:
-            return f"{self.get_page_path(talk.proposal_of[id])}?text={format_operation_id(id)}"
+        if id in discussion.proposal_of:
+            return f"{self.get_page_path(discussion.proposal_of[id])}?text={format_operation_id(id)}"
         if (suggestion := self.council.annotations.suggestion(id)) is not None:
-            return f"{self.get_page_path(talk.proposal_of[suggestion.on])}/s/{format_operation_id(id)}"
+            return f"{self.get_page_path(discussion.proposal_of[suggestion.on])}/s/{format_operation_id(id)}"
         if (anchor := self.council.anchors.said.get(id)) is not None:
             return f"{self.path}/question/{format_operation_id(anchor.body.on)}"
         if id in self.council.talks.said:
@@ -222,8 +222,8 @@ class Visit:
         if feature_path is not None:
             return f"{self.path}/{feature_path}"
         has_page = kind in _MOTION_KINDS and id not in self.council.without_effect
-        if not has_page and id in talk.thread:
-            return f"{self.path}/w/{format_operation_id(talk.thread[id][-1])}"
+        if not has_page and id in discussion.thread:
+            return f"{self.path}/w/{format_operation_id(discussion.thread[id][-1])}"
         return f"{self.path}/m/{format_operation_id(id)}"
 
 

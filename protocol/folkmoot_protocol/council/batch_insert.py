@@ -60,7 +60,7 @@ def insert_simple_operations(council: CoreCouncil, said: Iterable[Operation]) ->
         return write_right.number
 
     count = council.dag.extend(said, accept)
-    council.talk.remark_all(comments.items())
+    council.discussion.remark_all(comments.items())
     for subject in council.fold.bulk_subjects:
         subject.finish_batch()
     return count

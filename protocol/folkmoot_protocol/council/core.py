@@ -11,7 +11,7 @@ There are three views of the state:
     coming()   head, with the decisions that the next epoch will confirm
     pending()  head, with the open motions and their assents
 
-Discussions (`talk`) and ballots change with each operation, without waiting for an epoch. Votes are operations,
+Discussions and ballots change with each operation, without waiting for an epoch. Votes are operations,
 and so is the *certificate*, a ballot's result signed by a quorum of the tellers. If that result changes the council, it
 appears first in `coming()`, and with the next epoch in `head`.
 
@@ -232,9 +232,9 @@ class CoreCouncil:
         )
 
     @property
-    def talk(self) -> Discussion:
-        """The proposals with their versions, and comments. For discussions without a proposal, see `talks`."""
-        return self.fold.talk
+    def discussion(self) -> Discussion:
+        """The proposals with their versions, and comments."""
+        return self.fold.discussion
 
     @property
     def ballot_box(self) -> BallotBox:
@@ -253,7 +253,7 @@ class CoreCouncil:
 
     @property
     def talks(self) -> Talks:
-        """The discussions that members began without a proposal. For proposals, see `talk`."""
+        """The discussions that members began without a proposal."""
         return self.fold.talks
 
     @property
@@ -350,7 +350,7 @@ class CoreCouncil:
 
     def withdrawn(self, proposal: bytes) -> bool:
         """Return whether the author withdrew a proposal before any version of it was adopted."""
-        return bool(self.talk.proposals[proposal].withdrawn) and self.adopted(proposal) is None
+        return bool(self.discussion.proposals[proposal].withdrawn) and self.adopted(proposal) is None
 
     def coming(self) -> EpochState:
         """Return the council's latest state, on which new operations build.
@@ -415,7 +415,7 @@ class CoreCouncil:
 
         It covers the latest epoch, members, charter, tellers, adopted texts, open motions, discussions and ballots.
         """
-        return summarize_state(self.id, self.head, self.pending(), self.talk, self.ballot_box)
+        return summarize_state(self.id, self.head, self.pending(), self.discussion, self.ballot_box)
 
     def digest(self) -> Digest:
         """Return the SHA-256 of the state that `data` returns, by which nodes can compare theirs."""

@@ -106,16 +106,18 @@ class CoreFold:
         self._dag = dag
         self._standings = standings
         self._branch = branch
-        self.talk = Discussion()
+        self.discussion = Discussion()
         self.without_effect: dict[bytes, Refusal] = {}
         self.motions: dict[bytes, GoverningOperation] = {}
         """Every motion among the kept operations, decided or not."""
         self.seats = SeatBook(branch.seats_at, charters)
-        self._validity = ValidityChecker(self.talk, self.seats, self.motions, self._is_request, charters.__getitem__)
+        self._validity = ValidityChecker(
+            self.discussion, self.seats, self.motions, self._is_request, charters.__getitem__
+        )
         lookup = CouncilLookup(
             link=branch.links.__getitem__,
             charter=charters.__getitem__,
-            version_of=self.talk.proposal_of.get,
+            version_of=self.discussion.proposal_of.get,
             past_holds=self._past_holds,
             past_meets=self._past_meets,
             judge_effect=self._validity.judge_effect,
@@ -126,15 +128,17 @@ class CoreFold:
             search_tellers_past=dag.builds_on_incrementally,
         )
         self.ballot_box = BallotBox(council, lookup)
-        self._erasures = Erasures(dag, branch, self.talk, self.ballot_box, self._get_adopted_texts, self.membership_of)
+        self._erasures = Erasures(
+            dag, branch, self.discussion, self.ballot_box, self._get_adopted_texts, self.membership_of
+        )
         self.talks = Talks()
-        self.annotations = Annotations(self.talk, self.ballot_box, talks=self.talks)
-        self.edit_erasures = EditErasures(self.talk, self.annotations, self._erasures.erased)
+        self.annotations = Annotations(self.discussion, self.ballot_box, talks=self.talks)
+        self.edit_erasures = EditErasures(self.discussion, self.annotations, self._erasures.erased)
         self.name_erasures = NameErasures(
-            branch, self.talk, self.talks, self.ballot_box, self.annotations, self._erasures.erased
+            branch, self.discussion, self.talks, self.ballot_box, self.annotations, self._erasures.erased
         )
         self.anchors = Anchors()
-        self.passes = Passes(self.talk, branch, charters, self._erasures.erased)
+        self.passes = Passes(self.discussion, branch, charters, self._erasures.erased)
         self.annotations.hideable.append(self.passes)
         self._subjects: list[Subject[Any]] = []
         self._subject_of: dict[type[Body], Subject[Any]] = {}
@@ -315,9 +319,9 @@ class CoreFold:
         return self._validity.judge(fact, deps)
 
     def _add_comment(self, operation: Operation, author: Membership, body: Comment) -> Refusal | None:
-        refusal = self.talk.judge(body, operation.deps, author, None)
+        refusal = self.discussion.judge(body, operation.deps, author, None)
         if refusal is None:
-            self.talk.add(operation.id, operation.depth, operation.time, author, body)
+            self.discussion.add(operation.id, operation.depth, operation.time, author, body)
         else:
             self.without_effect[operation.id] = refusal
         return refusal
@@ -365,7 +369,7 @@ class CoreFold:
             author = Membership(fact.author) if fact.membership is None else fact.membership
             bulk.add(fact.id, operation.depth, fact.time, author, body, operation.attached)
         elif fact.membership is not None:
-            self.talk.add(fact.id, operation.depth, fact.time, fact.membership, body)
+            self.discussion.add(fact.id, operation.depth, fact.time, fact.membership, body)
         if isinstance(body, Erasure):
             self.erase(body.operation, with_edits=not is_repeated)
         elif (bulk or isinstance(body, EditComment | Suggest | NameFiles)) and (indices := self.erased(fact.id)):
@@ -516,7 +520,7 @@ class CoreFold:
             self._limbo[row] = self._removable.pop(row)
             return
         in_bulk = next(filter(None, taken), None)
-        removed = in_bulk[:4] if in_bulk else self.talk.take(operation, None if fact is None else fact.body)
+        removed = in_bulk[:4] if in_bulk else self.discussion.take(operation, None if fact is None else fact.body)
         if fact is not None and isinstance(fact.body, Erasure):
             for bulk in self.bulk_subjects:
                 bulk.erasures.note_change(fact.body.operation)

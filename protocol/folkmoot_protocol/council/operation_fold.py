@@ -42,7 +42,7 @@ class OperationFold(CoreFold):
         self, council: bytes, dag: Dag, standings: Standings, branch: Branch, charters: Sequence[Charter]
     ) -> None:
         super().__init__(council, dag, standings, branch, charters)
-        self.rota = Rota(self.talk)
+        self.rota = Rota(self.discussion)
         self.orders = Orders()
         self.quick = QuickQuestions()
         self.ideas = IdeaQuestions()

@@ -62,7 +62,7 @@ def build_replay_summary(council: CoreCouncil, count: int) -> ReplaySummary:
     """
     dag = council.dag
     first_row = len(dag.ids) - count
-    candidates = [(row, council.talk.remarks.get(id)) for row, id in enumerate(dag.ids[first_row:], first_row)]
+    candidates = [(row, council.discussion.remarks.get(id)) for row, id in enumerate(dag.ids[first_row:], first_row)]
     remarks = [(row, remark) for row, remark in candidates if remark is not None]
     columns = {
         name: value
@@ -102,6 +102,6 @@ def restore_discussion(council: CoreCouncil, ids: Sequence[OperationId], kept: R
         times,
         kept.texts,
     )
-    council.talk.remark_all(zip(map(id_of, rows), remarks, strict=True))
+    council.discussion.remark_all(zip(map(id_of, rows), remarks, strict=True))
     for subject in council.fold.bulk_subjects:
         subject.restore([getattr(kept, name) for name in subject.columns])

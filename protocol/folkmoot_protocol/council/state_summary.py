@@ -11,13 +11,12 @@ __all__ = ["summarize_state"]
 
 
 def summarize_state(
-    council: bytes, head: EpochState, pending: EpochState, talk: Discussion, ballot_box: BallotBox
+    council: bytes, head: EpochState, pending: EpochState, discussion: Discussion, ballot_box: BallotBox
 ) -> dict[str, Any]:
     """Return the council's state as plain data, whose digest nodes compare.
 
     head: the state of the latest epoch.
     pending: the same, with the later operations that may change the council in the next one.
-    talk: the council's discussions.
     """
     return {
         "version": 1,
@@ -36,7 +35,7 @@ def summarize_state(
         "requests": sorted(pending.requests),
         "acts": sorted([fact.id for fact in pending.acts]),
         "withdrawn": sorted(pending.withdrawn),
-        "talk": talk.data(),
+        "talk": discussion.data(),
         "ballots": ballot_box.data(),
         **_summarize_assemblies(head, ballot_box),
         **({"shares": [list(pair) for pair in sorted(head.shares.items())]} if head.shares else {}),

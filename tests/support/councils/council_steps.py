@@ -72,7 +72,7 @@ def _open(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
 
 def _amend(v: RandomCouncil, at: int, who: int, what: int, how: int) -> None:
     version = v.one("version", what)
-    proposal = v.sites[at].talk.proposal_of.get(version, version)
+    proposal = v.sites[at].discussion.proposal_of.get(version, version)
     body = {"proposal": proposal, "replaces": version, "text": 0}
     v.write(at, v.author(at, who), "proposal.amend", body, (version,), old=how, contents=(attachment("more"),))
 
@@ -293,7 +293,7 @@ def _effect(v: RandomCouncil, at: int, what: int, how: int) -> tuple[dict[str, A
             return {"kind": "remove", "membership": site.id}, ()
         case 6:
             version = v.one("version", rest)
-            proposal = site.talk.proposal_of.get(version, version)
+            proposal = site.discussion.proposal_of.get(version, version)
             adopted = site.head.adopted.get(proposal)
             effect = {"kind": "adopt", "proposal": proposal, "version": version}
             return effect | ({} if adopted is None else {"replaces": adopted.version}), (version,)

@@ -99,10 +99,10 @@ def assert_consistent(council: Council) -> None:
             fresh.add(posting)
         assert threads.all() == fresh.all()
     assert [one.parts() for one in council.orders.all()] == [replace(one).parts() for one in council.orders.all()]
-    remarks = council.talk.remarks
-    assert sorted(council.talk.since(0)) == sorted(remarks)
+    remarks = council.discussion.remarks
+    assert sorted(council.discussion.since(0)) == sorted(remarks)
     for time in {0, *(one.time for one in remarks.values())}:
-        assert {id for id, one in remarks.items() if one.time > time} == set(council.talk.since(time))
+        assert {id for id, one in remarks.items() if one.time > time} == set(council.discussion.since(time))
     people = {who: member for link in council.branch.links for who, member in link.members.items()}
     assert council.branch.people == people
     assert all(council.time_of(id) == council.dag.time[row] for id, row in council.dag.rows.items())
@@ -156,7 +156,7 @@ def comparable_state(council: Council) -> dict[str, Any]:
         "pending": council.pending(),
         "settled": council.settled,
         "motions": sorted(council.motions),
-        "proposals": council.talk.data(),
+        "proposals": council.discussion.data(),
         "annotations": (council.annotations.said, council.annotations.suggested),
         "talks": council.talks.said,
         "ballot keys": council.ballot_box.keys.all,

@@ -51,4 +51,6 @@ def move_adoption(hall: CouncilOnNode, who: Person, proposal: bytes, version: by
 
 def proposal_answer(hall: CouncilOnNode, proposal: bytes, newest: int | None = None) -> ProposalAnswer:
     """Return the node's answer to a query for this proposal."""
-    return proposals.build_proposal_answer(hall.service, hall.council, hall.council.talk.proposals[proposal], newest)
+    return proposals.build_proposal_answer(
+        hall.service, hall.council, hall.council.discussion.proposals[proposal], newest
+    )

@@ -43,7 +43,7 @@ class Street(World):
 
     def adopt(self, version: bytes) -> None:
         """Let Ada and Ben decide a version."""
-        proposal = self.council.talk.proposal_of[version]
+        proposal = self.council.discussion.proposal_of[version]
         old = self.council.head.adopted.get(proposal)
         effect = {"kind": "adopt", "proposal": proposal, "version": version, "replaces": old and old.version}
         self.assent(BEN, self.move(ADA, effect, (version,)))

@@ -79,7 +79,7 @@ class Garden:
     async def answer(self):
         await self.pages.hears()
         council = self.pages.node.service.councils[self.world.council.id]
-        return build_proposal_answer(self.pages.node.service, council, council.talk.proposals[self.first])
+        return build_proposal_answer(self.pages.node.service, council, council.discussion.proposals[self.first])
 
 
 def of(version: bytes) -> str:

@@ -73,8 +73,8 @@ def test_comments_are_restored_directly_and_decisions_are_validated(shelf: Counc
     world.say(ADA, "comment.write", {"on": comment, "text": 1}, (comment,), texts=("", "So."))
     assert shelf.catch_up() == [False, True, True, False, False, True]
     assert shelf.same()
-    assert shelf.again.talk.remarks == world.council.talk.remarks
-    assert shelf.again.talk.thread == world.council.talk.thread
+    assert shelf.again.discussion.remarks == world.council.discussion.remarks
+    assert shelf.again.discussion.thread == world.council.discussion.thread
 
 
 @pytest.mark.parametrize(
@@ -158,7 +158,7 @@ def test_batch_ends_at_the_first_operation_that_needs_validation(shelf: CouncilW
     operations = [envelope.operation for envelope in world.said[shelf.read :]]
     assert insert_simple_operations(again, iter(operations)) == 3
     assert again.dag.ids[-3:] == [operation.id for operation in operations[:3]]
-    assert again.talk.thread[proposal] == world.council.talk.thread[proposal]
+    assert again.discussion.thread[proposal] == world.council.discussion.thread[proposal]
     assert insert_simple_operations(again, operations[3:]) == 0
     assert insert_simple_operations(again, operations) == 0  # they are already in the log
     assert insert_simple_operations(again, []) == 0

@@ -85,8 +85,8 @@ def test_council_restored_from_summaries_equals_the_original(world: World) -> No
     assert vars(restored.dag).keys() == vars(replayed.dag).keys()
     for name in vars(replayed.dag).keys() - {"_items", "_pasts"}:
         assert getattr(restored.dag, name) == getattr(replayed.dag, name), name
-    assert restored.talk.remarks == replayed.talk.remarks
-    assert restored.talk.thread == replayed.talk.thread
+    assert restored.discussion.remarks == replayed.discussion.remarks
+    assert restored.discussion.thread == replayed.discussion.thread
     assert restored.book.entries() == replayed.book.entries() == world.council.book.entries()
     assert restored.book.bills() == world.council.book.bills()
     assert restored.book.balances() == world.council.book.balances() != {}

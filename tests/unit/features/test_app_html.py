@@ -146,7 +146,7 @@ def adopt_version(world: World, proposal: bytes, version: bytes) -> None:
 
 def find_proposal_app(hall: PageClient, proposal: bytes, version: bytes | None = None) -> App | None:
     service, stored = hall.node.service, hall.node.service.councils[hall.world.council.id]
-    return find_app(service, stored, PeopleNames(service, stored), stored.talk.proposals[proposal], version)
+    return find_app(service, stored, PeopleNames(service, stored), stored.discussion.proposals[proposal], version)
 
 
 def load_app_heading(hall: PageClient, proposal: bytes, version: bytes | None = None) -> str | None:

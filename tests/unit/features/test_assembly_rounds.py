@@ -256,7 +256,7 @@ async def test_no_one_is_asked_to_agree_to_a_text_that_is_held_or_was_rejected(t
             with pytest.raises(Refused, match="Only an assembly"):
                 build_assent_plan(service, council, text, us.member(CYD))
             with pytest.raises(Refused, match=r"assembly .* this text"):  # A terminal has its own clock.
-                check_not_reserved(build_proposal_answer(service, council, council.talk.proposals[text]))
+                check_not_reserved(build_proposal_answer(service, council, council.discussion.proposals[text]))
             assert build_assent_plan(service, council, text, us.member(BEN)).given, "he can still withdraw his yes"
 
         await check(r"The assembly on \d+ \w+ decides on this text\.")

@@ -48,7 +48,7 @@ def test_a_flood_of_closings_costs_no_passes_and_hides_no_entry():
         council = world.council
         assert not council.book.counts(waiting)
         with count_instructions() as counter:
-            check_closing_report(council, council.talk.proposals[version], None)
+            check_closing_report(council, council.discussion.proposals[version], None)
             riders = list_riders(council, version, lambda _: True)
         is_named.append(waiting in riders[0].confirmed)
         return counter.steps

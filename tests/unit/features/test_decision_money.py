@@ -116,7 +116,7 @@ def test_two_decisions_share_a_pot_in_order() -> None:
 def test_a_changed_text_keeps_its_payments_and_reversals() -> None:
     c = commune_after(f"{TEXT}; Ada pay_as_decided; Ada change 1 1; Ben agree 6; Cyd agree 6")
     payment = pay_as_decided(c, "Ada", b"", 0)
-    assert c.council.book.entry(payment).body.on not in c.council.talk.proposals
+    assert c.council.book.entry(payment).body.on not in c.council.discussion.proposals
     assert [one.paid for one in list_sums(c)] == [800]
     put_right(c, "Ada", payment, 0)
     _entry(c, "Ada", "EUR", OURS, _TILL, 150, pay_as_decided(c, "Ada", b"", 0))
@@ -125,7 +125,7 @@ def test_a_changed_text_keeps_its_payments_and_reversals() -> None:
 
 def test_only_an_adopted_text_counts_as_a_decision() -> None:
     c = commune_after(f"{TEXT}; Ada propose - 1")
-    adopted, proposed = c.council.talk.proposals
+    adopted, proposed = c.council.discussion.proposals
     _entry(c, "Ada", "EUR", _TILL, OURS, 70, proposed)
     payment = format_operation_id(buy_directly(c, "Ada", b"", 0))
     assert read(c, build_spending).undecided[0].amount == 370
@@ -161,7 +161,7 @@ async def test_overspending_is_news_once_from_its_confirmation(tmp_path: Path) -
 
 def test_the_report_files_payments_and_refunds_under_their_decision() -> None:
     c = commune_after(f"{TEXT}; Ada pay_as_decided")
-    (text,), ben = c.council.talk.proposals, ["member", c.member("Ben")]
+    (text,), ben = c.council.discussion.proposals, ["member", c.member("Ben")]
     yes(c, "Ada", purchase := _entry(c, "Ben", "EUR", ben, OURS, 90, text), 0)
     yes(c, "Ben", _entry(c, "Ada", "EUR", _TILL, ben, 90, purchase), 0)
     put_right(c, "Ada", pay_as_decided(c, "Ada", b"", 0), 0)
@@ -175,7 +175,7 @@ def test_the_report_files_payments_and_refunds_under_their_decision() -> None:
 
 def test_a_split_payment_lists_the_part_of_a_decisions_pot_once() -> None:
     c = commune_after(TEXT)
-    (text,) = c.council.talk.proposals
+    (text,) = c.council.discussion.proposals
     roof = ["ours", b"roof"]
     _entry(c, "Ada", "EUR", roof, OURS, 90, text)
     lines = [[*OURS[:2], -20], [*roof, -30], [*BANK, 50]]
@@ -188,7 +188,7 @@ def test_a_split_payment_lists_the_part_of_a_decisions_pot_once() -> None:
 @pytest.mark.parametrize(("transfer", "decided"), [(100, [90]), (50, [])], ids=["oldest first", "same amount"])
 def test_a_transfer_to_a_member_counts_under_the_decisions_of_her_purchases(transfer: int, decided: list[int]) -> None:
     c = commune_after(TEXT)
-    (text,) = c.council.talk.proposals
+    (text,) = c.council.discussion.proposals
     ben = ["member", c.member("Ben")]
     yes(c, "Ada", _entry(c, "Ben", "EUR", ben, OURS, 90, text), 0)
     yes(c, "Ada", _entry(c, "Ben", "EUR", ben, OURS, 50), 0)

@@ -102,7 +102,7 @@ async def test_a_member_pays_her_pledge_from_its_vote(tmp_path):
 
 async def test_a_payment_from_a_decision_has_that_decision_chosen(tmp_path):
     c = commune_after(TEXT)
-    (text,) = map(format_operation_id, c.council.talk.proposals)
+    (text,) = map(format_operation_id, c.council.discussion.proposals)
     ada = c.people["Ada"].person
     async with open_pages(tmp_path, c.world) as hall:
         form = find_link(await hall.page(ada, f"/p/{text}"), "Record a payment")

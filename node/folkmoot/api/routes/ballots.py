@@ -144,7 +144,7 @@ def supports(local: NodeDependency, council: FromPath[str], proposal: FromPath[s
     """List the members who want a ballot on a proposal."""
     target = local.get_council(council)
     id = parse_operation_id(proposal)
-    return ballots.list_supporters(local.service, target, target.talk.proposal_of.get(id, id))
+    return ballots.list_supporters(local.service, target, target.discussion.proposal_of.get(id, id))
 
 
 ROUTES = [certificate, draft_ballot, draft_cast, is_settled, list_ballots, one_ballot, secrecy, supports]

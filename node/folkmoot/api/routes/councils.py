@@ -283,7 +283,7 @@ def one_proposal(
     """
     target = local.get_council(council)
     id = parse_operation_id(proposal)
-    stored = target.talk.proposals.get(target.talk.proposal_of.get(id, id))
+    stored = target.discussion.proposals.get(target.discussion.proposal_of.get(id, id))
     if stored is None:
         raise Refused("unknown-proposal", f"There is no proposal {proposal} in this council's log on this computer.")
     texts = () if brief else None

@@ -165,14 +165,14 @@ async def agreeing(
         await ask_for_keys(local.service, effect)
     target = local.get_council(council)
     member = parse_operation_id(membership)
-    if version is None and id in target.talk.proposals:
+    if version is None and id in target.discussion.proposals:
         version = _get_undisputed_version(
-            build_proposal_answer(local.service, target, target.talk.proposals[id], brief=True), member
+            build_proposal_answer(local.service, target, target.discussion.proposals[id], brief=True), member
         )
     if version is None:
         plan = agreement.build_assent_plan(local.service, target, id, member)
         plan = add_implied_answer(local.service, target, effect, plan)
-    elif (proposal := target.talk.proposals.get(target.talk.proposal_of.get(id, b""))) is None:
+    elif (proposal := target.discussion.proposals.get(target.discussion.proposal_of.get(id, b""))) is None:
         raise Refused("motion-version", "Only a proposal has versions.")
     else:
         read = parse_operation_id(version)

@@ -23,8 +23,8 @@ def find_subject(councils: Mapping[bytes, Council], council: bytes, on: bytes) -
                 on = effect.ballot
                 continue
             version = effect.version if isinstance(effect, Adopt) else ballot.body.endorses
-            on = log.talk.proposal_of.get(version or on, on)
-        return About(council, log.talk.proposal_of.get(on, on))
+            on = log.discussion.proposal_of.get(version or on, on)
+        return About(council, log.discussion.proposal_of.get(on, on))
     return About(council, on)
 
 

@@ -77,7 +77,7 @@ def read_relayed_words(service: CouncilSource, ballot: Ballot) -> RelayedWords:
 def read_original(service: CouncilSource, council: Council, subject: bytes) -> RelayedWords:
     """Return the words of a council's own version of a text. For any other subject, return only the origin."""
     name = collapse_spaces(council.charter.name)
-    proposal = council.talk.proposals.get(council.talk.proposal_of.get(subject, b""))
+    proposal = council.discussion.proposals.get(council.discussion.proposal_of.get(subject, b""))
     if proposal is None:
         return RelayedWords(name)
     titled = proposal.titled(subject) or proposal.versions[subject]

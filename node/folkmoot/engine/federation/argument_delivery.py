@@ -119,9 +119,9 @@ class ArgumentCarrier(TellerTask[_Copy]):
 
         A restore can lose a pass, or its comment too. A comment that was signed again also counts under its old id.
         """
-        targets = {*council.talk.erasures, *(id for id, _ in council.head.erased)}
+        targets = {*council.discussion.erasures, *(id for id, _ in council.head.erased)}
         sources = {
-            id for id in targets if id in council.talk.remarks and council.fold.edit_erasures.has_erased_text(id)
+            id for id in targets if id in council.discussion.remarks and council.fold.edit_erasures.has_erased_text(id)
         }
         sources |= {one.onward_source for one in council.passes.arguments() if council.passes.is_ended(one)}
         # The latest come first, since a comment can be lost twice.
@@ -191,7 +191,7 @@ class ArgumentCarrier(TellerTask[_Copy]):
         if about.council != parent.id and about.council not in parent.head.parents:
             return False
         top = self._service.councils.get(about.council)
-        if top is not None and (about.on in top.talk.proposals or about.on in top.ballot_box.ballots):
+        if top is not None and (about.on in top.discussion.proposals or about.on in top.ballot_box.ballots):
             return True
         return any(find_subject({parent.id: parent}, parent.id, id) == about for id in parent.ballot_box.ballots)
 

@@ -90,7 +90,7 @@ def is_about_name(service: CouncilSource, council: Council, operation: bytes) ->
 
     For a seat's pass, that is the name of one of the seat's delegates.
     """
-    remark = council.talk.remarks.get(operation)
+    remark = council.discussion.remarks.get(operation)
     record = council.passes.said.get(operation) or council.anchors.said.get(remark.on if remark else operation)
     if record is None:
         return False

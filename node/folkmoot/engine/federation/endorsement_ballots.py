@@ -258,7 +258,7 @@ class EndorsementBallots(TellerTask[_Question]):
     def _compute_due_time(self, council: Council, errand: _Question) -> float:
         due = super()._compute_due_time(council, errand)
         rules = council.charter.endorsement
-        if rules is not None and not rules.notice and errand.subject in council.talk.proposal_of:
+        if rules is not None and not rules.notice and errand.subject in council.discussion.proposal_of:
             due += _TIME_TO_CHOOSE
         return max(due, self._attempt_times.get(errand, -math.inf) + _RETRY_INTERVAL)
 
@@ -341,7 +341,7 @@ class EndorsementBallots(TellerTask[_Question]):
                 return  # It is too late to ask the member councils. People still see the parent's question.
         words = self._word_question(council, question.subject, relayed)
         title = f"Do we endorse {quote_title(words)}?" if relayed is None else format_relay_title(words)
-        pins = () if question.subject not in council.talk.proposal_of else (question.subject,)
+        pins = () if question.subject not in council.discussion.proposal_of else (question.subject,)
         heads = self._service.get_heads(council.id, pins)
         body = OpenBallot(
             epoch=council.head.digest,

@@ -68,7 +68,9 @@ class ParentFollower(OperationObserver):
 
     def handle_attachment(self, council: bytes, operation: bytes, source: bytes | None) -> None:
         """Look for parent councils again when a comment's long text arrives, since it may announce their address."""
-        if self._feed is not None and operation in self._service.get_council(council).talk.thread.get(council, ()):
+        if self._feed is not None and operation in self._service.get_council(council).discussion.thread.get(
+            council, ()
+        ):
             self._councils_with_new_texts.add(council)
             self._feed.mark_missed()
 
@@ -118,7 +120,7 @@ def list_parent_addresses(service: CouncilSource, council: Council) -> dict[byte
     """
     announcements: dict[tuple[bytes, bytes | None], tuple[int, CouncilAddress]] = {}
     for depth, id, address in _list_announced(service, council):
-        author = council.talk.remarks[id].author
+        author = council.discussion.remarks[id].author
         announcements.pop((address.council, None), None)
         announcements[address.council, author if author in council.head.members else None] = depth, address
     addresses: dict[bytes, CouncilAddress] = {}
@@ -145,14 +147,14 @@ def find_announcement(service: CouncilSource, council: Council, parent: bytes) -
 
 def _list_announced(service: CouncilSource, council: Council) -> Iterator[tuple[int, bytes, CouncilAddress]]:
     """Yield the addresses in members' comments, each after its comment's depth and id, the oldest first."""
-    talk = council.talk
-    comments = sorted((talk.remarks[id].depth, id) for id in talk.thread.get(council.id, ()))
+    discussion = council.discussion
+    comments = sorted((discussion.remarks[id].depth, id) for id in discussion.thread.get(council.id, ()))
     by_author: dict[bytes, list[tuple[int, bytes]]] = {}
     for depth, id in comments:
-        by_author.setdefault(talk.remarks[id].author, []).append((depth, id))
+        by_author.setdefault(discussion.remarks[id].author, []).append((depth, id))
     searched = set(comments[-_MAX_COMMENTS:]).union(*(own[-_MAX_COMMENTS_EACH:] for own in by_author.values()))
     for depth, id in sorted(searched):
-        if (content := service.find_attachment(council.id, id, talk.remarks[id].text)) is not None:
+        if (content := service.find_attachment(council.id, id, discussion.remarks[id].text)) is not None:
             yield from ((depth, id, address) for address in _read_addresses(content.data))
 
 

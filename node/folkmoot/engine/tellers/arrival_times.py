@@ -96,7 +96,7 @@ class ArrivalTimes:
             at = self._store.find_receipt(id)
             if at is None:
                 at = bound
-                if id not in council.talk.proposal_of:
+                if id not in council.discussion.proposal_of:
                     receipts.append((id, at))
             for dep in dag.deps(row):
                 bounds[dep] = min(at, bounds.get(dep, now))

@@ -47,7 +47,7 @@ def check_relay(service: CouncilService, relay: Ballot) -> bool | None:
     copy = read_copy(service, relay)
     if copy.is_arriving:
         return None
-    if not is_relay(top) and subject not in service.councils[top.council].talk.proposal_of:
+    if not is_relay(top) and subject not in service.councils[top.council].discussion.proposal_of:
         return _check_sheet(relay, copy, top, words)
     if relay.body.text is None:
         # A teller also asks if the text has not reached it. One that has the text declines, and then asks itself.

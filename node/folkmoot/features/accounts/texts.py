@@ -25,7 +25,7 @@ def _find_list(council: Council, id: bytes) -> str | None:
     replaced = book.entry(entry.body.mark or b"")
     if book.receipts(entry.id) or (replaced is not None and book.receipts(replaced.id)):
         return None
-    if any(council.talk.thread.get(twin) for twin in book.list_twins(entry.id)):
+    if any(council.discussion.thread.get(twin) for twin in book.list_twins(entry.id)):
         return None
     return "book/hours.xlsx" if entry.body.unit == MINUTES else "book/money.xlsx"
 

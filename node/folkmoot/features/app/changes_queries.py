@@ -142,10 +142,10 @@ def _get_entry_state(council: Council, names: PeopleNames, annotation: Annotatio
     The key has everything that can still change: the author's name, what was erased or hidden, and the comments with
     their edits. While it stays the same, the entry does not have to be read from disk again.
     """
-    remarks = council.talk.remarks
+    remarks = council.discussion.remarks
     thread = [
         (id, council.erased(id), [edit.id for edit in list_edits(council, id)], names.person(remarks[id].author).name)
-        for id in council.talk.thread.get(annotation.id, ())
+        for id in council.discussion.thread.get(annotation.id, ())
     ]
     return (
         names.person(annotation.author).name,

@@ -59,7 +59,7 @@ def list_shared_items(visit: Visit) -> list[SharedItem]:
 @hooks.list_openable_files.implement
 def list_openable_files(visit: Visit, version: bytes) -> Iterator[tuple[int, str]]:
     """Yield `(attachment index, URL path)` of the app (an HTML file) attached to a version of a proposal, if any."""
-    proposal = visit.council.talk.proposals[visit.council.talk.proposal_of[version]]
+    proposal = visit.council.discussion.proposals[visit.council.discussion.proposal_of[version]]
     app = find_app(visit.service, visit.council, visit.names, proposal, version)
     if app is not None:
         yield app.file, f"{visit.path}/{app.page}?text={format_operation_id(version)}"
@@ -88,7 +88,7 @@ def _find_requested_app(visit: Visit, proposal: str, text: str | None) -> App | 
 
     Raises `AccessDenied` if the proposal, or its version `text`, is not in this council.
     """
-    stored = visit.council.talk.proposals.get(parse_operation_id(proposal))
+    stored = visit.council.discussion.proposals.get(parse_operation_id(proposal))
     version = None if text is None else parse_operation_id(text)
     if stored is None or (version is not None and version not in stored.versions):
         raise AccessDenied

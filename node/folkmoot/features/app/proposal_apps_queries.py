@@ -82,7 +82,7 @@ def find_app(
 @hooks.find_carried_data.implement
 def find_carried_data(service: CouncilSource, council: Council, version: bytes) -> bool | None:
     """Return True if an app is attached to this version of a proposal, otherwise None."""
-    files = council.talk.proposals[council.talk.proposal_of[version]].versions[version].body.files or ()
+    files = council.discussion.proposals[council.discussion.proposal_of[version]].versions[version].body.files or ()
     return any(_is_app(service, council, version, file) for file in files) or None
 
 
@@ -138,7 +138,7 @@ def preload_data(service: CouncilSource, council: Council) -> Iterator[None]:
     Yields after each proposal, so that the caller can do other work in between.
     """
     names = PeopleNames(service, council)
-    for proposal in [council.talk.proposals.get(id) for id in council.head.adopted]:
+    for proposal in [council.discussion.proposals.get(id) for id in council.head.adopted]:
         if proposal is not None:
             find_app(service, council, names, proposal)
             yield
@@ -148,7 +148,7 @@ def preload_data(service: CouncilSource, council: Council) -> Iterator[None]:
 def _list_adopted_versions(council: Council) -> list[tuple[bytes, bytes]]:
     """List the proposals with files in force: the id of each, and that of the version in force."""
     head = council.head
-    proposals = council.talk.proposals
+    proposals = council.discussion.proposals
     adoptions = ((id, head.in_force(id)) for id in head.adopted if id in proposals)
     return [(id, one.version) for id, one in adoptions if one and proposals[id].versions[one.version].body.files]
 
@@ -162,7 +162,7 @@ def list_used_apps(service: CouncilSource, council: Council, names: PeopleNames,
     def iter_apps() -> Iterator[App]:
         for proposal, version in _list_adopted_versions(council):
             if version not in _TEXTS_WITHOUT_APP and (since is None or council.annotations.entries(proposal, since)):
-                app = find_app(service, council, names, council.talk.proposals[proposal])
+                app = find_app(service, council, names, council.discussion.proposals[proposal])
                 if app is not None:
                     yield app
 

@@ -68,12 +68,12 @@ def _list_comment_ids(council: Council, entry: bytes) -> list[bytes]:
 
     entry: the id of the post.
     """
-    remarks = council.talk.remarks
-    return sorted(council.talk.thread.get(entry, ()), key=lambda id: (remarks[id].depth, id))
+    remarks = council.discussion.remarks
+    return sorted(council.discussion.thread.get(entry, ()), key=lambda id: (remarks[id].depth, id))
 
 
 def _build_comment(service: CouncilSource, council: Council, names: PeopleNames, id: bytes) -> AppRemarkAnswer:
-    remark = council.talk.remarks[id]
+    remark = council.discussion.remarks[id]
     return AppRemarkAnswer(
         id=format_operation_id(id),
         author=names.person(remark.author).name,

@@ -23,7 +23,7 @@ def app_entries(local: NodeDependency, council: FromPath[str], proposal: FromPat
     proposal: the id of any version of that proposal.
     """
     loaded_council = local.get_council(council)
-    proposal_id = loaded_council.talk.proposal_of.get(parse_operation_id(proposal))
+    proposal_id = loaded_council.discussion.proposal_of.get(parse_operation_id(proposal))
     if proposal_id is None:
         raise Refused("unknown-proposal", "There is no such proposal in this council. To see them: moot show")
     return given.list_app_entries(local.service, loaded_council, proposal_id)

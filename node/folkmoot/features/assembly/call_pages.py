@@ -120,7 +120,7 @@ def _find_wanted(visit: Visit, wanted: str) -> PinnedText | None:
     """
     council = visit.council
     id = parse_operation_id(wanted) if wanted else b""
-    proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, b""))
+    proposal = council.discussion.proposals.get(council.discussion.proposal_of.get(id, b""))
     if proposal is None or council.withdrawn(proposal.id):
         return None
     version = id if id != proposal.id else find_current_text(council, proposal).version.id

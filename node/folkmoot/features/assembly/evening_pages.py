@@ -390,7 +390,7 @@ def _get_chosen_version(visit: Visit, status: ItemStatus, chosen: str | None) ->
     announced = status.item.version
     if version is None or version == announced:
         return announced
-    proposal_of = visit.council.talk.proposal_of
+    proposal_of = visit.council.discussion.proposal_of
     if announced is None or not status.item.changeable or proposal_of.get(version) != proposal_of[announced]:
         raise Refused("item-effect", "That text is not on the agenda.")
     return version

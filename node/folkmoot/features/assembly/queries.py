@@ -286,7 +286,7 @@ def _list_other_versions(service: CouncilSource, council: Council, announced: by
 
     Everyone's first comes before anyone's second, so that one member's versions cannot crowd out those of the others.
     """
-    proposal = council.talk.proposals[council.talk.proposal_of[announced]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[announced]]
     if council.withdrawn(proposal.id):
         return []
     arranged = ProposalStatuses(service, council, PeopleNames(service, council)).arrange(proposal)
@@ -386,7 +386,7 @@ _BEST_GRADE: Final = 5
 
 def _build_adoption(council: Council, version: bytes) -> dict[str, Any]:
     """Return the `effect` field of a ballot that adopts a version of a proposal if it passes."""
-    proposal = council.talk.proposal_of[version]
+    proposal = council.discussion.proposal_of[version]
     adopted = council.adopted(proposal)
     replaces = {} if adopted is None else {"replaces": adopted.version}
     return {"kind": "adopt", "proposal": proposal, "version": version, **replaces}

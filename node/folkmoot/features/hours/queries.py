@@ -239,7 +239,7 @@ def _count_comments(council: Council, id: bytes) -> int:
     count = 0
     stack = council.book.list_twins(id)
     while stack:
-        replies = council.talk.thread.get(stack.pop(), ())
+        replies = council.discussion.thread.get(stack.pop(), ())
         count += len(replies)
         stack += replies
     return count

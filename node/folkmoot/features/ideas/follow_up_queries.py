@@ -57,7 +57,7 @@ def _index_by_dependency(council: Council) -> dict[int, list[bytes]]:
     """Map each operation's position in the log to the ids of the proposals and ballots that build directly on it."""
     dag = council.dag
     index = dict[int, list[bytes]]()
-    for id in (*council.talk.proposals, *council.ballot_box.ballots):
+    for id in (*council.discussion.proposals, *council.ballot_box.ballots):
         for row in dag.deps(dag.rows[id]):
             index.setdefault(row, []).append(id)
     return index

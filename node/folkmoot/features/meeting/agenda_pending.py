@@ -160,7 +160,7 @@ def _build_point(
     about = item.id
     page = f"{'b' if id in council.ballot_box.ballots else 'm'}/{item.id}"
     author = None
-    if (proposal := council.talk.proposals.get(id)) is not None:
+    if (proposal := council.discussion.proposals.get(id)) is not None:
         # A decision that is looked at again is the text in force, even if someone proposes another.
         statuses = ProposalStatuses(service, council, names)
         version = (statuses.arrange(proposal).text if kind == "again" else statuses.find_asked(proposal)).version
@@ -218,7 +218,7 @@ def _list_added_points(
             continue
         title = title_text(service, council, operation.id, operation.body.title)
         if title is None:  # It was erased, or has not arrived.
-            ended_by.update(council.talk.erasures.get(operation.id, ()))
+            ended_by.update(council.discussion.erasures.get(operation.id, ()))
             if not ended_by or not ended_by <= late:
                 continue
         author = names.person(operation.author)

@@ -75,7 +75,7 @@ def build_current_point(
     pending = next(
         (entry for entry in list_pending_items(service, council, reader.language.zone) if entry.id == id), None
     )
-    proposal = council.talk.proposals.get(key)
+    proposal = council.discussion.proposals.get(key)
     adopted = council.head.adopted.get(key)
     text = None
     version = None
@@ -120,7 +120,7 @@ def build_closed_point(
     key = parse_operation_id(id)
     joined = Membership(key) in council.head.members
     if decision is None and not joined:
-        proposal = council.talk.proposals.get(key)
+        proposal = council.discussion.proposals.get(key)
         about = id if proposal is None else format_operation_id(find_current_text(council, proposal).version.id)
         title = find_topic_title(service, council, names, parse_operation_id(about)) or ""
         return CurrentAgendaItem(id, about, "over", title, language.gettext("This is no longer open."), over=True)

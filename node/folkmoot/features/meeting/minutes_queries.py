@@ -83,7 +83,7 @@ def _list_sources(council: Council, meeting: Meeting, decided: list[DecidedAnswe
         yield {meeting.where[0]}
         texts.add(meeting.where[0])
     for text in texts:
-        yield from ({erasure} for erasure in council.talk.erasures.get(text, ()))
+        yield from ({erasure} for erasure in council.discussion.erasures.get(text, ()))
     for note in meeting.notes:
         yield from ({one.id} for one in council.annotations.about(note.id) if isinstance(one.body, Hide))
     for decision in decided:

@@ -70,7 +70,7 @@ class MeetingStart:
 
     def find_late_cause(self, id: bytes, sort: Sort) -> bytes | None:
         """Return the operation that put an item on the agenda during the meeting. None if it was there before."""
-        proposal = self._council.talk.proposals.get(id)
+        proposal = self._council.discussion.proposals.get(id)
         if sort != "text" or proposal is None:
             return id if id in self.late else None
         for version in proposal.versions:
@@ -97,7 +97,7 @@ class MeetingStart:
 
     def has_lost_support(self, proposal: bytes) -> bool:
         """Return whether someone has withdrawn their agreement to a proposal during the meeting."""
-        found = self._council.talk.proposals.get(proposal)
+        found = self._council.discussion.proposals.get(proposal)
         assents = self._list_assents(found.versions if found else ())
         return any(not self.late.isdisjoint(self._council.fold.withdrawals.get(id, ())) for id in assents)
 
@@ -112,7 +112,7 @@ class MeetingStart:
         if drafts[-1] and self.late.issuperset(assents):
             return [*assents, *(id for id, draft in marks.items() if not draft)]
         changes = [*assents, *proposal.versions, *proposal.withdrawn]
-        comments = [id for version in proposal.versions for id in council.talk.thread.get(version, ())]
+        comments = [id for version in proposal.versions for id in council.discussion.thread.get(version, ())]
         early = [one for one in proposal.ordered() if one.id not in self.late and one.id not in self._adopted]
         if not early or self.late.isdisjoint((*changes, *comments)):
             return []
@@ -126,7 +126,7 @@ class MeetingStart:
             return changes
         objectors = {
             council.membership_of(id)
-            for id in council.talk.thread.get(early[-1].id, ())
+            for id in council.discussion.thread.get(early[-1].id, ())
             if id not in self.late and parse_objection(comment_text(self._service, council, id)) is not None
         }
         voters = {id for id, member in self._epoch.members.items() if not member.absent}
@@ -158,7 +158,7 @@ class MeetingStart:
         answered = set(self._list_answered())
         stuck = {parse_operation_id(item.id) for item in pending if any(one.kind == "stuck" for one in item.requests)}
         for id in decided | (stuck & answered) | set(self._list_withdrawn()):
-            if id in council.talk.proposals:
+            if id in council.discussion.proposals:
                 yield id, "text"
             elif id in council.motions:
                 yield id, "motion"
@@ -172,10 +172,10 @@ class MeetingStart:
         for ballot in council.ballot_box.ballots.values():
             if self._was_open(ballot):
                 yield ballot.id, "vote"
-                if ballot.id in self.late and ballot.adopts in council.talk.proposal_of:
-                    yield council.talk.proposal_of[ballot.adopts], "text"
+                if ballot.id in self.late and ballot.adopts in council.discussion.proposal_of:
+                    yield council.discussion.proposal_of[ballot.adopts], "text"
         for decision in council.annotations.undertaken:
-            id = council.talk.proposal_of.get(decision, decision)
+            id = council.discussion.proposal_of.get(decision, decision)
             if (id in answered or id in decided) and self._was_under_review(decision):
                 yield id, "again"
 
@@ -193,12 +193,12 @@ class MeetingStart:
 
     def _list_answered(self) -> Iterator[bytes]:
         """Yield the items to which someone has agreed, or about which someone has written, during the meeting."""
-        talk = self._council.talk
+        discussion = self._council.discussion
         for id in self.late:
-            if id in talk.remarks:
-                yield talk.proposal_of.get(talk.remarks[id].on, talk.remarks[id].on)
+            if id in discussion.remarks:
+                yield discussion.proposal_of.get(discussion.remarks[id].on, discussion.remarks[id].on)
             elif (annotation := self._council.annotations.said.get(id)) is not None:
-                yield talk.proposal_of.get(annotation.body.on, annotation.body.on)
+                yield discussion.proposal_of.get(annotation.body.on, annotation.body.on)
         for motion in self._council.pending().motions.values():
             if self.late.isdisjoint(motion.assents):
                 continue
@@ -211,12 +211,12 @@ class MeetingStart:
     def _list_withdrawn(self) -> Iterator[bytes]:
         """Yield the proposals and motions that were taken back, wholly or in part, during the meeting."""
         council = self._council
-        for proposal in council.talk.proposals.values():
+        for proposal in council.discussion.proposals.values():
             if proposal.withdrawn and proposal.withdrawn <= self.late and not is_draft(council, proposal.id):
                 yield proposal.id
-        for version, erasures in council.talk.erasures.items():
-            if version in council.talk.proposal_of and erasures and erasures.keys() <= self.late:
-                yield council.talk.proposal_of[version]
+        for version, erasures in council.discussion.erasures.items():
+            if version in council.discussion.proposal_of and erasures and erasures.keys() <= self.late:
+                yield council.discussion.proposal_of[version]
         for id in self.late & council.annotations.said.keys():
             body = council.annotations.said[id].body
             if isinstance(body, MarkDraft) and body.on not in self.late and is_draft(council, body.on):

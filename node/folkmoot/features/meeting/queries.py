@@ -300,8 +300,8 @@ def find_topic_title(service: CouncilSource, council: Council, names: PeopleName
         title of its own.
     """
     language = names.language
-    talk = council.talk
-    proposal = talk.proposals.get(talk.proposal_of.get(id, b""))
+    discussion = council.discussion
+    proposal = discussion.proposals.get(discussion.proposal_of.get(id, b""))
     if proposal is not None:
         return proposal_title(service, council, proposal, proposal.versions[id])
     if id in council.ballot_box.ballots:

@@ -167,7 +167,7 @@ def _find_change(visit: Visit, point: CurrentAgendaItem | None) -> ChangeView | 
         return None
     ballot = visit.council.ballot_box.ballots.get(id := parse_operation_id(point.about))
     text = (ballot and ballot.adopts) or id
-    if text not in visit.council.talk.proposal_of:
+    if text not in visit.council.discussion.proposal_of:
         return None
     change = make_impersonal(build_quick_change(visit, text, ballot))
     return change if ballot else add_subject(visit, change)

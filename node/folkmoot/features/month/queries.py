@@ -179,7 +179,7 @@ async def _add_shift_list(
                 answer,
                 step="agreed" if step == "agree" and _has_agreed(council, me, body.on) else step,
                 gives=_build_pledges(names, promised, shift_counts),
-                proposal=format_operation_id(council.talk.proposal_of[body.on]),
+                proposal=format_operation_id(council.discussion.proposal_of[body.on]),
             )
     days = (last - first).days + 1
     if not answer.times:

@@ -27,7 +27,7 @@ def _map_proposals(council: Council) -> dict[bytes, list[bytes]]:
     dag = council.dag
     plans = index_plans(council).by_id
     by_plan = dict[bytes, list[bytes]]()
-    for id in sorted(council.talk.proposals) if plans else ():
+    for id in sorted(council.discussion.proposals) if plans else ():
         deps = {dag.ids[row] for row in dag.deps(dag.rows[id])}
         for plan in deps & plans.keys():
             if any(one.id in deps for answers in plans[plan].answers.values() for one in answers):
@@ -35,12 +35,12 @@ def _map_proposals(council: Council) -> dict[bytes, list[bytes]]:
     return by_plan
 
 
-_get_proposals = cache_value(_map_proposals, lambda council: (council.talk.changes,))
+_get_proposals = cache_value(_map_proposals, lambda council: (council.discussion.changes,))
 
 
 def list_source_plans(council: Council, proposal: bytes) -> list[bytes]:
     """List the plans on which a proposal builds."""
-    if proposal not in council.talk.proposals:
+    if proposal not in council.discussion.proposals:
         return []
     dag = council.dag
     plans = index_plans(council).by_id
@@ -52,7 +52,7 @@ def list_plan_texts(
 ) -> Iterator[PlanText]:
     """Yield the proposals made from a plan, except withdrawn ones."""
     for id in _get_proposals(council).get(thread.id, ()):
-        proposal = council.talk.proposals[id]
+        proposal = council.discussion.proposals[id]
         if council.withdrawn(id):
             continue
         versions = proposal.versions[id], find_base_version(council, proposal)

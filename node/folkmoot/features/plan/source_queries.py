@@ -28,7 +28,7 @@ def find_source_plan(service: CouncilSource, council: Council, proposal: bytes) 
 @hooks.list_text_warnings.implement
 def list_text_warnings(service: CouncilSource, council: Council, names: PeopleNames, version: bytes) -> Iterator[str]:
     """Warn of a text that lacks the present totals of the plan from which it was made."""
-    proposal = council.talk.proposals[council.talk.proposal_of[version]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[version]]
     if (plan := find_source_plan(service, council, proposal.id)) and plan.own:
         text = attachment_text(service, council, version, proposal.versions[version].body.text)
         if text is not None and not has_totals(text, plan.own.words, plan.own.totals):

@@ -145,7 +145,9 @@ class CouncilView:
 
     def _load_body(self, record: _Record) -> object:
         council = self._council
-        if council.talk.erased(record.id) or any((record.id, n) in council.head.erased for n in record.attachments):
+        if council.discussion.erased(record.id) or any(
+            (record.id, n) in council.head.erased for n in record.attachments
+        ):
             record.body = None
             record.is_read = False
         elif not record.is_read and (envelope := self._service.find_envelope(council.id, record.id)) is not None:

@@ -142,7 +142,7 @@ def _list_outdated_proposals(snapshot: CouncilSnapshot) -> Iterator[PendingItem]
             names = snapshot.names.language.format_list(
                 [snapshot.names.person(member).name for member in former_members]
             )
-            id = format_operation_id(snapshot.council.talk.proposal_of[body.on])
+            id = format_operation_id(snapshot.council.discussion.proposal_of[body.on])
             yield PendingItem(
                 id,
                 (ActionRequest("relist", recipients, operation.time, operation.author, names),),
@@ -175,7 +175,7 @@ def _list_responsibilities(snapshot: CouncilSnapshot) -> Iterator[Responsibility
             answers = () if shift.offer else (decline,)
             yield Responsibility(shift.who, template, "rota", shift.task, shift.day.isoformat(), answers=answers)
     for _, body in _list_current_proposals(snapshot):
-        proposal = snapshot.council.talk.proposals[snapshot.council.talk.proposal_of[body.on]]
+        proposal = snapshot.council.discussion.proposals[snapshot.council.discussion.proposal_of[body.on]]
         title = proposal_title(snapshot.service, snapshot.council, proposal) or ""
         page = f"p/{format_operation_id(proposal.id)}"
         for who, _ in body.people:

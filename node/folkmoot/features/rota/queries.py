@@ -312,7 +312,7 @@ def list_proposed_lists(council: Council) -> list[tuple[RotaOperation, ShiftList
     """
     proposed = {}
     for operation, body in council.rota.lists():
-        proposal = council.talk.proposals[council.talk.proposal_of[body.on]]
+        proposal = council.discussion.proposals[council.discussion.proposal_of[body.on]]
         is_open = council.adopted(proposal.id) is None and not proposal.withdrawn
         if is_open and body.on == find_current_text(council, proposal).version.id:
             proposed[body.on] = operation, body
@@ -360,7 +360,7 @@ def _build_proposed_list(
     first, last = get_shift_list_period(body)
     return ListAnswer(
         id=format_operation_id(operation.id),
-        proposal=format_operation_id(council.talk.proposal_of[body.on]),
+        proposal=format_operation_id(council.discussion.proposal_of[body.on]),
         by=names.person(operation.author),
         first=first.isoformat(),
         last=last.isoformat(),

@@ -66,7 +66,7 @@ def _list_plain_ballots(council: Council, version: bytes) -> list[Ballot]:
 
     Those from before it came into force are left out, or its author could try versions until a lot suited her.
     """
-    start = map_versions(council).get(council.talk.proposal_of.get(version, b""), {}).get(version)
+    start = map_versions(council).get(council.discussion.proposal_of.get(version, b""), {}).get(version)
     pinning = (council.ballot_box.ballots[id] for id in _map_pinning_ballots(council).get(version, ()))
     ballots = [
         ballot

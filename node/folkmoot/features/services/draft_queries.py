@@ -44,7 +44,7 @@ def get_base(service: CouncilSource, council: Council, proposal: str) -> tuple[b
 
 def find_title(service: CouncilSource, council: Council, version: bytes) -> str:
     """Return the title of a version of a service. Empty if it is not available."""
-    record = council.talk.proposals[council.talk.proposal_of[version]]
+    record = council.discussion.proposals[council.discussion.proposal_of[version]]
     return proposal_title(service, council, record, record.versions[version]) or ""
 
 

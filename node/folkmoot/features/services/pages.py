@@ -174,7 +174,7 @@ def list_decision_sections(visit: Visit, proposal: bytes) -> Iterator[hooks.Answ
     """Yield the grades and next steps for the text in force. A proposed change gets only the grades."""
     service = visit.service
     council = visit.council
-    if (record := council.talk.proposals.get(proposal)) is None:
+    if (record := council.discussion.proposals.get(proposal)) is None:
         return
     shown = get_version(record, visit.browser.query_params.get("text")) or find_current_text(council, record).version
     version = shown.id

@@ -33,7 +33,7 @@ def list_providers_before(council: Council, names: PeopleNames, draw: Ballot, te
     Only the draw's past counts, so that no one can make it valid or invalid once its result is known. For the same
     reason, members whose names were erased are included.
     """
-    versions = council.talk.proposals[council.talk.proposal_of[draw.body.pins[0]]].versions
+    versions = council.discussion.proposals[council.discussion.proposal_of[draw.body.pins[0]]].versions
     adopting = (ballot for version in versions for ballot in council.ballot_box.adopting.get(version, ()))
     volunteers = {
         one.author

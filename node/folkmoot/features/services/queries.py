@@ -36,7 +36,7 @@ def read_terms(service: CouncilSource, council: Council, version: bytes) -> Term
     known = _TERMS.setdefault(council, {})
     if version in known and known[version] is None:
         return None
-    index = council.talk.proposals[council.talk.proposal_of[version]].versions[version].body.text
+    index = council.discussion.proposals[council.discussion.proposal_of[version]].versions[version].body.text
     if index in council.erased(version):
         known.pop(version, None)
     elif version not in known and (text := attachment_text(service, council, version, index)) is not None:
@@ -63,7 +63,7 @@ def list_service_ids(service: CouncilSource, council: Council) -> list[bytes]:
     candidates = _list_candidates(council)
     known = _TERMS.setdefault(council, {})
     candidates[:] = [id for id in candidates if read_terms(service, council, id) or id not in known]
-    return list(dict.fromkeys(council.talk.proposal_of[id] for id in reversed(candidates) if id in known))
+    return list(dict.fromkeys(council.discussion.proposal_of[id] for id in reversed(candidates) if id in known))
 
 
 def find_terms_in_force(service: CouncilSource, council: Council, proposal: bytes) -> Terms | None:
@@ -96,7 +96,7 @@ def list_assessors(council: Council, names: PeopleNames, version: bytes, terms: 
 
 def list_warnings(council: Council, names: PeopleNames, version: bytes, terms: Terms) -> list[str]:
     """Warn of assessors who seem to provide the service. version: empty for terms that are not proposed yet."""
-    was_in_force = version in map_versions(council).get(council.talk.proposal_of.get(version, b""), ())
+    was_in_force = version in map_versions(council).get(council.discussion.proposal_of.get(version, b""), ())
     providers = list_providers(council, names, version if was_in_force else None, terms)
     assessors = {who: names.person(who).name for who in list_assessors(council, names, version, terms)}
     both = sorted(name for who, name in assessors.items() if who in providers or is_named(terms, name))
@@ -116,7 +116,7 @@ def build_service(service: CouncilSource, council: Council, names: PeopleNames, 
     text = council.head.in_force(proposal)
     if text is None or not history:
         raise Refused("unknown-service", "That is not the id of an adopted text that commissions a service.")
-    record = council.talk.proposals[proposal]
+    record = council.discussion.proposals[proposal]
     terms = read_terms(service, council, text.version)
     id = format_operation_id(proposal)
     title = proposal_title(service, council, record, record.versions[text.version])

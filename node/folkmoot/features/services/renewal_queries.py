@@ -42,7 +42,7 @@ def read_history(service: CouncilSource, council: Council, version: bytes, terms
     """Return the history that ends with the last adopted version, which may not be in force yet. day: today."""
     start = day
     versions = []
-    for id, link in map_versions(council).get(council.talk.proposal_of[version], {}).items():
+    for id, link in map_versions(council).get(council.discussion.proposal_of[version], {}).items():
         if earlier := read_terms(service, council, id):
             start = min(start, today(council.time_of(link.operation)))
             versions.append(earlier)

@@ -34,7 +34,7 @@ def _build_result(visit: Visit, id: bytes) -> ServiceResult | None:
     if ballot is None or (found := find_pinned_terms(visit.service, council, ballot)) is None:
         return None
     version, terms = found
-    address = visit.get_page_path(council.talk.proposal_of[version])
+    address = visit.get_page_path(council.discussion.proposal_of[version])
     if ballot in list_assessments(council, names, version, terms):
         graded = build_terms(council, names, version, terms)
         if not graded.ballots:

@@ -16,7 +16,7 @@ from folkmoot_protocol.council.voting.ballot import Ballot
 def find_pinned_terms(service: CouncilSource, council: Council, ballot: Ballot) -> tuple[bytes, Terms] | None:
     """Return the first version with terms that a ballot with options pins."""
     for version in ballot.body.pins if ballot.body.question.options else ():
-        if version in council.talk.proposal_of and (terms := read_terms(service, council, version)):
+        if version in council.discussion.proposal_of and (terms := read_terms(service, council, version)):
             return version, terms
     return None
 
@@ -47,7 +47,7 @@ def is_service(service: CouncilSource, council: Council, proposal: bytes) -> boo
 def list_text_warnings(service: CouncilSource, council: Council, names: PeopleNames, version: bytes) -> Iterator[str]:
     """Warn of terms that the form would not have accepted, since anyone can write them by hand."""
     language = names.language
-    proposal = council.talk.proposal_of[version]
+    proposal = council.discussion.proposal_of[version]
     terms = read_terms(service, council, version)
     if terms is None:
         if is_service(service, council, proposal):

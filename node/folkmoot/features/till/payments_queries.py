@@ -41,7 +41,7 @@ def build_payment(council: Council, names: PeopleNames, entry: NamedEntry) -> Sa
         gave=name_accounts(1),
         had=name_accounts(-1),
         due=is_due(entry),
-        remarks=sum(len(council.talk.thread.get(twin, ())) for twin in council.book.list_twins(id)),
+        remarks=sum(len(council.discussion.thread.get(twin, ())) for twin in council.book.list_twins(id)),
     )
 
 

@@ -38,8 +38,8 @@ def find_decision(council: Council, id: bytes | None) -> bytes | None:
     """Return the proposal or ballot that an id names. Versions, and votes to adopt them, count as their proposal."""
     ballot = council.ballot_box.ballots.get(id or b"")
     if ballot is None:
-        return council.talk.proposal_of.get(id or b"")
-    return council.talk.proposal_of.get(ballot.adopts or ballot.body.endorses or b"", ballot.id)
+        return council.discussion.proposal_of.get(id or b"")
+    return council.discussion.proposal_of.get(ballot.adopts or ballot.body.endorses or b"", ballot.id)
 
 
 def get_decision(council: Council, id: str) -> bytes:

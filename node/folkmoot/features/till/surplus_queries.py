@@ -260,7 +260,7 @@ def _list_agreed_shares(service: CouncilSource, council: Council, names: PeopleN
     for proposal, adopted in sorted(council.head.adopted.items(), key=lambda item: (-item[1].epoch, item[0])):
         if adopted.version in unrelated:
             continue
-        version = council.talk.proposals[proposal].versions[adopted.version]
+        version = council.discussion.proposals[proposal].versions[adopted.version]
         text = attachment_text(service, council, version.id, version.body.text)
         cited_ids = [] if text is None else _OPERATION_ID.findall(text)
         if text is not None and not cited_ids:
@@ -273,7 +273,7 @@ def _list_agreed_shares(service: CouncilSource, council: Council, names: PeopleN
             yield AgreedAnswer(
                 version=format_operation_id(version.id),
                 proposal=format_operation_id(proposal),
-                title=proposal_title(service, council, council.talk.proposals[proposal], version),
+                title=proposal_title(service, council, council.discussion.proposals[proposal], version),
                 unit=shares.unit,
                 until=None if (last := find_last_day(text)) is None else last.isoformat(),
                 parts=[
@@ -308,7 +308,7 @@ def _group_shares(council: Council) -> dict[tuple[bytes, bytes], list[bytes]]:
         if item.move.sort != "earned" or item.move.member is None or on is None:
             continue
         if item.entry.id in paid or (item.is_backed and item.entry.id not in corrected):
-            shares[council.talk.proposal_of.get(on, on), item.move.member].append(item.entry.id)
+            shares[council.discussion.proposal_of.get(on, on), item.move.member].append(item.entry.id)
     return shares
 
 

@@ -547,7 +547,7 @@ def find_carried_data(service: CouncilSource, council: Council, version: bytes) 
 
 
 def _find_title(service: CouncilSource, council: Council, version: bytes) -> str | None:
-    proposal = council.talk.proposals.get(council.talk.proposal_of.get(version, b""))
+    proposal = council.discussion.proposals.get(council.discussion.proposal_of.get(version, b""))
     return None if proposal is None else proposal_title(service, council, proposal, proposal.versions[version])
 
 

@@ -134,7 +134,7 @@ def _describe_text(service: CouncilSource, council: Council, names: PeopleNames,
     version = get_version(effect)
     if kind == "charter":
         return language.gettext("new rules were approved, and come into force once enough of our communes agree")
-    if kind == "returned" and version not in council.talk.proposal_of:
+    if kind == "returned" and version not in council.discussion.proposal_of:
         return language.gettext("our new rules did not come into force: too few of our communes agreed")
     text = describe_version(service, council, version)
     if effect["kind"] == "adopt" and (matter := effect.get("matter")):

@@ -157,17 +157,17 @@ def describe_operation(
         return f"{name} {action}"
     if is_about_name(service, council, id):
         return f"{name} {_NAME_STEPS[kind]}"
-    talk = council.talk
+    discussion = council.discussion
 
     def get_title(operation: bytes) -> str:
-        proposal = talk.proposals.get(talk.proposal_of.get(operation, b""))
+        proposal = discussion.proposals.get(discussion.proposal_of.get(operation, b""))
         title = None if proposal is None else proposal_title(service, council, proposal)
         if (opened := council.talks.said.get(operation)) is not None:
             title = load_title(service, council, operation, opened.body.title)
         return "something" if title is None else f"'{title}'"
 
     def describe_commented(target: bytes) -> str:
-        if target in talk.proposal_of or target in council.talks.said:
+        if target in discussion.proposal_of or target in council.talks.said:
             return get_title(target)
         if (suggestion := council.annotations.suggestion(target)) is not None:
             return f"a suggestion for {get_title(suggestion.on)}"
@@ -189,7 +189,7 @@ def describe_operation(
         case Open(title=title_index):
             return f"{name} proposed '{attachment_text(service, council, id, title_index) or 'something'}'"
         case Amend(proposal=proposal):
-            stored = talk.proposals.get(proposal)
+            stored = discussion.proposals.get(proposal)
             if (
                 stored is not None
                 and stored.author == council.membership_of(id)

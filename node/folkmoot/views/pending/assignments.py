@@ -87,7 +87,7 @@ def _build_decision_item(snapshot: CouncilSnapshot, decision: bytes) -> PendingI
     if ballot is not None:
         can = {"talk.deed": snapshot.members}
         return PendingItem(format_operation_id(decision), title=find_ballot_title(service, council, ballot), can=can)
-    proposal = council.talk.proposals[council.talk.proposal_of[decision]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[decision]]
     title = proposal_title(service, council, proposal, proposal.versions[decision])
     return PendingItem(
         format_operation_id(proposal.id),

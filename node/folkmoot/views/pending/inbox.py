@@ -132,7 +132,7 @@ def _get_item_page(council: Council, id: bytes) -> str:
     """Return the path of the page of a ballot, proposal or motion, relative to the council's URL, such as `b/ID`."""
     if id in council.ballot_box.ballots:
         prefix = "b"
-    elif id in council.talk.proposals:
+    elif id in council.discussion.proposals:
         prefix = "p"
     else:
         prefix = "m"

@@ -61,7 +61,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     # If both tiers adopted a text, the communes would have to endorse it twice.
     upward = list_current_proposals(snapshot.service, council, snapshot.now) if council.head.refers else ()
     gone_up = {parse_operation_id(one.version) for one in upward if one.state == "taken up" or one.changed}
-    for proposal in council.talk.proposals.values():
+    for proposal in council.discussion.proposals.values():
         if proposal.id not in gone_up and (quick_item := quiet.build_item(proposal)) is not None:
             yield quick_item
             continue
@@ -175,7 +175,7 @@ class _QuietProposals:
         self._snapshot = snapshot
         self._council = snapshot.council
         head = self._council.head
-        self._erased = self._council.talk.erasures.keys() | {operation for operation, _ in head.erased}
+        self._erased = self._council.discussion.erasures.keys() | {operation for operation, _ in head.erased}
         adopted = snapshot.council.coming().adopted.keys() | snapshot.council.head.adopted.keys()
         voided = {
             id
@@ -450,12 +450,12 @@ def _find_earlier_comments(
 
     If they wrote several, that is their objection or else the last one.
     """
-    talk = snapshot.council.talk
-    behind = members - {text.author, *(talk.remarks[id].author for id in talk.thread.get(text.id, ()))}
+    discussion = snapshot.council.discussion
+    behind = members - {text.author, *(discussion.remarks[id].author for id in discussion.thread.get(text.id, ()))}
     comments = dict[bytes, str]()
     for version in reversed(list_bases(proposal, text)):
-        for id in talk.thread.get(version.id, ()):
-            author = talk.remarks[id].author
+        for id in discussion.thread.get(version.id, ()):
+            author = discussion.remarks[id].author
             comment = comment_text(snapshot.service, snapshot.council, id) if author in behind else None
             if comment is not None and (
                 parse_objection(comment) is not None or parse_objection(comments.get(author)) is None

@@ -90,7 +90,7 @@ async def _fetch_question(
 
 def _describe_version(service: CouncilSource, home: Council, me: bytes, question: Question) -> Question:
     id = parse_operation_id(question.id)
-    proposal = home.talk.proposals[home.talk.proposal_of[id]]
+    proposal = home.discussion.proposals[home.discussion.proposal_of[id]]
     title = proposal_title(service, home, proposal, proposal.versions[id])
     adopted = home.head.adopted.get(proposal.id)
     holds = "" if adopted is None else format_operation_id(adopted.version)

@@ -129,7 +129,7 @@ def _describe_question(snapshot: CouncilSnapshot, motion: bytes) -> tuple[str, P
         if ballot.endorsing:
             return "endorse-again", item._replace(title=get_endorsement_title(service, parent, ballot), how=how)
         return "instruct-again", item._replace(title=find_ballot_title(service, parent, ballot), how=how)
-    if isinstance(effect, Adopt) and (proposal := council.talk.proposals.get(effect.proposal)) is not None:
+    if isinstance(effect, Adopt) and (proposal := council.discussion.proposals.get(effect.proposal)) is not None:
         page = f"p/{format_operation_id(proposal.id)}?text={format_operation_id(effect.version)}"
         if find_current_text(council, proposal).version.id == effect.version:
             page = page.partition("?")[0]  # The inbox lists each page once, so this replaces the usual request.

@@ -55,7 +55,7 @@ def _tell_of_withdrawal(
     time = text.withdrawn_at or copy.withdrawn_at
     if time is None or snapshot.has_passed(times.get_time(time) + _ASKING_PERIOD):
         return None
-    author = snapshot.council.talk.proposals[parse_operation_id(text.proposal)].author
+    author = snapshot.council.discussion.proposals[parse_operation_id(text.proposal)].author
     if not copy.withdrawn:
         delegates = _list_delegates(snapshot, text)
         return ActionRequest("original-withdrawn", delegates, time, author, copy.council_name, fresh=True)

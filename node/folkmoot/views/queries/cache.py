@@ -70,14 +70,15 @@ def cached_by_texts(compute: Callable[[Council], T]) -> Callable[[Council], T]:
 
     A new epoch also invalidates the cache. New comments do not, so the value must not depend on them.
     """
-    return cache_value(compute, lambda council: (council.head, council.talk.changes))
+    return cache_value(compute, lambda council: (council.head, council.discussion.changes))
 
 
 def cached_by_proposals_and_ballots(compute: Callable[[Council], T]) -> Callable[[Council], T]:
     """Decorator: cache a function of a council until a proposal or a ballot is added or discarded."""
     # Discarding a ballot increases `results`, so the key changes even if another ballot is added at the same time.
     return cache_value(
-        compute, lambda council: (council.talk.changes, council.ballot_box.results, len(council.ballot_box.ballots))
+        compute,
+        lambda council: (council.discussion.changes, council.ballot_box.results, len(council.ballot_box.ballots)),
     )
 
 

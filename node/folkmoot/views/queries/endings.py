@@ -7,4 +7,4 @@ from folkmoot_protocol.council.council import Council
 
 def is_ending(service: CouncilSource, council: Council, id: bytes) -> bool:
     """Return whether `id` is such a version. It keeps its title, beside which "In force" would say the opposite."""
-    return id in council.talk.proposal_of and bool(hooks.find_ending.find(service.faults, service, council, id))
+    return id in council.discussion.proposal_of and bool(hooks.find_ending.find(service.faults, service, council, id))

@@ -93,7 +93,7 @@ def list_impersonal_decisions(
             continue
         if decision.sort == "ballot" and not is_impersonal_ballot(council, names, council.ballot_box.ballots[id]):
             continue
-        if decision.sort == "proposal" and not is_impersonal_proposal(council, council.talk.proposals[id]):
+        if decision.sort == "proposal" and not is_impersonal_proposal(council, council.discussion.proposals[id]):
             continue
         yield decision
 
@@ -106,7 +106,7 @@ def is_impersonal_item(council: Council, names: PeopleNames, id: bytes) -> bool:
     id: the id of a ballot, a proposal, or a version of a proposal's text.
     """
     ballot = council.ballot_box.ballots.get(id)
-    proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, id))
+    proposal = council.discussion.proposals.get(council.discussion.proposal_of.get(id, id))
     if ballot is not None:
         return is_impersonal_ballot(council, names, ballot)
     return proposal is not None and is_impersonal_proposal(council, proposal)

@@ -207,7 +207,7 @@ def _is_open(service: CouncilSource, council: Council, id: bytes) -> bool:
     """Return whether a proposal or a ballot can still be decided."""
     if id in council.ballot_box.ballots:
         return is_undecided(service, council, council.ballot_box.ballots[id])
-    proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, b""))
+    proposal = council.discussion.proposals.get(council.discussion.proposal_of.get(id, b""))
     return proposal is not None and not council.withdrawn(proposal.id) and proposal.id not in council.head.adopted
 
 
@@ -262,7 +262,7 @@ def _find_by_title(
         candidates = [id for id, _ in titles + talks if not kinds or _get_titled_kind(council, id) in kinds]
         candidates += [id for name in kinds if name in untitled for id in untitled[name]]
         matches = set(sort_latest_first(council, {id for id in candidates if id in council.dag.rows})[:1])
-    withdrawn = {id for id in matches if id in council.talk.proposals and council.withdrawn(id)}
+    withdrawn = {id for id in matches if id in council.discussion.proposals and council.withdrawn(id)}
     return sorted(matches - withdrawn or matches or _match_titles(talks, query))
 
 
@@ -301,7 +301,7 @@ def find_title(service: CouncilSource, council: Council, id: bytes) -> str | Non
         return load_title(service, council, id, talk.body.title)
     if (suggestion := council.annotations.suggestion(id)) is not None:
         id = suggestion.on
-    proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, b""))
+    proposal = council.discussion.proposals.get(council.discussion.proposal_of.get(id, b""))
     return None if proposal is None else proposal_title(service, council, proposal)
 
 
@@ -313,7 +313,7 @@ def _list_titles(service: CouncilSource, council: Council) -> Iterator[tuple[byt
     """Yield the id of each proposal, ballot and talk with its title, once for each title that it has had."""
     # A suggestion for a text above must not take that text's name from the commune's members.
     suggestions = map_amended_versions(service, council)
-    for proposal in council.talk.proposals.values():
+    for proposal in council.discussion.proposals.values():
         for version in () if proposal.id in suggestions else proposal.versions.values():
             yield proposal.id, load_title(service, council, version.id, version.body.title) or ""
     for ballot in council.ballot_box.ballots.values():

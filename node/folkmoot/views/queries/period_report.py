@@ -75,7 +75,7 @@ class ReportBuilder:
         self._endorsements = dict[tuple[bytes, bytes], list[Ballot]]()
         for council in (home, *self._above):
             for ballot in council.ballot_box.ballots.values():
-                if proposal := council.talk.proposal_of.get(ballot.body.endorses or b""):
+                if proposal := council.discussion.proposal_of.get(ballot.body.endorses or b""):
                     self._endorsements.setdefault((council.id, proposal), []).append(ballot)
 
     def list_rows(self, start: int = 0, end: int | None = None) -> list[DecidedAnswer]:
@@ -121,7 +121,7 @@ class ReportBuilder:
         if council is None or not self._may_read(council, ballot):
             return replace(entry, wording=[self._find_passed_text(row)])
         if question is not None and question.proposal and row.kind in ENDORSEMENT_EFFECTS and council is home:
-            proposal = council.talk.proposals[question.proposal]
+            proposal = council.discussion.proposals[question.proposal]
             title = proposal_title(service, council, proposal, proposal.versions.get(question.id))
             entry = replace(entry, decision=replace(row, title=title))
         steps = list_delegate_steps(service, council, None if council is home else home, question, ballot)
@@ -129,7 +129,7 @@ class ReportBuilder:
         if ballot is not None:
             return _add_ballot(service, council, ballot, entry)
         version = parse_operation_id(row.on) if row.on else question and question.id
-        is_text = version is not None and version in council.talk.proposal_of
+        is_text = version is not None and version in council.discussion.proposal_of
         return replace(entry, wording=[read_version_text(service, council, version)]) if version and is_text else entry
 
     def _find_council(self, row: DecidedAnswer) -> Council | None:

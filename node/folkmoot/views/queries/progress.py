@@ -70,7 +70,7 @@ def _follow_operation(service: CouncilSource, council: Council, id: bytes) -> Pr
         return build_ballot_progress(service, council, council.ballot_box.ballots[id])
     if id in council.motions:
         return _follow_motion(service, council, id)
-    if id in council.talk.proposal_of:
+    if id in council.discussion.proposal_of:
         return _follow_version(service, council, id)
     if kind == "council.request":
         return _follow_request(council, id)
@@ -156,7 +156,7 @@ def _has_reached_parent(
 
 def _follow_version(service: CouncilSource, council: Council, id: bytes) -> ProgressAnswer:
     """Return whether exactly this version of a text is in force. A proposal's id is that of its first version."""
-    proposal = council.talk.proposals[council.talk.proposal_of[id]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[id]]
     adopted = council.head.adopted.get(proposal.id)
     coming = council.adopted(proposal.id)
     if adopted is not None and adopted.version == id:

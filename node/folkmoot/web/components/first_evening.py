@@ -180,7 +180,7 @@ def _has_begun(council: Council, charter: Charter) -> bool:
         not isinstance(getattr(motion.body, "effect", None), Admit) for motion in council.motions.values()
     )
     has_ballots = any(read_effect(ballot.body.effect) != usual for ballot in council.ballot_box.ballots.values())
-    has_texts = council.talk.proposals or council.talk.thread
+    has_texts = council.discussion.proposals or council.discussion.thread
     return bool(has_motions or has_ballots or has_texts or council.assemblies or hooks.find_activity.ask(council))
 
 

@@ -180,7 +180,7 @@ def find_next_item(visit: Visit, *answered_ids: str) -> NextItem | None:
 
 def list_version_warnings(visit: Visit, version: bytes) -> list[str]:
     """Return the status notes of a version's proposal, and the features' warnings about that version."""
-    notes = list_status_notes(visit, format_operation_id(visit.council.talk.proposal_of[version]))
+    notes = list_status_notes(visit, format_operation_id(visit.council.discussion.proposal_of[version]))
     return [*notes, *list_text_warnings(visit.service, visit.council, visit.names, version)]
 
 
@@ -223,11 +223,11 @@ def describe_silent_members(visit: Visit, id: str) -> str | None:
     if classes is not None and classes.by == "each" and council.charter.behaviour.one_door:
         return None  # The missing agreement may have to come from another class.
     item_id = parse_operation_id(id)
-    versions = council.talk.proposals[item_id].versions if item_id in council.talk.proposals else ()
+    versions = council.discussion.proposals[item_id].versions if item_id in council.discussion.proposals else ()
     commenters = {
         council.membership_of(comment)
         for target in (item_id, *versions)
-        for comment in council.talk.thread.get(target, ())
+        for comment in council.discussion.thread.get(target, ())
     }
     commenters |= {council.membership_of(version) for version in versions}
     commenters |= {suggestion.author for suggestion, _ in council.annotations.suggestions(*versions)}

@@ -201,7 +201,7 @@ def list_text_rows(visit: Visit, results: Sequence[SearchResult]) -> Iterator[Se
             yield _build_ballot_row(visit, ballot, row.title)._replace(excerpt=row.excerpt)
         elif ballot is not None:
             yield _add_ballot_state(visit, row, ballot)
-        elif one.id in council.talk.proposal_of:
+        elif one.id in council.discussion.proposal_of:
             yield _add_version_state(visit, versions, row, one.id)
         elif one.id == one.subject and row.address in outcomes:
             yield row._replace(outcome=outcomes[row.address])
@@ -225,7 +225,7 @@ def _add_version_state(visit: Visit, outcomes: QuestionOutcomes, row: SearchRow,
         return row
     council = visit.council
     reader = get_reader(visit)
-    proposal = council.talk.proposals[council.talk.proposal_of[id]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[id]]
     is_text = council.withdrawn(proposal.id) or find_current_text(council, proposal).version.id == id
     if is_text and proposal.id not in council.head.adopted:
         line = build_proposal_line(visit.service, council, outcomes.statuses, proposal)
@@ -248,12 +248,12 @@ def _build_text_row(visit: Visit, result: SearchResult) -> SearchRow:
     title, address, author, day = describe_source(visit, council, names, (id, result.attachment), result.time)
     if result.subject in council.motions and (wording := word_decision(visit.service, council, names, result.subject)):
         title = format_question(wording.title, names.language)
-    if id in council.talk.proposal_of:
-        proposal = council.talk.proposals[council.talk.proposal_of[id]]
+    if id in council.discussion.proposal_of:
+        proposal = council.discussion.proposals[council.discussion.proposal_of[id]]
         title = proposal_title(visit.service, council, proposal, proposal.versions[id]) or title
     excerpt = (result.before, result.match, result.after)
     words = names.language.join_parts([author, day])
-    is_repeated = id not in council.talk.remarks and "".join(excerpt).strip("…") in title
+    is_repeated = id not in council.discussion.remarks and "".join(excerpt).strip("…") in title
     row = SearchRow(TOPICS, title, address, "text", words, result.time, None if is_repeated else excerpt)
     if is_in_force(council, id):
         return row._replace(section=DECIDED if is_ending(visit.service, council, id) else IN_FORCE)

@@ -86,7 +86,11 @@ def list_successor_notices(visit: Visit) -> Iterator[tuple[str, str, str]]:
             )
             yield words, f"{visit.path}/continue", gettext("Take a look")
     for new in filter(None, [visit.council, *(find_own_federation(visit, id) for id in visit.council.head.parents)]):
-        old = None if new.talk.proposals else visit.service.councils.get(find_predecessor(visit.service, new) or b"")
+        old = (
+            None
+            if new.discussion.proposals
+            else visit.service.councils.get(find_predecessor(visit.service, new) or b"")
+        )
         if old is None or not old.head.adopted:
             continue
         words = gettext("%(council)s has no texts yet.", council=new.charter.name)
@@ -121,7 +125,7 @@ def prefill_old_texts(visit: Visit, id: str) -> FormDefaults:
         raise AccessDenied
     for key in old.head.adopted:
         text = old.head.in_force(key)
-        proposal = old.talk.proposals[key]
+        proposal = old.discussion.proposals[key]
         if text is not None and not text.matter and not carries_data(service, old, text.version):
             version = proposal.versions[text.version]
             if (words := attachment_text(service, old, version.id, version.body.text)) is not None:

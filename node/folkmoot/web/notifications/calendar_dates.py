@@ -56,7 +56,7 @@ def _get_page_title(service: CouncilSource, council: Council, decision: bytes, l
     ballot = council.ballot_box.ballots.get(decision)
     if ballot is not None:
         return decision, find_ballot_title(service, council, ballot) or language.gettext("A vote")
-    proposal = council.talk.proposals[council.talk.proposal_of[decision]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[decision]]
     return proposal.id, proposal_title(service, council, proposal, proposal.versions[decision]) or language.gettext(
         "A proposal"
     )

@@ -140,8 +140,8 @@ def _list_asked_changes(service: VisitorView, item: TurnAnswer, me: bytes) -> li
     if (ballot := council.ballot_box.ballots.get(id)) is not None:
         version = ballot.adopts
     else:
-        version = id if match[2] else find_current_text(council, council.talk.proposals[id]).version.id
-    if version not in council.talk.proposal_of or (basis := find_basis(service, council, version, me)) is None:
+        version = id if match[2] else find_current_text(council, council.discussion.proposals[id]).version.id
+    if version not in council.discussion.proposal_of or (basis := find_basis(service, council, version, me)) is None:
         return []
     return [] if basis.why == "lookalike" else _list_changes(service, council, basis.id, version)
 

@@ -130,7 +130,7 @@ class TalkAlert:
         missing = list[bytes]()
         for council in self._councils:
             row = self._find_row(council)
-            remarks = council.talk.remarks
+            remarks = council.discussion.remarks
             for id in (*before.missing, *(() if row is None else council.dag.ids[row + 1 :])):
                 if id in remarks and content_state(self._service, council, id, remarks[id].text) == "fetching":
                     missing.append(id)
@@ -165,11 +165,15 @@ def _describe(council: Council, event: DiscussionEvent, item: NewsAnswer, reader
     """Return the sentence of a news item, or a more exact one for a draft, a suggestion or a block."""
     language = reader.language
     name = item.people[0].name
-    if item.kind == "talk" and event.id in council.talk.proposals:
+    if item.kind == "talk" and event.id in council.discussion.proposals:
         sentence = language.gettext("%(name)s has shared a draft.", name=name)
     elif item.kind == "answered" and council.annotations.suggestion(event.id):
         sentence = language.gettext("%(name)s suggests a change to your text.", name=name)
-    elif item.kind == "answered" and event.id not in council.talk.remarks and event.id not in council.annotations.said:
+    elif (
+        item.kind == "answered"
+        and event.id not in council.discussion.remarks
+        and event.id not in council.annotations.said
+    ):
         sentence = language.gettext("%(people)s cannot live with it", people=name)
     else:
         return describe_news(item, reader)
@@ -185,7 +189,11 @@ def _get_path(council: Council, topic: bytes, event: DiscussionEvent) -> str:
     id = format_operation_id(event.id)
     if topic in council.anchors.said:
         return f"{path}/question/{format_operation_id(council.anchors.said[topic].body.on)}#{id}"
-    for letter, topics in (("t", council.talks.said), ("p", council.talk.proposals), ("b", council.ballot_box.ballots)):
+    for letter, topics in (
+        ("t", council.talks.said),
+        ("p", council.discussion.proposals),
+        ("b", council.ballot_box.ballots),
+    ):
         if topic in topics:
             return f"{path}/{letter}/{format_operation_id(topic)}{f'#{id}' if event.is_personal else ''}"
     return f"{path}/w/{id}"

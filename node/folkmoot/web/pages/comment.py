@@ -68,7 +68,7 @@ def show_comment(visit: VisitDependency, word: FromPath[str]) -> Response[str]:
         return entry
     template = hooks.find_comment_template.find(visit.service.faults, visit.council, id)
     comment = _get_comment(visit, id, is_of_feature=template is not None)
-    remarks = visit.council.talk.remarks
+    remarks = visit.council.discussion.remarks
     original_text = attachment_text(visit.service, visit.council, id, remarks[id].text) if id in remarks else None
     plain = comment.text if (objection := parse_objection(comment.text)) is None else objection
     return render_page(
@@ -140,7 +140,10 @@ def _get_comment(visit: Visit, id: bytes, *, is_of_feature: bool) -> _Comment:
         envelope is None
         or not (fields := list_text_fields(envelope.operation.kind))
         or not (
-            is_of_feature or id in council.talk.remarks or id in council.annotations.said or id in council.talks.said
+            is_of_feature
+            or id in council.discussion.remarks
+            or id in council.annotations.said
+            or id in council.talks.said
         )
     ):
         raise AccessDenied
@@ -152,7 +155,7 @@ def _get_comment(visit: Visit, id: bytes, *, is_of_feature: bool) -> _Comment:
     readable = [body[name] for name in fields if body.get(name) is not None and (name == "note" or not is_copy_hidden)]
     texts = (
         [comment_text(visit.service, council, id)]
-        if id in council.talk.remarks
+        if id in council.discussion.remarks
         else [read_shown_text(visit.service, council, id, index) for index in readable]
     )
     files = body.get("files") or [file.index for file in list_operation_files(visit.service, council, id)]
@@ -171,7 +174,7 @@ def _get_comment(visit: Visit, id: bytes, *, is_of_feature: bool) -> _Comment:
 def _format_namings(visit: Visit, id: bytes) -> str:
     """Return `operation/index` for each attachment that still has names of the files of a comment or talk."""
     council = visit.council
-    if id not in council.talk.remarks and id not in council.talks.said:
+    if id not in council.discussion.remarks and id not in council.talks.said:
         return ""
     return " ".join(
         f"{format_operation_id(one.id)}/{one.body.names}"

@@ -173,7 +173,7 @@ def _build_decision(visit: Visit, decision: bytes) -> _Decision:
     reader = get_reader(visit)
     ballot = council.ballot_box.ballots.get(decision)
     if ballot is None:
-        proposal = council.talk.proposals[council.talk.proposal_of[decision]]
+        proposal = council.discussion.proposals[council.discussion.proposal_of[decision]]
         text = council.head.in_force(proposal.id)
         assert text is not None
         title = proposal_title(service, council, proposal, proposal.versions[decision])

@@ -113,7 +113,7 @@ def _list_subjects(visit: Visit, parent: Council, ballot: Ballot) -> Iterator[_R
 def _list_names(council: Council, id: bytes) -> Iterator[_Readable]:
     """Yield an operation for its title, and the earlier versions from which it inherits that."""
     yield council, id
-    proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, b""))
+    proposal = council.discussion.proposals.get(council.discussion.proposal_of.get(id, b""))
     while proposal is not None and id != proposal.id and proposal.versions[id].body.title is None:
         id = proposal.versions[id].body.data()["replaces"]
         yield council, id

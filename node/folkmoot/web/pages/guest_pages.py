@@ -179,7 +179,7 @@ def _show_decisions(guest: Guest) -> Response[Any]:
 
 def _show_proposal(guest: Guest, id: bytes) -> Response[Any] | None:
     """Show guests the text of a proposal, or the version `?text=` if it was once adopted. None for anything else."""
-    proposal = guest.council.talk.proposals.get(id)
+    proposal = guest.council.discussion.proposals.get(id)
     if proposal is None or not is_impersonal_proposal(guest.council, proposal):
         return None
     shown = find_current_text(guest.council, proposal).version
@@ -226,7 +226,9 @@ def _show_ballot(guest: Guest, id: bytes) -> Response[Any] | None:
         texts=[
             text
             for text in answer.texts
-            if is_impersonal_proposal(guest.council, guest.council.talk.proposals[parse_operation_id(text.proposal)])
+            if is_impersonal_proposal(
+                guest.council, guest.council.discussion.proposals[parse_operation_id(text.proposal)]
+            )
         ],
         state=_build_vote_line(guest, ballot).words,
         labels=ANSWER_LABELS,

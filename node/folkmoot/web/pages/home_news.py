@@ -189,7 +189,7 @@ def _list_said(visit: Visit, opened: Mapping[str, int], first: int) -> Iterator[
         topic = parse_operation_id(item.on or "")
         id = parse_operation_id(item.latest or "")
         sentence = describe_news(replace(item, title=find_shown_title(visit, topic)), get_reader(visit))
-        address = get_comment_path(visit, id) if id in visit.council.talk.remarks else visit.get_page_path(topic)
+        address = get_comment_path(visit, id) if id in visit.council.discussion.remarks else visit.get_page_path(topic)
         yield item.on, TopicRow(sentence, "", address, last=build_message(visit, id))
 
 

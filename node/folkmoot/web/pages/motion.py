@@ -147,7 +147,7 @@ async def show_motion(visit: VisitDependency, motion: FromPath[str]) -> Response
     shown = view_effect(visit, effect.data(), lead)
     if overtaken:  # They may have disagreed before they agreed.
         earlier = list_supporters(visit.service, visit.council, overtaken)
-        remarks = visit.council.talk.remarks
+        remarks = visit.council.discussion.remarks
         objections = {
             who: id for who, id in objections.items() if who not in earlier or remarks[id].on not in overtaken.motions
         }
@@ -377,7 +377,7 @@ async def _list_texts(visit: Visit, id: bytes) -> list[ChangeView]:
     """Return the version that an open motion would adopt, or those of the ballot for which it is an instruction."""
     motion = visit.council.pending().motions.get(id)
     effect = None if motion is None else motion.effect
-    if isinstance(effect, Adopt) and effect.version in visit.council.talk.proposal_of:
+    if isinstance(effect, Adopt) and effect.version in visit.council.discussion.proposal_of:
         return [add_subject(visit, await build_change(visit, effect.version), effect.matter)]
     if isinstance(effect, Instruct) and (found := find_parent_ballot(visit, effect.ballot)):
         return await list_parent_texts(visit, *found)

@@ -235,7 +235,7 @@ def _find_voted_text(visit: Visit, about: str, text: str | None) -> _VotedText:
     service = visit.service
     council = visit.council
     gettext = get_reader(visit).language.gettext
-    proposal = council.talk.proposals.get(parse_operation_id(about))
+    proposal = council.discussion.proposals.get(parse_operation_id(about))
     if proposal is None or (text is not None and parse_operation_id(text) not in proposal.versions):
         raise AccessDenied
     version = (

@@ -168,7 +168,7 @@ async def _build_paper_ballot(visit: Visit, ballot: Ballot, member: Membership) 
 async def _build_paper_assent(visit: Visit, item: TurnAnswer) -> _PaperAssent | None:
     council = visit.council
     id = parse_operation_id(item.id)
-    proposal = council.talk.proposals.get(id)
+    proposal = council.discussion.proposals.get(id)
     if proposal is None:
         title = describe_pending(visit, item, get_reader(visit)).words
         return _PaperAssent(item.id, title, None, item.id, None, describe_open_motion(council, visit.names, id))

@@ -109,7 +109,7 @@ def show_proposals(visit: VisitDependency, after: FromQuery[int] = 0) -> Respons
         else:
             ids = [
                 id
-                for id in council.talk.thread.get(topic.id, ())[-1:]
+                for id in council.discussion.thread.get(topic.id, ())[-1:]
                 if positions[id] < len(positions) - RECENT_OPERATIONS
             ]
         return max(positions[id] for id in (topic.id, *ids))
@@ -239,7 +239,7 @@ def _list_proposals(visit: Visit, standings: ProposalStatuses) -> Iterator[_Topi
         yield _Topic(proposal.id, partial(_build_proposal_row, visit, proposal, standings))
     for id in council.head.referred:
         if is_refused(council, council.head.adopted[id].version):
-            yield _Topic(id, partial(_build_returned_row, visit, council.talk.proposals[id]), [])
+            yield _Topic(id, partial(_build_returned_row, visit, council.discussion.proposals[id]), [])
 
 
 def _build_returned_row(visit: Visit, proposal: Proposal) -> TopicRow:
@@ -265,8 +265,8 @@ def _list_changes(
     versions: list[bytes] = [parse_operation_id(item.id) for item in items if "proposal.amend" in item.can]
     versions += [text.version for text in adopted.values() if text.version in council.annotations.suggested]
     versions += [id for id, message in last.items() if id in adopted and is_later(message, id)]
-    for id in adopted.keys() & {council.talk.proposal_of.get(version, b"") for version in versions}:
-        proposal = council.talk.proposals[id]
+    for id in adopted.keys() & {council.discussion.proposal_of.get(version, b"") for version in versions}:
+        proposal = council.discussion.proposals[id]
         rest = set(list_contributions(council, id))
         unsigned = [Wording(one.origin) for one in standings.list_carried(proposal) if one.wording is None]
         for wording in (*standings.list_open_alternatives(proposal), *unsigned):
@@ -358,7 +358,7 @@ def _list_talks(visit: Visit, last: Mapping[bytes, bytes]) -> Iterator[_Topic]:
     """Yield the talks, and the votes with messages since their result. An erased talk stays if it has comments."""
     council = visit.council
     for talk in council.talks.said.values():
-        if council.talk.thread.get(talk.id) or talk.body.title not in council.erased(talk.id):
+        if council.discussion.thread.get(talk.id) or talk.body.title not in council.erased(talk.id):
             yield _Topic(talk.id, partial(_build_talk_row, visit, talk))
     for id in last.keys() & council.ballot_box.ballots.keys():
         if (result := council.ballot_box.ballots[id].final) is not None and council.time_of(last[id]) > result.time:

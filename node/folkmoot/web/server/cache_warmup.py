@@ -54,7 +54,7 @@ def warm_first_page(service: CouncilSource, council: Council) -> Iterator[None]:
 
     Then compare the latest suggestions with their texts. Yields after each small step.
     """
-    for number, proposal in enumerate(list(council.talk.proposals.values())):
+    for number, proposal in enumerate(list(council.discussion.proposals.values())):
         proposal_title(service, council, proposal)
         if number % _TITLES_PER_STEP == _TITLES_PER_STEP - 1:
             yield
@@ -63,7 +63,7 @@ def warm_first_page(service: CouncilSource, council: Council) -> Iterator[None]:
             yield from preload_data(service, council)
     list_pending_items(service, council)
     yield
-    if council.talk.remarks:
+    if council.discussion.remarks:
         is_paper_vote_comment("")  # Its first call loads the catalogues of all languages.
         yield
     suggestions = sorted(council.annotations.suggestions(*council.annotations.suggested), key=lambda one: -one[0].depth)

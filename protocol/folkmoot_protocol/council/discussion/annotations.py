@@ -95,12 +95,12 @@ class Annotations(Subject[AnnotationBody]):
 
     def __init__(
         self,
-        talk: Discussion,
+        discussion: Discussion,
         ballot_box: BallotBox,
         meetings: Threads[Any, Any, Any] | None = None,
         talks: Talks | None = None,
     ) -> None:
-        self._talk = talk
+        self._discussion = discussion
         self._ballot_box = ballot_box
         self.hideable: list[Threads[Any, Any, Any] | Talks | Passes] = [
             one for one in (meetings, talks) if one is not None
@@ -141,7 +141,7 @@ class Annotations(Subject[AnnotationBody]):
         """
         if body.on not in deps:
             return Refusal("beside-on", "the operation that it refers to is not among its deps.")
-        is_version = body.on in self._talk.proposal_of
+        is_version = body.on in self._discussion.proposal_of
         ballot = self._ballot_box.ballots.get(body.on)
         match body:
             case Touch() if not is_version and (ballot is None or is_about_people(ballot)):
@@ -159,19 +159,19 @@ class Annotations(Subject[AnnotationBody]):
                 return Refusal("deed", "only a text or a vote can be carried out.")
             case Undertake(by=by, again=again) if not all(is_valid_date(day) for day in (by, again) if day is not None):
                 return Refusal("deed-day", "that date does not exist.")
-            case Classify() if body.on not in self._talk.proposals and ballot is None:
+            case Classify() if body.on not in self._discussion.proposals and ballot is None:
                 return Refusal("rule", "only a proposal or a vote can be marked as a rule or as something to do.")
             case NameFiles() if owner != author:
                 return Refusal("names", "you can only name files that you attached yourself.")
-            case EditComment() if body.on not in self._talk.remarks or owner != author:
+            case EditComment() if body.on not in self._discussion.remarks or owner != author:
                 return Refusal("edit", "you can only edit your own comments.")
             case Suggest() if not is_version:
                 return Refusal("suggest", "you can only suggest a change to a text of a proposal.")
-            case Like() if body.on not in self._talk.remarks and self.suggestion(body.on) is None:
+            case Like() if body.on not in self._discussion.remarks and self.suggestion(body.on) is None:
                 return Refusal("like", "you can only like a comment or a suggestion.")
-            case MarkDraft() if body.on not in self._talk.proposals or owner != author:
+            case MarkDraft() if body.on not in self._discussion.proposals or owner != author:
                 return Refusal("draft", "you can only mark your own proposal as a draft.")
-            case SayInApp() if body.version not in deps or self._talk.proposal_of.get(body.version) != body.on:
+            case SayInApp() if body.version not in deps or self._discussion.proposal_of.get(body.version) != body.on:
                 return Refusal(
                     "app", "an app belongs to a text of a proposal, but this does not refer to one among its deps."
                 )
@@ -183,10 +183,10 @@ class Annotations(Subject[AnnotationBody]):
         return None
 
     def _can_hide(self, operation: bytes) -> bool:
-        return operation in self._talk.remarks or any(operation in one.said for one in (self, *self.hideable))
+        return operation in self._discussion.remarks or any(operation in one.said for one in (self, *self.hideable))
 
     def _judge_summary(self, body: Summarise, deps: tuple[bytes, ...]) -> Refusal | None:
-        if body.on not in self._talk.proposals:
+        if body.on not in self._discussion.proposals:
             return Refusal("summary", "only proposals can have a summary.")
         if body.replaces is None:
             return None

@@ -19,16 +19,20 @@ class EditErasures:
     erased: returns the indexes of an operation's attachments that its author or the council has erased.
     """
 
-    def __init__(self, talk: Discussion, annotations: Annotations, erased: Callable[[bytes], frozenset[int]]) -> None:
-        self._talk = talk
+    def __init__(
+        self, discussion: Discussion, annotations: Annotations, erased: Callable[[bytes], frozenset[int]]
+    ) -> None:
+        self._discussion = discussion
         self._annotations = annotations
         self._erased = erased
 
     def has_erased_text(self, operation: bytes) -> bool:
         """Return whether an operation is a comment or a version whose own text is erased."""
-        if (proposal := self._talk.proposal_of.get(operation)) is not None:
-            return self._talk.proposals[proposal].versions[operation].body.text in self._erased(operation)
-        return operation in self._talk.remarks and self._talk.remarks[operation].text in self._erased(operation)
+        if (proposal := self._discussion.proposal_of.get(operation)) is not None:
+            return self._discussion.proposals[proposal].versions[operation].body.text in self._erased(operation)
+        return operation in self._discussion.remarks and self._discussion.remarks[operation].text in self._erased(
+            operation
+        )
 
     def erased(self, operation: bytes) -> frozenset[int]:
         """Return the indexes of the text and title of an erased text's edit, and none for any other operation.

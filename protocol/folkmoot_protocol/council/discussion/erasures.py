@@ -37,7 +37,7 @@ class Erasures:
         self,
         dag: Dag,
         branch: Branch,
-        talk: Discussion,
+        discussion: Discussion,
         ballot_box: BallotBox,
         coming: Callable[[], Mapping[bytes, AdoptedText]],
         membership_of: Callable[[bytes], Membership | None],
@@ -45,7 +45,7 @@ class Erasures:
         self._membership_of = membership_of
         self._dag = dag
         self._branch = branch
-        self._talk = talk
+        self._discussion = discussion
         self._ballot_box = ballot_box
         self._coming = coming
 
@@ -73,8 +73,8 @@ class Erasures:
 
         An erasure is ignored if a decision already needed the attachment at that time.
         """
-        erased = frozenset(self._talk.erased(operation))
-        proposal = self._talk.proposal_of.get(operation)
+        erased = frozenset(self._discussion.erased(operation))
+        proposal = self._discussion.proposal_of.get(operation)
         if not erased or proposal is None:
             return erased
         links = self._branch.links
@@ -82,7 +82,7 @@ class Erasures:
         announced = self._list_announced_attachments(operation)
         if announced:
             timed_erasures = [
-                (dag.time[dag.rows[id]], indexes) for id, indexes in self._talk.erasures[operation].items()
+                (dag.time[dag.rows[id]], indexes) for id, indexes in self._discussion.erasures[operation].items()
             ]
             erased = frozenset(
                 index
@@ -90,9 +90,9 @@ class Erasures:
                 if any(index in indexes and time >= announced.get(index, 0) for time, indexes in timed_erasures)
             )
         retained = find_retained_attachments(
-            self._talk.proposals[proposal], operation, self._branch.head, self._ballot_box.ballots, links
+            self._discussion.proposals[proposal], operation, self._branch.head, self._ballot_box.ballots, links
         )
-        erasures = self._talk.erasures[operation].items()
+        erasures = self._discussion.erasures[operation].items()
         erased_too_late = set()
         for index in erased.intersection(retained):
             epochs = (dag.epoch[dag.rows[id]] for id, indexes in erasures if index in indexes)
@@ -110,7 +110,7 @@ class Erasures:
         """
         protection_ends: dict[int, int] = {}
         for assembly, position, version in self._list_announced_versions():
-            proposal = self._talk.proposals[self._talk.proposal_of[version]]
+            proposal = self._discussion.proposals[self._discussion.proposal_of[version]]
             titled = proposal.titled(version)
             attachments = [(version, proposal.versions[version].body.text)]
             attachments += [] if titled is None or titled.body.title is None else [(titled.id, titled.body.title)]
@@ -162,7 +162,7 @@ class Erasures:
         ballot = self._ballot_box.ballots.get(operation)
         if ballot is not None:
             return ballot.accepted() and not ballot.withdrawn()  # The question is kept as long as the result.
-        proposal = self._talk.proposal_of.get(operation)
+        proposal = self._discussion.proposal_of.get(operation)
         if proposal is None:
             return False
         head = self._branch.head
@@ -181,8 +181,8 @@ class Erasures:
         That is `[operation]`. For a proposal version without a title of its own, the earlier version whose title it
         uses is added.
         """
-        proposal = self._talk.proposal_of.get(operation)
-        titled = None if proposal is None else self._talk.proposals[proposal].titled(operation)
+        proposal = self._discussion.proposal_of.get(operation)
+        titled = None if proposal is None else self._discussion.proposals[proposal].titled(operation)
         return [operation] if titled is None or titled.id == operation else [operation, titled.id]
 
 

@@ -25,14 +25,14 @@ class NameErasures:
     def __init__(
         self,
         branch: Branch,
-        talk: Discussion,
+        discussion: Discussion,
         talks: Talks,
         ballot_box: BallotBox,
         annotations: Annotations,
         erased: Callable[[bytes], frozenset[int]],
     ) -> None:
         self._branch = branch
-        self._talk = talk
+        self._discussion = discussion
         self._talks = talks
         self._ballot_box = ballot_box
         self._annotations = annotations
@@ -56,17 +56,17 @@ class NameErasures:
 
     def list_all(self) -> list[AttachmentsErased]:
         """Return the events that delete the names of all erased files."""
-        targets = {*self._talk.erasures, *(target for target, _ in self._branch.head.erased)}
+        targets = {*self._discussion.erasures, *(target for target, _ in self._branch.head.erased)}
         return [event for target in sorted(targets) for event in self.list_of(target)]
 
     def _has_erased_file(self, operation: bytes) -> bool:
-        if (proposal := self._talk.proposal_of.get(operation)) is not None:
-            files = self._talk.proposals[proposal].versions[operation].body.files
+        if (proposal := self._discussion.proposal_of.get(operation)) is not None:
+            files = self._discussion.proposals[proposal].versions[operation].body.files
             return not self._erased(operation).isdisjoint(files or ())
         if (ballot := self._ballot_box.ballots.get(operation)) is not None:
             return bool(self._erased(operation) - {ballot.body.title, ballot.body.text})
         decided = {index for target, index in self._branch.head.erased if target == operation}
-        if (comment := self._talk.remarks.get(operation)) is not None:
+        if (comment := self._discussion.remarks.get(operation)) is not None:
             return bool(decided - {comment.text})
         talk = self._talks.said.get(operation)
         return talk is not None and not decided.isdisjoint(talk.body.files or ())

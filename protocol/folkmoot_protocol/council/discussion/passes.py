@@ -55,9 +55,13 @@ class Passes:
     """
 
     def __init__(
-        self, talk: Discussion, branch: Branch, charters: Sequence[Charter], erased: Callable[[bytes], Container[int]]
+        self,
+        discussion: Discussion,
+        branch: Branch,
+        charters: Sequence[Charter],
+        erased: Callable[[bytes], Container[int]],
     ) -> None:
-        self._talk = talk
+        self._discussion = discussion
         self._branch = branch
         self._charters = charters
         self._erased = erased
@@ -76,7 +80,7 @@ class Passes:
         if not self._charters[fact.epoch].behaviour.arguments_travel:
             return Refusal("pass-rules", "under this council's rules, arguments cannot be passed on.")
         if body.seat is None:
-            comment = self._talk.remarks.get(body.source) if body.source in deps else None
+            comment = self._discussion.remarks.get(body.source) if body.source in deps else None
             if comment is None or comment.author != fact.membership or body.name is not None:
                 return Refusal("pass-source", "you can only pass on a comment of your own.")
         elif not _is_teller_node(self._branch.links[fact.epoch], body.seat, fact.author):
@@ -94,7 +98,7 @@ class Passes:
         assert isinstance(body, Pass)
         self._attachments[fact.id] = frozenset(range(len(contents)))
         if refusal is None:
-            author = Membership(body.seat or self._talk.remarks[body.source].author)
+            author = Membership(body.seat or self._discussion.remarks[body.source].author)
             self.said[fact.id] = Argument(fact.id, depth, fact.time, author, body)
             copies = self._copies.setdefault((body.seat, body.source), set())
             if body.seat is None:
@@ -142,7 +146,7 @@ class Passes:
         """Return whether one of an argument's passes has no text, or its text or its comment was erased."""
         seat = argument.body.seat
         source = argument.body.source
-        if seat is None and self._talk.remarks[source].text in self._erased(source):
+        if seat is None and self._discussion.remarks[source].text in self._erased(source):
             return True
         endings = self._endings.get(self._get_origin(argument), ())
         return self._is_late(argument) or any(map(self._lacks_text, endings))

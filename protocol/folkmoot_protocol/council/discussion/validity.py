@@ -56,13 +56,13 @@ class ValidityChecker:
 
     def __init__(
         self,
-        talk: Discussion,
+        discussion: Discussion,
         seats: SeatBook,
         motions: Container[bytes],
         is_request: Callable[[bytes], bool],
         get_charter: Callable[[int], Charter],
     ) -> None:
-        self._talk = talk
+        self._discussion = discussion
         self._seats = seats
         self._motions = motions
         self._is_request = is_request
@@ -105,7 +105,7 @@ class ValidityChecker:
             return self._judge_program(body, fact.epoch)
         if isinstance(body, Assent) and body.motion not in self._motions:
             return Refusal("assent", "the operation with which it agrees is not a motion.")
-        return self._talk.judge(body, deps, fact.membership, fact.subject)
+        return self._discussion.judge(body, deps, fact.membership, fact.subject)
 
     def _judge_recount(self, fact: GoverningOperation) -> Refusal | None:
         if not self._get_charter(fact.epoch).behaviour.tellers_recount:
@@ -137,7 +137,7 @@ class ValidityChecker:
         if isinstance(effect, Erase) and effect.operation not in deps:
             return Refusal("motion-erase", "the motion would erase an operation that is not among its deps.")
         if isinstance(effect, Adopt) and (
-            effect.version not in deps or self._talk.proposal_of.get(effect.version) != effect.proposal
+            effect.version not in deps or self._discussion.proposal_of.get(effect.version) != effect.proposal
         ):
             return Refusal("motion-version", "the motion would adopt a version that does not belong to that proposal.")
         if isinstance(effect, Office) and (len(set(effect.members)) != len(effect.members) or is_blank(effect.office)):

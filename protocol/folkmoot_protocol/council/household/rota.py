@@ -93,8 +93,8 @@ class Rota(Subject[RotaBody]):
     sorts = ROTA_BODIES
     record = RotaOperation
 
-    def __init__(self, talk: Discussion) -> None:
-        self._talk = talk
+    def __init__(self, discussion: Discussion) -> None:
+        self._discussion = discussion
         self.said: dict[bytes, RotaOperation] = {}
         self.changes = 0
         """A counter that grows with every change."""
@@ -134,7 +134,7 @@ class Rota(Subject[RotaBody]):
     def _judge_list(
         self, body: ShiftList, deps: tuple[bytes, ...], author: Membership, owner: Membership | None
     ) -> Refusal | None:
-        if body.on not in deps or body.on not in self._talk.proposal_of or owner != author:
+        if body.on not in deps or body.on not in self._discussion.proposal_of or owner != author:
             return Refusal("rota-on", "a list has to belong to a text among its deps by the same author.")
         if not is_valid_date(body.day) or parse_day(body.day).toordinal() + body.days - 1 > _LAST_DAY:
             return Refusal("rota-day", "that date does not exist.")

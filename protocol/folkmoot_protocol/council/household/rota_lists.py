@@ -59,7 +59,7 @@ def _find_active_shift_lists(council: Council) -> list[ActiveShiftList]:
     head = council.head
     by_version = dict[bytes, ActiveShiftList]()
     for operation, body in council.rota.lists():
-        proposal = council.talk.proposal_of[body.on]
+        proposal = council.discussion.proposal_of[body.on]
         text = head.in_force(proposal)
         if text is None or text.version != body.on:
             continue

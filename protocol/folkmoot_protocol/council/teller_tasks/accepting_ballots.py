@@ -282,7 +282,7 @@ def find_terms_fault(council: CoreCouncil, ballot: Ballot, is_accepted: Callable
 
 def find_proposal_fault(council: CoreCouncil, ballot: Ballot, now: int, received: Callable[[bytes], int | None]) -> str:
     """Check supporters and discussion against the proposal that a ballot would adopt, whichever one it names."""
-    proposal_of = council.talk.proposal_of
+    proposal_of = council.discussion.proposal_of
     named = ballot.body.proposal
     adopted = None if ballot.adopts is None else proposal_of[ballot.adopts]
     if adopted is not None and ballot.charter.ballots.supporters > 1 and proposal_of.get(named or b"") != adopted:
@@ -294,10 +294,10 @@ def find_proposal_fault(council: CoreCouncil, ballot: Ballot, now: int, received
 
 def is_text_erased(council: CoreCouncil, ballot: Ballot) -> bool:
     """Return whether no one can read the ballot's question any more, or a text that it is about."""
-    talk = council.talk
+    discussion = council.discussion
     if council.erased(ballot.id) or (ballot.adopts is not None and council.erased(ballot.adopts)):
         return True
-    versions = [talk.proposals[talk.proposal_of[pin]].versions[pin] for pin in ballot.body.pins]
+    versions = [discussion.proposals[discussion.proposal_of[pin]].versions[pin] for pin in ballot.body.pins]
     return any(version.body.text in council.erased(version.id) for version in versions)
 
 

@@ -44,7 +44,7 @@ def find_endorsement_fault(
     now: the teller's clock, ms.
     is_accepted: returns whether this teller or a quorum has accepted another ballot.
     """
-    if ballot.body.effect is not None and (ballot.body.pins or ballot.body.endorses in council.talk.proposal_of):
+    if ballot.body.effect is not None and (ballot.body.pins or ballot.body.endorses in council.discussion.proposal_of):
         return "relay"
     if _is_too_long(ballot, now):
         return "too long"

@@ -150,7 +150,7 @@ class AssemblyTasks:
 
     def _list_version_texts(self, version: bytes) -> Iterator[Words]:
         """Yield (operation id, attachment index) for the text of a proposal's version, and for its title."""
-        proposal = self.council.talk.proposals[self.council.talk.proposal_of[version]]
+        proposal = self.council.discussion.proposals[self.council.discussion.proposal_of[version]]
         yield version, proposal.versions[version].body.text
         titled = proposal.titled(version)
         yield from [] if titled is None or titled.body.title is None else [(titled.id, titled.body.title)]
@@ -168,7 +168,7 @@ class AssemblyTasks:
         """Return whether a ballot outside an assembly would adopt a proposal that an agenda holds."""
         if ballot.adopts is None or isinstance(ballot, ItemBallot):
             return False
-        return bool(list_holding_calls(self.council.coming(), self.council.talk.proposal_of[ballot.adopts]))
+        return bool(list_holding_calls(self.council.coming(), self.council.discussion.proposal_of[ballot.adopts]))
 
     def fault(self, ballot: ItemBallot) -> str:
         """Return why this teller declines a ballot on an assembly's agenda item, or an empty string.

@@ -307,7 +307,7 @@ def test_only_a_version_can_get_a_suggestion(world: World) -> None:
     heating = world.proposal(ADA)
     stoves = suggest(world, BEN, heating)
     assert [annotation.id for annotation, _ in world.council.annotations.suggestions(heating)] == [stoves]
-    assert list(world.council.talk.proposals[heating].versions) == [heating]
+    assert list(world.council.discussion.proposals[heating].versions) == [heating]
     assert get_broken_rule(world, suggest(world, CYD, stoves)) == "suggest"
 
 

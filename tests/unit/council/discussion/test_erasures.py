@@ -133,7 +133,7 @@ def test_the_title_of_an_adopted_text_cannot_be_erased() -> None:
     assert erasure_events(outcome) == [AttachmentsErased(proposal, frozenset({0, 1}))], (
         "another title stands in its place"
     )
-    assert world.council.talk.proposals[proposal].titled(NOTHING) is None
+    assert world.council.discussion.proposals[proposal].titled(NOTHING) is None
 
 
 @pytest.mark.parametrize("kind", ["proposal.open", "ballot.open", "comment.write", "talk.open"])

@@ -43,7 +43,7 @@ def write_plan(world: World, who: Person, on: bytes, *people: Person, first: str
 
 
 def adopt(world: World, text: bytes, *by: Person) -> None:
-    proposal = world.council.talk.proposal_of[text]
+    proposal = world.council.discussion.proposal_of[text]
     before = world.council.head.adopted.get(proposal)
     effect = {"kind": "adopt", "proposal": proposal, "version": text}
     motion = world.move(by[0], {**effect, **({"replaces": before.version} if before else {})}, (text,))

@@ -103,9 +103,9 @@ async def test_unknown_operations_are_read_once_the_program_supports_them(
         older.delitem(OPERATION_KINDS, "comment.write")
         await home.start().submit([wire(envelope) for envelope in world.said])
         home.start()
-        assert not home.start().councils[world.council.id].talk.remarks
+        assert not home.start().councils[world.council.id].discussion.remarks
         assert home.heard == 0
-    assert len(home.start().councils[world.council.id].talk.remarks) == 29
+    assert len(home.start().councils[world.council.id].discussion.remarks) == 29
 
 
 async def test_interleaved_operations_of_two_councils_are_replayed(home: Home) -> None:

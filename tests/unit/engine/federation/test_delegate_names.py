@@ -125,7 +125,7 @@ async def test_name_is_given_corrected_withdrawn_and_given_again(valley):
     valley.give(valley.dan, None)
     assert (await valley.carry(), valley.show()) == ([], LABEL)
     home = valley.oak.world.council
-    assert all(home.erased(id) for id in (*home.passes.said, *home.talk.remarks))
+    assert all(home.erased(id) for id in (*home.passes.said, *home.discussion.remarks))
     valley.late += HOUR_MS
     valley.give(valley.dan, "Daniel")
     assert (await valley.carry(), valley.show()) == (["Daniel"], f"Daniel ({LABEL})")

@@ -61,7 +61,7 @@ async def test_an_objector_is_asked_about_the_new_text_until_they_answer(hall: C
     second = amend_proposal(hall, BEN, bench, bench, "A bench in the yard.")
     move_adoption(hall, BEN, bench, second)
     await hall.settle()
-    later = hall.council.talk.proposals[bench].versions[second].time
+    later = hall.council.discussion.proposals[bench].versions[second].time
     assert [one.kind for one in list_inbox_items(hall.service, hall.council, membership(hall, CLEO), later)] == [
         "changed"
     ]

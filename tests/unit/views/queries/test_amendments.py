@@ -28,7 +28,7 @@ class Rules:
         self.street = Street(build_setup_charter(), 5)
         self.world, self.people, self.council = self.street.world, self.street.people, self.street.world.council
         self.id = self.world.proposal(self.people[ANA], "Rules", RULES.format(22, 200, 3))
-        self.proposal = self.council.talk.proposals[self.id]
+        self.proposal = self.council.discussion.proposals[self.id]
 
     def say(self, who, kind, body, on, *texts):
         return self.world.say(self.people[who], kind, body, (on,), texts=texts)

@@ -116,15 +116,20 @@ async def test_assent_applies_to_the_version_that_the_member_read(hall: CouncilO
     body = {"proposal": bench, "replaces": bench, "text": 0}
     larch = hall.world.say(CLEO, "proposal.amend", body, (bench,), texts=("Of larch.",))
     await hall.settle()
-    proposal = hall.council.talk.proposals[bench]
+    proposal = hall.council.discussion.proposals[bench]
     assert build_version_plan(hall.service, hall.council, proposal, bench, ada).effect["version"] == bench.hex()
     assert build_assent_plan(hall.service, hall.council, bench, ada).version == format_operation_id(bench)
     hall.world.assent(BEN, move_adoption(hall, CLEO, bench, larch))
     await hall.settle()
     with pytest.raises(Refused, match="Another text has been adopted in the meantime"):
-        build_version_plan(hall.service, hall.council, hall.council.talk.proposals[bench], bench, ada, holds="")
+        build_version_plan(hall.service, hall.council, hall.council.discussion.proposals[bench], bench, ada, holds="")
     replacement = build_version_plan(
-        hall.service, hall.council, hall.council.talk.proposals[bench], bench, ada, holds=format_operation_id(larch)
+        hall.service,
+        hall.council,
+        hall.council.discussion.proposals[bench],
+        bench,
+        ada,
+        holds=format_operation_id(larch),
     ).effect
     assert replacement is not None
     assert replacement["replaces"] == larch.hex()

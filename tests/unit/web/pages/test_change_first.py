@@ -41,7 +41,7 @@ class House:
 
     async def open(self, version):
         await self.pages.hears()
-        proposal = format_operation_id(self.world.council.talk.proposal_of[version])
+        proposal = format_operation_id(self.world.council.discussion.proposal_of[version])
         page = await self.pages.page(BEN, f"/p/{proposal}?text={format_operation_id(version)}", **self.cookies)
         self.cookies |= self.pages.given
         return page

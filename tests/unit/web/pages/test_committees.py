@@ -240,7 +240,7 @@ async def test_a_question_that_was_handed_over_is_not_offered_again(
     ballot = await hall.open(committee="Neighbours")
     link = f"/b/{format_operation_id(ballot)}"
     assert f'{link}">Go to the vote' in await read(pages, BEN, path)
-    answer = build_proposal_answer(hall.service, hall.council, hall.council.talk.proposals[fence])
+    answer = build_proposal_answer(hall.service, hall.council, hall.council.discussion.proposals[fence])
     show_proposal(answer, terminal_reader(), ProposalView("Fence", id, everything=False, details=False, numbered=False))
     assert "We left this to the committee “Neighbours”. To see their vote: moot show" in " ".join(
         capsys.readouterr().out.split()
@@ -282,7 +282,7 @@ async def test_only_the_committee_is_asked_and_it_sees_the_text(
     page = await read(pages, BEN, f"/p/{id}")
     assert "Do you agree with" not in page
     assert re.search("Answer anyway.*whatever the committee decides.*Yes, I agree", page, re.DOTALL)
-    answer = build_proposal_answer(hall.service, hall.council, hall.council.talk.proposals[fence])
+    answer = build_proposal_answer(hall.service, hall.council, hall.council.discussion.proposals[fence])
     assert "whatever the committee decides" in answer.vote_warnings[id][0]
     view = ProposalView("Fence", id, everything=False, details=False, numbered=False, can_agree=True)
     show_proposal(answer, terminal_reader(), view)

@@ -48,7 +48,7 @@ async def test_comment_that_arrives_three_days_late_is_new_and_reading_stores_no
         assert "New for you" not in await ben.open(path)
         (more,) = re.findall(r'href="(\?[^"#]+)#\w+">Show earlier', page)
         assert "Point 0." in await ben.open(path + more)
-        first = world.council.talk.thread[ballot][0]
+        first = world.council.discussion.thread[ballot][0]
         (back,) = re.findall(r'href="/c/\w+([^"#]+)#\w+" aria-label="Back"', await ben.open(f"/w/{text_id(first)}"))
         assert "Point 0." in await ben.open(back)
 

@@ -95,7 +95,9 @@ async def test_derived_erasures_delete_nothing_that_is_still_shown(tmp_path):
         assert is_here(first), "only the later edit was deleted"
         await erase(message, 0)
         assert is_here(names), "one file is left"
-        assert dict(group.talk.data()["erasures"]) == {message: [0, 1], second: [0]}, "this is in the state's digest"
+        assert dict(group.discussion.data()["erasures"]) == {message: [0, 1], second: [0]}, (
+            "this is in the state's digest"
+        )
 
         text = await scene.say(
             BEN, group, "proposal.open", {"title": 0, "text": 1, "files": [2]}, "Roof", "Mend it.", "bid"

@@ -224,7 +224,7 @@ async def test_a_changed_subject_is_listed_and_a_rivals_subject_is_not_inherited
         assert answer.index("<del>roads<") < answer.index("<ins>heat<")
         assert 'data-matter="heat"' in answer
         council = hall.node.service.councils[valley.id]
-        proposal = build_proposal_answer(hall.node.service, council, council.talk.proposals[text])
+        proposal = build_proposal_answer(hall.node.service, council, council.discussion.proposals[text])
         first, changed = proposal.versions[0], proposal.get_text()
         assert format_for_signing(proposal, changed)[-1] == "Subject: heat"
         assert format_version_changes(proposal, first, changed)[-1].strip() == "Subject: [-roads-] {+heat+}"
@@ -244,7 +244,7 @@ async def test_other_motions_cost_no_more_for_a_text_with_many_versions(tmp_path
         async def count_steps(text: bytes, matters: list[str | None]) -> int:
             await hall.hears()
             council = hall.node.service.councils[valley.id]
-            build = partial(build_proposal_answer, hall.node.service, council, council.talk.proposals[text])
+            build = partial(build_proposal_answer, hall.node.service, council, council.discussion.proposals[text])
             assert [one.matter for one in build().versions] == matters
             with count_instructions() as taken:
                 build()

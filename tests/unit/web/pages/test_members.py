@@ -59,7 +59,7 @@ async def test_only_the_member_can_set_and_erase_their_contact_details(founded: 
         details = find_contact_details(founded.service, founded.council, own)
         assert details is not None
         assert (details.words, details.comment) == ("The second bell", format_operation_id(second))
-        for remark_id in [id for id, remark in world.council.talk.remarks.items() if remark.author == own]:
+        for remark_id in [id for id, remark in world.council.discussion.remarks.items() if remark.author == own]:
             world.say(who, "talk.erase", {"operation": remark_id, "attachments": [0]}, (remark_id,))
         await founded.settle()
         assert find_contact_details(founded.service, founded.council, own) is None

@@ -91,7 +91,7 @@ def describe_ballot_operation(
     subject = describe_ballot(service, council, council.ballot_box.ballots.get(ballot_id or id))
     match body:
         case Support(proposal):
-            supported = council.talk.proposals.get(council.talk.proposal_of.get(proposal, b""))
+            supported = council.discussion.proposals.get(council.discussion.proposal_of.get(proposal, b""))
             title = None if supported is None else proposal_title(service, council, supported)
             return f"{name} wants a vote on {'a proposal' if title is None else repr(title)}"
         case OpenBallot():

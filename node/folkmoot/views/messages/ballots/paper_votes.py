@@ -35,9 +35,9 @@ def find_helper(service: CouncilSource, council: Council, cast: bytes, voter: by
 
     cast: the id of the vote.
     """
-    if cast not in council.talk.thread:
+    if cast not in council.discussion.thread:
         return None
-    remarks = [(id, council.talk.remarks[id]) for id in council.talk.thread[cast]]
+    remarks = [(id, council.discussion.remarks[id]) for id in council.discussion.thread[cast]]
     texts = [
         (remark.author, (attachment_text(service, council, id, remark.text) or "").strip()) for id, remark in remarks
     ]

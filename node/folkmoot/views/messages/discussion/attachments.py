@@ -107,12 +107,16 @@ def list_ballot_files(service: CouncilSource, council: Council, ballot: bytes) -
 
 def list_operation_files(service: CouncilSource, council: Council, id: bytes) -> list[FileAnswer]:
     """List the files of a version, talk, ballot or comment. Those of a comment are its first 16 further attachments."""
-    talk = council.talk
-    if id in talk.remarks:
+    discussion = council.discussion
+    if id in discussion.remarks:
         return list_ballot_files(service, council, id)[:_MAX_COMMENT_FILES]
     if id in council.ballot_box.ballots:
         return list_ballot_files(service, council, id)
-    record = talk.proposals[talk.proposal_of[id]].versions[id] if id in talk.proposal_of else council.talks.said.get(id)
+    record = (
+        discussion.proposals[discussion.proposal_of[id]].versions[id]
+        if id in discussion.proposal_of
+        else council.talks.said.get(id)
+    )
     return [] if record is None else list_attached_files(service, council, id, record.body.files or ())
 
 
@@ -131,7 +135,7 @@ def find_missing_part(service: CouncilSource, council: Council, id: bytes) -> Li
     def is_missing(operation: bytes, index: int | None) -> bool:
         return index is not None and content_state(service, council, operation, index) == "fetching"
 
-    proposal = council.talk.proposals.get(council.talk.proposal_of.get(id, b""))
+    proposal = council.discussion.proposals.get(council.discussion.proposal_of.get(id, b""))
     record = council.ballot_box.ballots[id] if proposal is None else proposal.versions[id]
     titled = (proposal and proposal.titled(id)) or record
     if is_missing(id, record.body.text) or is_missing(titled.id, titled.body.title):
@@ -175,7 +179,7 @@ def load_title(service: CouncilSource, council: Council, id: bytes, index: int |
     id, index: the operation, and the index of its attachment that contains the title.
     """
     titles = _TITLE_CACHE.setdefault(council, {})
-    if id in titles and id not in council.talk.erasures and (id, index) not in council.head.erased:
+    if id in titles and id not in council.discussion.erasures and (id, index) not in council.head.erased:
         return titles[id]
     text = title_text(service, council, id, index)
     if text is None:
@@ -195,7 +199,7 @@ def describe_version(service: CouncilSource, council: Council, version: bytes) -
     For a terminal, it is `version 2 of “Heat the hall”` if the proposal has several versions.
     """
     language = audience_language(service)
-    proposal = council.talk.proposals.get(council.talk.proposal_of.get(version, b""))
+    proposal = council.discussion.proposals.get(council.discussion.proposal_of.get(version, b""))
     title = format_version_title(service, council, version)
     if proposal is None or not language.is_precise or len(proposal.versions) == 1:
         return title if proposal is None else language.gettext("“%(title)s”", title=title)
@@ -218,7 +222,7 @@ def format_version_title(service: CouncilSource, council: Council, version: byte
     A placeholder such as `an untitled proposal` is returned if no title is available.
     """
     language = audience_language(service)
-    proposal = council.talk.proposals.get(council.talk.proposal_of.get(version, b""))
+    proposal = council.discussion.proposals.get(council.discussion.proposal_of.get(version, b""))
     if proposal is None:
         return language.gettext("a text that is not available here")
     title = proposal_title(service, council, proposal, proposal.versions.get(version))

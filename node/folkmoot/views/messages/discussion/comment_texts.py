@@ -37,14 +37,14 @@ def list_edits(council: Council, comment: bytes) -> list[Annotation]:
 def comment_text(service: CouncilSource, council: Council, comment: bytes) -> str | None:
     """Return what a comment says now. None if it was erased, or if the text is not here."""
     edits = list_edits(council, comment)
-    original = read_shown_text(service, council, comment, council.talk.remarks[comment].text)
+    original = read_shown_text(service, council, comment, council.discussion.remarks[comment].text)
     return original if not edits or original is None else _read_edit(service, council, edits[-1], original)
 
 
 def list_earlier_texts(service: CouncilSource, council: Council, comment: bytes) -> list[CommentVersion]:
     """Return what a comment said before it was edited, the latest text first. Empty if it was not edited."""
     edits = list_edits(council, comment)
-    remark = council.talk.remarks[comment]
+    remark = council.discussion.remarks[comment]
     original = read_shown_text(service, council, comment, remark.text)
     texts = [CommentVersion(remark.time, original)]
     texts += [CommentVersion(edit.time, _read_edit(service, council, edit, original)) for edit in edits]
@@ -74,8 +74,8 @@ def hide_erased_quote(council: Council, operation: bytes, text: str) -> str:
     if not text.startswith(">"):
         return text
     edit = council.annotations.said.get(operation)
-    remark = council.talk.remarks.get(edit.body.on if edit and isinstance(edit.body, EditComment) else operation)
-    if remark is None or remark.on not in council.talk.proposal_of:
+    remark = council.discussion.remarks.get(edit.body.on if edit and isinstance(edit.body, EditComment) else operation)
+    if remark is None or remark.on not in council.discussion.proposal_of:
         return text
     quote, words = split_quote(text)
     if quote is None or not council.fold.edit_erasures.has_erased_text(remark.on):

@@ -47,7 +47,7 @@ def find_base_version(council: Council, proposal: Proposal) -> Version:
 
 def is_version_erased(council: Council, version: bytes) -> bool:
     """Return whether any attachment of a version was erased, even only its note. It can then no longer be adopted."""
-    return bool(version in council.talk.erasures or council.head.erased) and bool(council.erased(version))
+    return bool(version in council.discussion.erasures or council.head.erased) and bool(council.erased(version))
 
 
 def list_latest_versions(council: Council, proposal: Proposal) -> list[Version]:
@@ -58,7 +58,7 @@ def list_latest_versions(council: Council, proposal: Proposal) -> list[Version]:
     """
     latest = proposal.latest()
     versions = proposal.versions
-    if len(versions) == 1 or not (council.talk.erasures or council.head.erased):
+    if len(versions) == 1 or not (council.discussion.erasures or council.head.erased):
         return latest
     adopted = council.head.adopted.get(proposal.id)
     kept = {None if adopted is None else adopted.version}

@@ -40,7 +40,7 @@ def build_relay_notes(service: CouncilSource, ballot: Ballot | None) -> RelayNot
         )
         return RelayNotes(missing=missing)
     top = list_relayed_ballots(service.councils, ballot)[-1]
-    needs_text = is_relay(top) or top.body.endorses in service.councils[top.council].talk.proposal_of
+    needs_text = is_relay(top) or top.body.endorses in service.councils[top.council].discussion.proposal_of
     if words.is_arriving or (needs_text and words.text is None):
         missing = language.gettext(MISSING_NOTE)
         return RelayNotes(words.origin, missing=missing)

@@ -22,7 +22,7 @@ def describe_subject(service: CouncilSource, council: Council | None, subject: b
     language = audience_language(service)
     if council is None:
         return language.gettext("one of their texts")
-    if subject in council.talk.proposal_of:
+    if subject in council.discussion.proposal_of:
         return describe_version(service, council, subject)
     return language.gettext("the new rules")
 

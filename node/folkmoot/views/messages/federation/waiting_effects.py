@@ -142,7 +142,7 @@ def describe_ballot_title(service: CouncilSource, council: Council, ballot: Ball
 
 def _find_text_title(service: CouncilSource, council: Council, ballot: Ballot) -> str | None:
     effect = read_effect(ballot.body.effect) if ballot.adopts else None
-    if not isinstance(effect, Adopt) or (proposal := council.talk.proposals.get(effect.proposal)) is None:
+    if not isinstance(effect, Adopt) or (proposal := council.discussion.proposals.get(effect.proposal)) is None:
         return None
     version = None if council.withdrawn(proposal.id) else proposal.versions.get(effect.replaces or effect.version)
     return None if version is None else proposal_title(service, council, proposal, version)
@@ -253,7 +253,7 @@ def _list_names(service: CouncilSource, council: Council, names: PeopleNames, ef
             return [names.person(member).name for member, _ in shares]
         case Mandated(delegates=delegates):
             return [names.key_holder(delegate.person) for delegate in delegates]
-        case Erase(version) if version in council.talk.proposal_of:
+        case Erase(version) if version in council.discussion.proposal_of:
             return [format_version_title(service, council, version)]
         case Instruct():
             above = _find_parent_ballot(service, effect)

@@ -38,10 +38,10 @@ def parse_contact_details(text: str | None) -> str | None:
 
 def find_contact_details(service: CouncilSource, council: Council, membership: bytes) -> ContactDetails | None:
     """Return a member's latest contact details. None if there are none, or if they were erased."""
-    talk = council.talk
-    own_comments = [id for id in talk.thread.get(membership, ()) if talk.remarks[id].author == membership]
-    for id in sorted(own_comments, key=lambda comment: (talk.remarks[comment].depth, comment), reverse=True):
-        index = talk.remarks[id].text
+    discussion = council.discussion
+    own_comments = [id for id in discussion.thread.get(membership, ()) if discussion.remarks[id].author == membership]
+    for id in sorted(own_comments, key=lambda comment: (discussion.remarks[comment].depth, comment), reverse=True):
+        index = discussion.remarks[id].text
         text = (
             None if index in council.erased(id) else parse_contact_details(attachment_text(service, council, id, index))
         )

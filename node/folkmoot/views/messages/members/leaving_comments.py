@@ -11,11 +11,11 @@ GOODBYE_SIGN: Final = "👋"
 
 def find_goodbye(service: CouncilSource, council: Council, membership: bytes) -> str | None:
     """Return a member's latest farewell message. None if there is none, or if it was erased."""
-    talk = council.talk
-    for id in reversed(talk.thread.get(membership, ())):
+    discussion = council.discussion
+    for id in reversed(discussion.thread.get(membership, ())):
         text = (
-            attachment_text(service, council, id, talk.remarks[id].text)
-            if talk.remarks[id].author == membership
+            attachment_text(service, council, id, discussion.remarks[id].text)
+            if discussion.remarks[id].author == membership
             else None
         )
         if text is not None and text.startswith(GOODBYE_SIGN):

@@ -187,10 +187,10 @@ class CouncilFormats(EffectFormats):
     # Texts and votes
 
     def _find_title(self, council: Council, id: bytes) -> str | None:
-        if (proposal := council.talk.proposals.get(council.talk.proposal_of.get(id, b""))) is not None:
+        if (proposal := council.discussion.proposals.get(council.discussion.proposal_of.get(id, b""))) is not None:
             return proposal_title(self._service, council, proposal, proposal.versions[id])
         if (ballot := council.ballot_box.ballots.get(id)) is not None:
-            if (text := ballot.body.endorses) is not None and text in council.talk.proposal_of:
+            if (text := ballot.body.endorses) is not None and text in council.discussion.proposal_of:
                 return self._find_title(council, text)  # Members know the text's title, not the ballot's.
             is_relayed_text = is_relay(ballot) and find_asked_effect(self._service, council, ballot) is None
             title = read_relayed_words(self._service, ballot).title if is_relayed_text else None
@@ -228,8 +228,12 @@ class CouncilFormats(EffectFormats):
 
     def format_version_number(self, id: bytes) -> int | None:
         """Return a version's number."""
-        talk = self._council.talk
-        return version_number(talk.proposals[talk.proposal_of[id]], id) if id in talk.proposal_of else None
+        discussion = self._council.discussion
+        return (
+            version_number(discussion.proposals[discussion.proposal_of[id]], id)
+            if id in discussion.proposal_of
+            else None
+        )
 
     def format_ballot_committee(self, id: bytes) -> str | None:
         """Quote the committee that held a ballot."""
@@ -260,8 +264,8 @@ class CouncilFormats(EffectFormats):
 
     def format_topic(self, id: bytes) -> str | None:
         """Quote the title under which something was written, unless it is hidden or is what would be erased."""
-        while id in self._council.talk.remarks:
-            id = self._council.talk.remarks[id].on
+        while id in self._council.discussion.remarks:
+            id = self._council.discussion.remarks[id].on
         if self._council.annotations.folding(id, self._council.membership_of(id), self._council.head.members)[1]:
             return None
         title = None if self.format_is_title(self.effect["attachment"]) else self._find_title(self._council, id)

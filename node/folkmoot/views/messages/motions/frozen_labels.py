@@ -46,7 +46,7 @@ def find_rule_label(council: Council, subject: bytes) -> RuleLabel:
     """Return the label of a proposal or ballot. One that was only added after the first answers can still change."""
     author = council.membership_of(subject)
     labels = [one for one in council.annotations.about(subject) if isinstance(one.body, Classify)]
-    proposal = council.talk.proposals.get(subject)
+    proposal = council.discussion.proposals.get(subject)
     answers: list[int] = []
     if labels:
         answers = _list_first_answers(council, subject, [] if proposal is None else proposal.versions)

@@ -37,16 +37,22 @@ def list_objections(service: CouncilSource, council: Council, operations: Iterab
 
     operations: their ids.
     """
-    talk = council.talk
+    discussion = council.discussion
     objections = _load_objections(service, council)
-    comments = sorted((talk.remarks[id].depth, id) for operation in operations for id in objections.get(operation, ()))
-    return {talk.remarks[id].author: id for _, id in comments}
+    comments = sorted(
+        (discussion.remarks[id].depth, id) for operation in operations for id in objections.get(operation, ())
+    )
+    return {discussion.remarks[id].author: id for _, id in comments}
 
 
 def list_objected_proposals(service: CouncilSource, council: Council) -> set[bytes]:
     """Return the proposals to which any member ever objected, in any version."""
-    talk = council.talk
-    return {talk.proposal_of[version] for version in _load_objections(service, council) if version in talk.proposal_of}
+    discussion = council.discussion
+    return {
+        discussion.proposal_of[version]
+        for version in _load_objections(service, council)
+        if version in discussion.proposal_of
+    }
 
 
 def _load_objections(service: CouncilSource, council: Council) -> dict[bytes, list[bytes]]:
@@ -55,7 +61,7 @@ def _load_objections(service: CouncilSource, council: Council) -> dict[bytes, li
     size = len(council.dag.ids)
     if council.id not in cache or cache[council.id][0] != size:
         objections = defaultdict[bytes, list[bytes]](list)
-        remarks = council.talk.remarks
+        remarks = council.discussion.remarks
         for id in service.list_operations_by_prefix(council.id, OBJECTION_SIGN):
             if id in remarks:
                 objections[remarks[id].on].append(id)

@@ -34,7 +34,7 @@ def describe_lost_decisions(service: CouncilSource, child: Council, names: Peopl
 
 
 def _describe_entry(service: CouncilSource, child: Council, names: PeopleNames, entry: Mapping[str, Any]) -> str:
-    is_known = entry.get("membership") in child.branch.people or entry.get("version") in child.talk.proposal_of
+    is_known = entry.get("membership") in child.branch.people or entry.get("version") in child.discussion.proposal_of
     if entry["kind"] in ENTRY_TYPES and (is_known or entry["kind"] in _SELF_CONTAINED):
         checked: EpochEntry = msgspec.convert(entry, ENTRY_TYPES[entry["kind"]], builtin_types=(bytes,))
         return describe_effect(service, child, names, checked)

@@ -89,7 +89,7 @@ def find_obstacle(
     ballot = Ballot(_UNSIGNED, council.id, opener, *terms, again=body.endorses in council.branch.links[-1].stayed)
     if time_fault := find_time_fault(council, ballot, now):
         return time_fault
-    proposal = council.talk.proposal_of.get(ballot.adopts or b"")
+    proposal = council.discussion.proposal_of.get(ballot.adopts or b"")
     if proposal is not None and council.withdrawn(proposal):
         return Refusal(
             "withdrawn", "that proposal was withdrawn by its author. If you still want it, propose it again."
@@ -107,7 +107,11 @@ def find_obstacle(
 
     def estimate_arrival(id: bytes) -> int | None:
         period = council.charter.durations.discussion * 1000
-        return build_discussion_end(local, council, id).at - period if period and id in council.talk.proposals else None
+        return (
+            build_discussion_end(local, council, id).at - period
+            if period and id in council.discussion.proposals
+            else None
+        )
 
     fault = find_terms_fault(council, ballot, Ballot.accepted)
     return fault or find_proposal_fault(council, ballot, now, estimate_arrival) or None

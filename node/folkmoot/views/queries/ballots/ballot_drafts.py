@@ -181,9 +181,9 @@ def _build_question(council: Council, asked: BallotAsked) -> BallotQuestion:
 def _build_adoption(council: Council, version: bytes) -> Adopt:
     if version not in council:
         raise Refused("unknown-operation", "The text to adopt is not in this node's copy of the council.")
-    if version not in council.talk.proposal_of:
+    if version not in council.discussion.proposal_of:
         raise Refused("ballot-adopt", "`adopts` must be the id of a proposal, or of one of its versions.")
-    proposal = council.talk.proposals[council.talk.proposal_of[version]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[version]]
     adopted = council.adopted(proposal.id)
     replaces = None if adopted is None else adopted.version
     if replaces == version:

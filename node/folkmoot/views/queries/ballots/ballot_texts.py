@@ -20,7 +20,9 @@ def list_ballot_versions(council: Council, ballot: Ballot) -> list[bytes]:
     Its opener can pin anything, so pins are ignored if the ballot adopts a version or asks for an endorsement.
     """
     decided = ballot.adopts or ballot.body.endorses
-    return [id for id in dict.fromkeys([decided] if decided else ballot.body.pins) if id in council.talk.proposal_of]
+    return [
+        id for id in dict.fromkeys([decided] if decided else ballot.body.pins) if id in council.discussion.proposal_of
+    ]
 
 
 def compare_adopted_text(service: CouncilSource, council: Council, ballot: Ballot) -> Literal["same", "other"] | None:
@@ -28,10 +30,10 @@ def compare_adopted_text(service: CouncilSource, council: Council, ballot: Ballo
 
     None if the ballot adopts no text, or if the text that it would replace is still the adopted one.
     """
-    if ballot.adopts is None or ballot.adopts not in council.talk.proposal_of:
+    if ballot.adopts is None or ballot.adopts not in council.discussion.proposal_of:
         return None
-    adopted = council.adopted(council.talk.proposal_of[ballot.adopts])
-    if adopted is None or adopted.epoch <= ballot.epoch or adopted.version not in council.talk.proposal_of:
+    adopted = council.adopted(council.discussion.proposal_of[ballot.adopts])
+    if adopted is None or adopted.epoch <= ballot.epoch or adopted.version not in council.discussion.proposal_of:
         return None
     return "same" if is_same_wording(service, council, ballot.adopts, adopted.version) else "other"
 
@@ -43,7 +45,7 @@ def build_pinned_texts(
     versions = list_ballot_versions(council, ballot)
     role: TextRole = "named"
     if not versions:
-        named = council.talk.proposals.get(ballot.body.proposal or b"")
+        named = council.discussion.proposals.get(ballot.body.proposal or b"")
         proposal = named or find_implied_proposal(service, council, ballot)
         versions = [] if proposal is None else [find_current_text(council, proposal).version.id]
         role = "current"
@@ -58,7 +60,7 @@ def build_pinned_text(
     service: CouncilSource, council: Council, names: PeopleNames, id: bytes, role: TextRole = "adopts"
 ) -> PinnedText:
     """Return the version with this id, which must be in the log, for showing it to people who are asked about it."""
-    proposal = council.talk.proposals[council.talk.proposal_of[id]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[id]]
     version = proposal.versions[id]
     return PinnedText(
         version=format_operation_id(id),

@@ -72,7 +72,7 @@ def is_remit(council: Council, title: str | None) -> bool:
 
 def list_awaiting_proposals(service: CouncilSource, council: Council, committee: str) -> list[Proposal]:
     """List the proposals on which a committee has yet to open its vote. This reads all open proposals' titles."""
-    proposals = council.talk.proposals.values()
+    proposals = council.discussion.proposals.values()
     return [one for one in proposals if find_deciding_committee(service, council, one) == Handover(committee)]
 
 
@@ -83,7 +83,7 @@ def find_implied_proposal(service: CouncilSource, council: Council, ballot: Ball
     title = load_title(service, council, ballot.id, ballot.body.title)
     if _normalize(title or "") != _normalize(ballot.remit):
         return None
-    for proposal in reversed(council.talk.proposals.values()):
+    for proposal in reversed(council.discussion.proposals.values()):
         handover = find_deciding_committee(service, council, proposal)
         if handover is not None and handover.ballot is ballot:
             return proposal
@@ -172,9 +172,11 @@ def _list_undecided(service: CouncilSource, council: Council) -> list[Ballot]:
 def _find_proposal(council: Council, body: OpenBallot) -> Proposal | None:
     """Return the proposal that a ballot with these terms is about."""
     effect = read_effect(body.effect)
-    talk = council.talk
+    discussion = council.discussion
     named = [effect.version] if isinstance(effect, Adopt) else [body.proposal, *body.pins]
-    return next((talk.proposals[talk.proposal_of[id]] for id in named if id and id in talk.proposal_of), None)
+    return next(
+        (discussion.proposals[discussion.proposal_of[id]] for id in named if id and id in discussion.proposal_of), None
+    )
 
 
 def _list_titles(service: CouncilSource, council: Council, proposal: Proposal) -> set[str]:

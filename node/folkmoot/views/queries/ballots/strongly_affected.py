@@ -63,8 +63,8 @@ def map_unseen_annotations(council: Council, ballot: Ballot) -> dict[bytes, list
 def _list_annotations(council: Council, ballot: Ballot) -> list[Annotation]:
     if is_about_people(ballot):
         return []
-    proposals = {council.talk.proposal_of[id] for id in _list_voted_versions(council, ballot)}
-    versions = [version for id in sorted(proposals) for version in council.talk.proposals[id].versions]
+    proposals = {council.discussion.proposal_of[id] for id in _list_voted_versions(council, ballot)}
+    versions = [version for id in sorted(proposals) for version in council.discussion.proposals[id].versions]
     # While a vote is open, members who have left do not ask others to reconsider. Afterwards the list stays as it was.
     of_voters = (one for one in council.annotations.touched(ballot.id, *versions) if one.author in ballot.roll)
     return [one for one in of_voters if ballot.certified or one.author in council.head.members]
@@ -73,7 +73,7 @@ def _list_annotations(council: Council, ballot: Ballot) -> list[Annotation]:
 def _list_voted_versions(council: Council, ballot: Ballot) -> list[bytes]:
     """Return the ids of the proposed texts that a ballot decides on."""
     ids = list_ballot_versions(council, ballot) or ([] if ballot.body.proposal is None else [ballot.body.proposal])
-    return [id for id in ids if id in council.talk.proposal_of]
+    return [id for id in ids if id in council.discussion.proposal_of]
 
 
 def _build_answers(

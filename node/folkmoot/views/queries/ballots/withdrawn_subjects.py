@@ -32,8 +32,12 @@ def find_withdrawn_subject(council: Council, ballot: Ballot) -> WithdrawnSubject
     effect = read_effect(ballot.body.effect)
     if isinstance(effect, Adopt) and ballot.lasts > MAX_TEXT_PINNING and _is_erased_by_author(council, effect.version):
         return WithdrawnSubject(lapse_reasons.TEXT_ERASED, stops=True)
-    if isinstance(effect, Adopt) and effect.proposal in council.talk.proposals and council.withdrawn(effect.proposal):
-        withdrawals = list(council.talk.proposals[effect.proposal].withdrawn)
+    if (
+        isinstance(effect, Adopt)
+        and effect.proposal in council.discussion.proposals
+        and council.withdrawn(effect.proposal)
+    ):
+        withdrawals = list(council.discussion.proposals[effect.proposal].withdrawn)
         return WithdrawnSubject(lapse_reasons.PROPOSAL_WITHDRAWN, _is_stopped(council, ballot, withdrawals))
     if isinstance(effect, Admit) and (invitation := _find_withdrawn_invitation(council, effect.request)):
         withdrawals = list_invitation_withdrawals(council, [ballot.id], invitation)

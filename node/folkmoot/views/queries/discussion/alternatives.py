@@ -251,7 +251,7 @@ def is_same_wording(service: CouncilSource, council: Council, one: bytes, other:
     """Return whether two versions of a proposal are known to have the same title, text and files, and no other data."""
     if one == other:
         return True
-    proposal = council.talk.proposals[council.talk.proposal_of[one]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[one]]
     first, second = (compute_wording_digest(service, council, proposal, proposal.versions[id]) for id in (one, other))
     return first is not None and first == second and not any(carries_data(service, council, id) for id in (one, other))
 

@@ -34,7 +34,7 @@ _HEADINGS: Final = {
 
 async def summarize_change(service: CouncilSource, council: Council, id: bytes, me: bytes | None) -> list[str]:
     """Return the lines that the member `me` reads before the version or ballot `id`. There may be none."""
-    is_version = id in council.talk.proposal_of
+    is_version = id in council.discussion.proposal_of
     is_missing = (is_version or id in council.ballot_box.ballots) and bool(find_missing_part(service, council, id))
     lines = await _describe_version(service, council, id, me) if is_version else []
     if (ballot := council.ballot_box.ballots.get(id)) is not None:

@@ -22,21 +22,23 @@ def list_comments(
     on: the id of the operation.
     """
     # Return a flat list with levels, because a nested one could be deeper than a parser's stack.
-    talk = council.talk
+    discussion = council.discussion
     replies = dict[bytes, bytes]()
     edits = dict[bytes, Annotation]()
     comments = list[tuple[bytes, int]]()
     todo = [(on, -1)]
     while todo:
         id, level = todo.pop()
-        children = sorted(talk.thread.get(id, ()), key=lambda child: (talk.remarks[child].depth, child), reverse=True)
+        children = sorted(
+            discussion.thread.get(id, ()), key=lambda child: (discussion.remarks[child].depth, child), reverse=True
+        )
         todo += [(child, level + 1) for child in children]
         if level < 0 or (shown is not None and id not in shown):
             continue
         comments.append((id, level))
         if comment_edits := list_edits(council, id):
             edits[id] = comment_edits[-1]
-        if (parent_edit := edits.get(talk.remarks[id].on)) is not None:
+        if (parent_edit := edits.get(discussion.remarks[id].on)) is not None:
             replies[id] = parent_edit.id
     informed = find_informed_replies(council, replies)
     return [
@@ -53,7 +55,7 @@ def list_comments(
             to_earlier=id in replies and id not in informed,
         )
         for id, level in comments
-        for remark in [talk.remarks[id]]
+        for remark in [discussion.remarks[id]]
     ]
 
 
@@ -84,11 +86,13 @@ def find_informed_replies(council: Council, replies: Mapping[bytes, bytes]) -> s
 
 def get_comment_subject(council: Council, operation: bytes) -> bytes:
     """Return the proposal, ballot, motion or question that a discussion is about, given any comment in it."""
-    talk = council.talk
+    discussion = council.discussion
     annotations = council.annotations.said
-    while operation in talk.remarks or operation in annotations:
-        operation = talk.remarks[operation].on if operation in talk.remarks else annotations[operation].body.on
-    return hooks.find_question.ask(council, operation) or talk.proposal_of.get(operation, operation)
+    while operation in discussion.remarks or operation in annotations:
+        operation = (
+            discussion.remarks[operation].on if operation in discussion.remarks else annotations[operation].body.on
+        )
+    return hooks.find_question.ask(council, operation) or discussion.proposal_of.get(operation, operation)
 
 
 def is_withdrawn_question(council: Council, operation: bytes) -> bool:

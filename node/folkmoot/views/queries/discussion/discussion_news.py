@@ -136,14 +136,14 @@ class _EventFinder:
         ids: list[bytes] = [suggestion.id for suggestion, _ in _list_suggestions(council)]
         ids += [statement.id for statement in _list_statements(council)]
         ids += [*council.talks.said, *self._blocks]
-        return [*council.talk.since(self._since), *(id for id in ids if council.time_of(id) > self._since)]
+        return [*council.discussion.since(self._since), *(id for id in ids if council.time_of(id) > self._since)]
 
     def list_operations_after(self, position: int) -> list[bytes]:
         """List the operations that may be events, after a position in the log. In a large council most are votes."""
         council = self._council
         later = council.dag.ids[position + 1 :]
         sources: tuple[Container[bytes], ...] = (
-            council.talk.remarks,
+            council.discussion.remarks,
             council.annotations.said,
             council.talks.said,
             self._blocks,
@@ -172,7 +172,7 @@ class _EventFinder:
 
     def _read_text(self, id: bytes) -> str | None:
         council = self._council
-        if id in council.talk.remarks or id in council.talks.said or council.annotations.suggestion(id):
+        if id in council.discussion.remarks or id in council.talks.said or council.annotations.suggestion(id):
             return read_announced_text(self._service, council, id)
         if is_hidden(council, id):
             return None
@@ -192,7 +192,7 @@ class _EventFinder:
         if not text:
             return False
         texts: set[str | None] = {text}
-        remark = self._council.talk.remarks.get(id)
+        remark = self._council.discussion.remarks.get(id)
         if remark is not None:
             # The first text must mention the member too, so that an edit alerts no one.
             texts.add(attachment_text(self._service, self._council, id, remark.text))
@@ -209,9 +209,11 @@ class _EventFinder:
         """Return whether `id` is a comment on a topic as a whole, and not an objection."""
         council = self._council
         is_topic = (
-            target in council.talks.said or target in council.talk.proposal_of or target in council.ballot_box.ballots
+            target in council.talks.said
+            or target in council.discussion.proposal_of
+            or target in council.ballot_box.ballots
         )
-        if not is_topic or id not in council.talk.remarks:
+        if not is_topic or id not in council.discussion.remarks:
             return False
         return parse_objection(comment_text(self._service, council, id)) is None
 
@@ -224,7 +226,7 @@ def _list_taken_suggestions(
     for annotation, body in own[:_MAX_MERGED]:
         version = find_taking_version(service, council, annotation, body, since=since)
         if version is not None and version.author != me and council.dag.rows[version.id] > after:
-            proposal = council.talk.proposal_of[version.id]
+            proposal = council.discussion.proposal_of[version.id]
             yield DiscussionEvent("taken", version.id, proposal, version.author, version.time)
 
 
@@ -233,14 +235,16 @@ def _list_erased_suggestions(council: Council, me: bytes) -> Iterator[Discussion
     own = ((one.id, body) for one, body in _list_suggestions(council) if one.author == me)
     bases = {body.on for id, body in own if is_base_erased(council, body) and not is_withdrawn(council, id, body)}
     for base in sorted(bases):
-        proposal = council.talk.proposals[council.talk.proposal_of[base]]
+        proposal = council.discussion.proposals[council.discussion.proposal_of[base]]
         version = proposal.versions[base]
         epochs = [
             council.branch.links[number].operation
             for number, entry in list_entries(council, "erase")
             if entry["kind"] == "erase" and (entry["operation"], entry["attachment"]) == (base, version.body.text)
         ]
-        erasures = (id for id, indexes in council.talk.erasures.get(base, {}).items() if version.body.text in indexes)
+        erasures = (
+            id for id, indexes in council.discussion.erasures.get(base, {}).items() if version.body.text in indexes
+        )
         cause = min(epochs or erasures, key=council.time_of)
         author = None if epochs else version.author
         yield DiscussionEvent("erased", cause, proposal.id, author, council.time_of(cause))
@@ -248,7 +252,7 @@ def _list_erased_suggestions(council: Council, me: bytes) -> Iterator[Discussion
 
 def _find_target(council: Council, id: bytes) -> bytes | None:
     """Return what a message answers, or the id itself if it begins a talk. None for other operations."""
-    if (message := council.talk.remarks.get(id) or council.annotations.suggestion(id)) is not None:
+    if (message := council.discussion.remarks.get(id) or council.annotations.suggestion(id)) is not None:
         return message.on
     if (annotation := council.annotations.said.get(id)) is not None and isinstance(annotation.body, Touch):
         return annotation.body.on if annotation in council.annotations.touched(annotation.body.on) else None
@@ -278,10 +282,10 @@ def _find_blocks(council: Council, since: int) -> dict[bytes, bytes]:
 
 def read_words(service: CouncilSource, council: Council, id: bytes) -> str:
     """Return the author's own words in the operation of a `DiscussionEvent`, without a quotation. They may be empty."""
-    if id in council.talk.remarks:
+    if id in council.discussion.remarks:
         text = comment_text(service, council, id) or ""
         return split_quote(split_quote(text)[1])[1] or text  # A second quotation may give the paragraph's line.
-    envelope = None if id in council.talk.proposal_of else service.find_envelope(council.id, id)
+    envelope = None if id in council.discussion.proposal_of else service.find_envelope(council.id, id)
     if envelope is None:
         return ""
     field = {"proposal.suggest": "note", "ballot.cast": "reason"}.get(envelope.operation.kind, "text")
@@ -322,7 +326,7 @@ def _select_unknown(
         return
     written = list_written(council, me, subject)
     follows = written or subject in followed
-    own = [id for id in written if id in council.talk.remarks and not keep_known]
+    own = [id for id in written if id in council.discussion.remarks and not keep_known]
     known = find_known(council, list_contributions(council, subject), own)
     for event in events:
         is_known = event.id in known or (own and event.id == subject)
@@ -366,6 +370,6 @@ def _build_item(
         people=[names.person(author) for author in dict.fromkeys(event.author for event in events)],
         on=format_operation_id(topic),
         title=find_title(service, council, topic),
-        text=comment_text(service, council, latest.id) if latest.id in council.talk.remarks else None,
+        text=comment_text(service, council, latest.id) if latest.id in council.discussion.remarks else None,
         latest=format_operation_id(latest.id),
     )

@@ -22,9 +22,9 @@ def build_discussion_end(local: NodeContext, council: Council, proposal: bytes) 
         signed_at(local.service, council, ballot.id)
         for ballot in council.ballot_box.ballots.values()
         if "discussion" in ballot.declines.values()
-        and council.talk.proposal_of.get(ballot.adopts or b"", ballot.body.proposal) == proposal
+        and council.discussion.proposal_of.get(ballot.adopts or b"", ballot.body.proposal) == proposal
     ]
     if declined:
         return RipeAnswer(at=min(declined) + period_ms, sure=True)
-    written_at = council.talk.proposals[proposal].ordered()[0].time
+    written_at = council.discussion.proposals[proposal].ordered()[0].time
     return RipeAnswer(at=(written_at if received_at is None else received_at) + period_ms, sure=False)

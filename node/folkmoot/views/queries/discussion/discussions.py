@@ -72,7 +72,7 @@ def _index_adoptions(council: Council) -> _Adoptions:
             versions[id] = version
     adoptions = _Adoptions({}, defaultdict(list))
     for id, version in versions.items():
-        if (proposal := council.talk.proposal_of.get(version)) is not None:
+        if (proposal := council.discussion.proposal_of.get(version)) is not None:
             adoptions.versions[id] = version
             adoptions.by_proposal[proposal].append(id)
     return adoptions
@@ -85,7 +85,7 @@ def find_comment_target(council: Council, operation: bytes) -> bytes:
 
 def find_discussion(council: Council, operation: bytes) -> bytes:
     """Return the subject of the discussion to which a comment, version, ballot or other operation belongs."""
-    remarks = council.talk.remarks
+    remarks = council.discussion.remarks
     roots = _get_cache(council).roots
     chain = list[bytes]()
     if len(roots) > _MAX_CACHED:
@@ -102,7 +102,7 @@ def find_discussion(council: Council, operation: bytes) -> bytes:
     if (question := hooks.find_question.ask(council, operation)) is not None:
         return question
     operation = find_comment_target(council, operation)
-    return council.talk.proposal_of.get(operation, operation)
+    return council.discussion.proposal_of.get(operation, operation)
 
 
 def list_roots(council: Council, subject: bytes) -> list[bytes]:
@@ -112,7 +112,7 @@ def list_roots(council: Council, subject: bytes) -> list[bytes]:
     """
     if (anchor := council.anchors.said.get(subject)) is not None:
         return council.anchors.about(anchor.body.council, anchor.body.on)
-    proposal = council.talk.proposals.get(subject)
+    proposal = council.discussion.proposals.get(subject)
     if proposal is None:
         return [subject]
     return [*proposal.versions, *_get_adoptions(council).by_proposal.get(subject, ())]
@@ -129,7 +129,7 @@ def list_contributions(council: Council, subject: bytes) -> list[bytes]:
 
 def get_writer(council: Council, operation: bytes) -> bytes | None:
     """Return the membership of an operation's author. None for the founding one, which stands for the whole council."""
-    record = council.talk.remarks.get(operation) or council.annotations.said.get(operation)
+    record = council.discussion.remarks.get(operation) or council.annotations.said.get(operation)
     if record is not None:
         return record.author
     return None if operation == council.id else council.membership_of(operation)
@@ -141,7 +141,7 @@ def find_known(council: Council, contributions: Sequence[bytes], own: Collection
         return frozenset()
     dag = council.dag
     pasts = _get_cache(council).pasts
-    depth, last = max((council.talk.remarks[id].depth, id) for id in own)
+    depth, last = max((council.discussion.remarks[id].depth, id) for id in own)
     if last not in pasts:
         if len(pasts) > _MAX_CACHED_PASTS:
             pasts.clear()
@@ -163,7 +163,7 @@ def read_announced_text(service: CouncilSource, council: Council, id: bytes) -> 
         return None if talk.body.title in erased else "\n".join(filter(None, texts))
     if (suggestion := council.annotations.suggestion(id)) is not None:
         return None if suggestion.text in erased else attachment_text(service, council, id, suggestion.note) or ""
-    index = council.talk.remarks[id].text
+    index = council.discussion.remarks[id].text
     plain = _get_cache(council).plain
     if index in erased:
         return None

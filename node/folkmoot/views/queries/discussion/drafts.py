@@ -16,7 +16,7 @@ def is_draft(council: Council, proposal: bytes) -> bool:
     effects = (motion.body.effect for motion in council.motions.values() if isinstance(motion.body, Move))
     if any(isinstance(effect, Adopt) and effect.proposal == proposal for effect in effects):
         return False
-    versions = council.talk.proposals[proposal].versions.keys()
+    versions = council.discussion.proposals[proposal].versions.keys()
     if any(versions & {one.adopts, one.body.proposal, *one.body.pins} for one in council.ballot_box.ballots.values()):
         return False
     return not any(item.version in versions for assembly in council.assemblies.values() for item in assembly.agenda)

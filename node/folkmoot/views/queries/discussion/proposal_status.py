@@ -119,7 +119,7 @@ def list_comment_ids(council: Council, roots: Iterable[bytes]) -> list[bytes]:
     ids = list[bytes]()
     stack = list(roots)
     while stack:
-        replies = council.talk.thread.get(stack.pop(), ())
+        replies = council.discussion.thread.get(stack.pop(), ())
         ids += replies
         stack += replies
     return ids
@@ -170,7 +170,7 @@ class ProposalStatuses:
                         and (assembly.id, position) not in decided
                         and not _has_result(council, assembly, position)
                     ):
-                        agendas[council.talk.proposal_of[item.version]].append((assembly, item.version))
+                        agendas[council.discussion.proposal_of[item.version]].append((assembly, item.version))
         return agendas
 
     def arrange(self, proposal: Proposal) -> ProposalVersions:
@@ -401,7 +401,7 @@ def trace_version(
     Whoever agrees first signs a merge, but its author, reason and objections are those of the amendment. Any other
     version is returned itself, without ids.
     """
-    proposal = council.talk.proposals[council.talk.proposal_of[id]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[id]]
     version = proposal.versions[id]
     if len(proposal.versions) < 4 or proposal.id not in council.head.adopted:  # a text, two amendments, a merge
         return version, ()
@@ -433,7 +433,7 @@ def _has_result(council: Council, assembly: Assembly, position: int) -> bool:
 def _map_open_ballots(service: CouncilSource, council: Council) -> Mapping[bytes, list[VersionBallot]]:
     """Map the id of each proposal that is being voted on to its ballots, the one that ends first at the start."""
     ballots = defaultdict[bytes, list[VersionBallot]](list)
-    proposal_of = council.talk.proposal_of
+    proposal_of = council.discussion.proposal_of
     for ballot, _ in list_running(service, council):
         versions = list_ballot_versions(council, ballot)
         for version in versions:

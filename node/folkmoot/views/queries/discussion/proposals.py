@@ -110,7 +110,7 @@ def _list_unadopted(council: Council) -> tuple[list[Proposal], list[Proposal], d
     others: the rest, some of which may still be open.
     places: the position of each proposal among all of them, by its id.
     """
-    erased = council.talk.erasures.keys() | {operation for operation, _ in council.head.erased}
+    erased = council.discussion.erasures.keys() | {operation for operation, _ in council.head.erased}
     unadopted = [item for item in _sort_proposals(council) if item.id not in council.head.adopted]
     places = {item.id: place for place, item in enumerate(unadopted)}
     others = [item for item in unadopted if item.withdrawn or not erased.isdisjoint(item.versions)]
@@ -122,7 +122,7 @@ def _list_unadopted(council: Council) -> tuple[list[Proposal], list[Proposal], d
 def _sort_proposals(council: Council) -> list[Proposal]:
     """Return all proposals, the latest first."""
     by_first_version = {
-        (item.versions.get(id) or item.ordered()[0]).id: item for id, item in council.talk.proposals.items()
+        (item.versions.get(id) or item.ordered()[0]).id: item for id, item in council.discussion.proposals.items()
     }
     return [by_first_version[id] for id in sort_latest_first(council, by_first_version)]
 
@@ -318,7 +318,9 @@ def _build_version(
         subject.
     """
     body = version.body
-    base = council.talk.proposals[council.talk.proposal_of[version.id]].versions.get(version.replaces or b"")
+    base = council.discussion.proposals[council.discussion.proposal_of[version.id]].versions.get(
+        version.replaces or b""
+    )
     # Without a title, programs would look past the erased one, and show one to which no supporter has agreed.
     has_lost_title = body.title is None and base is not None and base.body.title in council.erased(base.id)
     title = attachment_text(service, council, version.id, body.title)
@@ -348,7 +350,7 @@ def select_newest_comments(council: Council, roots: list[bytes], limit: int) -> 
 
     roots: the ids of what members can comment on, such as the proposal's versions and the motions to adopt them.
     """
-    remarks = council.talk.remarks
+    remarks = council.discussion.remarks
     latest = nlargest(limit, ((remarks[id].depth, id) for id in list_comment_ids(council, roots)))
     shown = set[bytes]()
     for _, id in latest:

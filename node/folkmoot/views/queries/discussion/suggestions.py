@@ -23,7 +23,7 @@ def list_suggestions(council: Council, proposal: Proposal) -> Iterator[tuple[Ann
 
 def is_withdrawn(council: Council, id: bytes, suggestion: Suggest) -> bool:
     """Return whether a suggestion's text was erased by its author or the council, and not just with its base."""
-    return suggestion.text in council.talk.erased(id) or (id, suggestion.text) in council.head.erased
+    return suggestion.text in council.discussion.erased(id) or (id, suggestion.text) in council.head.erased
 
 
 def is_base_erased(council: Council, suggestion: Suggest) -> bool:
@@ -65,13 +65,13 @@ def build_suggestion_answer(
 
 def list_unanswered_suggestions(council: Council, proposal: Proposal) -> list[Annotation]:
     """List the suggestions by others to which the proposer has neither replied, nor reacted with a later version."""
-    talk = council.talk
+    discussion = council.discussion
     dag = council.dag
     waiting = [
         annotation
         for annotation, body in list_suggestions(council, proposal)
         if annotation.author != proposal.author
-        and all(talk.remarks[id].author != proposal.author for id in talk.thread.get(annotation.id, ()))
+        and all(discussion.remarks[id].author != proposal.author for id in discussion.thread.get(annotation.id, ()))
         and not is_base_erased(council, body)
         and not is_hidden(council, annotation.id)
     ]

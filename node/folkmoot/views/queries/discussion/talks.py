@@ -14,15 +14,15 @@ from folkmoot_protocol.ids import format_operation_id
 
 def list_talk_proposals(service: CouncilSource, council: Council, talk: bytes) -> list[Proposal]:
     """List the proposals that were made from a talk and not withdrawn, the oldest first."""
-    proposals = [council.talk.proposals[id] for id in _index_by_talk(council).get(talk, ())]
+    proposals = [council.discussion.proposals[id] for id in _index_by_talk(council).get(talk, ())]
     return [one for one in proposals if not council.withdrawn(one.id) and _is_announced(service, council, one, talk)]
 
 
 def _is_announced(service: CouncilSource, council: Council, proposal: Proposal, talk: bytes) -> bool:
     """Return whether a comment on a talk, written by the author of a proposal, contains the proposal's id."""
-    remarks = council.talk.remarks
+    remarks = council.discussion.remarks
     name = format_operation_id(proposal.id)
-    own = (id for id in council.talk.thread.get(talk, ()) if remarks[id].author == proposal.author)
+    own = (id for id in council.discussion.thread.get(talk, ()) if remarks[id].author == proposal.author)
     return any(name in (comment_text(service, council, id) or "") for id in own)
 
 
@@ -31,7 +31,7 @@ def _index_by_talk(council: Council) -> dict[bytes, list[bytes]]:
     """Map the id of each talk to those of the proposals that build directly on it, the oldest first."""
     dag = council.dag
     index = dict[bytes, list[bytes]]()
-    for id in council.talk.proposals:
+    for id in council.discussion.proposals:
         for row in dag.deps(dag.rows[id]):
             if dag.ids[row] in council.talks.said:
                 index.setdefault(dag.ids[row], []).append(id)

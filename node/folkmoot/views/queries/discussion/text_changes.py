@@ -73,13 +73,13 @@ def locate_version(council: Council, id: bytes) -> tuple[Proposal, Version]:
     """Return a version with its proposal. For a suggestion, that is the version on which it is based."""
     suggestion = council.annotations.suggestion(id)
     id = id if suggestion is None else suggestion.on
-    proposal = council.talk.proposals[council.talk.proposal_of[id]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[id]]
     return proposal, proposal.versions[id]
 
 
 def read_whole_text(service: CouncilSource, council: Council, id: bytes) -> str | None:
     """Return the text of a version or suggestion. None if it was erased, or has not arrived."""
-    if id not in council.talk.proposal_of:
+    if id not in council.discussion.proposal_of:
         return read_suggested_text(service, council, id)
     return attachment_text(service, council, id, locate_version(council, id)[1].body.text)
 
@@ -119,7 +119,7 @@ def find_basis(
 
 def find_discarded(council: Council, id: bytes) -> bytes | None:
     """Return the decided version that lacks endorsement, and that adopting the version `id` would replace, if any."""
-    proposal = council.talk.proposal_of[id]
+    proposal = council.discussion.proposal_of[id]
     state = council.coming()
     decided = state.adopted[proposal].version if proposal in state.referred else None
     return None if decided == id else decided
@@ -154,7 +154,7 @@ def find_lookalike(service: CouncilSource, council: Council, id: bytes) -> bytes
     A decision without a label may be a rule, so it counts too.
     """
     head = council.head
-    own = None if head.in_force(council.talk.proposal_of[id]) else _load_outline(service, council, id)
+    own = None if head.in_force(council.discussion.proposal_of[id]) else _load_outline(service, council, id)
     if own is None:
         return None
     matches = list[tuple[bool, int, int, bytes]]()
@@ -181,7 +181,7 @@ def list_text_warnings(service: CouncilSource, council: Council, names: PeopleNa
 
 def _load_outline(service: CouncilSource, council: Council, id: bytes) -> tuple[int, frozenset[int]] | None:
     outlines = _get_cache(council).outlines
-    if id not in outlines and id in council.talk.proposal_of:
+    if id not in outlines and id in council.discussion.proposal_of:
         text = read_whole_text(service, council, id)
         title = _read_title(service, council, id)
         if text is not None and title:

@@ -34,7 +34,7 @@ def find_taking_version(
 
     text: the version to look in, by default the proposal's text.
     """
-    proposal = council.talk.proposals[council.talk.proposal_of[body.on]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[body.on]]
     if all(version.time <= since for version in proposal.versions.values()):
         return None
     version: Version | None = text or find_current_text(council, proposal).version
@@ -54,7 +54,7 @@ def _has_suggestion(service: CouncilSource, council: Council, annotation: Annota
     body = annotation.body
     known = _CONTAINED.setdefault(council, {})
     assert isinstance(body, Suggest)
-    proposal = council.talk.proposals[council.talk.proposal_of[version.id]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[version.id]]
     suggested = read_suggested_text(service, council, annotation.id)
     if suggested is None:
         return False

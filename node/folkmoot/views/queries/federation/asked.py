@@ -336,7 +336,7 @@ def read_at_home(service: CouncilSource, home: Council, answer: AskedItem) -> Su
 def find_debated_version(service: CouncilSource, council: Council, proposal: bytes) -> bytes:
     """Return the version of a proposal about which its council is asked: an open change, or else its text."""
     statuses = ProposalStatuses(service, council, PeopleNames(service, council))
-    return statuses.find_asked(council.talk.proposals[proposal]).version.id
+    return statuses.find_asked(council.discussion.proposals[proposal]).version.id
 
 
 def list_voted_rules(service: CouncilSource, council: Council, ballot: Ballot) -> list[str]:
@@ -405,7 +405,7 @@ def list_logged_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
     shared = [path[-1] for path in list_readable_paths(service, home) if shares_debate(path[-1])]
     for top in shared:
         unsettled = _list_open_proposals(service, top)
-        found |= {About(top.id, id): (top, id, id in unsettled) for id in top.talk.proposals}
+        found |= {About(top.id, id): (top, id, id in unsettled) for id in top.discussion.proposals}
     for council, ballot in (*((top, one) for top in shared for one in top.ballot_box.ballots.values()), *questions):
         if is_helper_ballot(service, council, ballot):
             continue
@@ -423,7 +423,7 @@ def list_logged_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
 def _list_open_proposals(service: CouncilSource, council: Council) -> set[bytes]:
     outcomes = QuestionOutcomes(service, council)
     texts = list_open_texts(service, council, outcomes.statuses)
-    return {council.talk.proposal_of[id] for id, _ in texts if outcomes.find(id).is_open}
+    return {council.discussion.proposal_of[id] for id, _ in texts if outcomes.find(id).is_open}
 
 
 def _build_line(service: CouncilSource, council: Council, id: bytes, is_open: bool) -> AskedLine:

@@ -138,7 +138,7 @@ def get_endorsement_title(service: CouncilSource, parent: Council, ballot: Ballo
     origin = service.councils[top.council]
     subject = ballot.body.endorses or b""
     language = audience_language(service)
-    if top.body.effect is None and top.body.endorses == subject and subject in origin.talk.proposal_of:
+    if top.body.effect is None and top.body.endorses == subject and subject in origin.discussion.proposal_of:
         return format_version_title(service, origin, subject)
     if (asked := find_asked_effect(service, parent, ballot)) is not None:
         return format_effect_title(asked.sheet, language)

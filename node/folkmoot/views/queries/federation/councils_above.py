@@ -144,8 +144,8 @@ def find_item_above(service: CouncilSource, home: Council, id: bytes) -> ItemAbo
         return build(route.origin, id, asks=False)
     item = None
     for *_, top in paths:
-        if shares_debate(top) and (id in top.ballot_box.ballots or id in top.talk.proposal_of):
-            item = build(top, top.talk.proposal_of.get(id, id), asks=False)
+        if shares_debate(top) and (id in top.ballot_box.ballots or id in top.discussion.proposal_of):
+            item = build(top, top.discussion.proposal_of.get(id, id), asks=False)
     for parent, ballot in reversed(list(list_questions(service, home))):
         is_wanted = item is None or takes_votes(service, parent, ballot)
         if is_wanted and find_subject(councils, parent.id, ballot.id).on == (item.about.on if item else id):

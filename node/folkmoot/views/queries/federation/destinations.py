@@ -36,7 +36,7 @@ def map_destinations(service: CouncilSource, home: Council) -> dict[bytes, str]:
 def find_amended_council(service: CouncilSource, home: Council, destination: bytes) -> Council | None:
     """Return the council above that has `destination` as a version of a text. None for any other destination."""
     above = (service.councils[id] for id in _map_ways(service, home) if id in service.councils)
-    return next((one for one in above if destination in one.talk.proposal_of), None)
+    return next((one for one in above if destination in one.discussion.proposal_of), None)
 
 
 def may_reach_higher(service: CouncilSource, home: Council) -> bool:

@@ -49,7 +49,7 @@ def build_endorsement_draft(
         parts.append(decision.text if worded is None else worded[1])
         title = f"{decision.asker} asks: do we endorse {decision.title}?"
         notice = charter.durations.notice if charter.behaviour.delegates_only_propose else charter.endorsement.notice
-    elif named != subject and council.talk.proposal_of.get(named, named) != named:
+    elif named != subject and council.discussion.proposal_of.get(named, named) != named:
         raise Refused("unknown-endorsement", "That is not the version that the council has adopted.")
     elif decision.state == "asked" and decision.ballot is not None:
         return BallotDraft(b"", [], [], ready=True, running=decision.ballot)

@@ -97,7 +97,7 @@ def get_ballot_subject(service: CouncilSource, council: Council, ballot: Ballot)
         language = audience_language(service)
         label = words.title or language.gettext("A question from further up")
         return EndorsementSubject(subject, f"'{label}'" if language.is_precise else label, passes=effect)
-    proposal = council.talk.proposal_of.get(subject)
+    proposal = council.discussion.proposal_of.get(subject)
     current = None if proposal is None else find_adopted_subject(service, council, proposal)
     if current is not None and current.id == subject:
         return current

@@ -148,7 +148,7 @@ def get_endorsement(service: CouncilSource, council: Council, subject_id: bytes)
     subject_id: the id of a version of a proposal, the digest or the motion of another decision, or the ballot.
     """
     ballot = council.ballot_box.ballots.get(subject_id)
-    proposal = council.talk.proposal_of.get(subject_id)
+    proposal = council.discussion.proposal_of.get(subject_id)
     if ballot is not None and ballot.endorsing:
         subject: EndorsementSubject | None = get_ballot_subject(service, council, ballot)
     else:
@@ -171,7 +171,7 @@ def get_subject_text(
     """Return the full text to endorse. For a parent council's text, that in the highest log that has it."""
     if subject.asked is not None:
         return describe_asked_effect(subject.asked, audience_language(service))
-    proposal = council.talk.proposals.get(subject.proposal or b"")
+    proposal = council.discussion.proposals.get(subject.proposal or b"")
     if proposal is not None:
         return attachment_text(service, council, subject.id, proposal.versions[subject.id].body.text)
     return None if subject.passes is None or ballot is None else read_relayed_words(service, ballot).text

@@ -59,7 +59,7 @@ class EventsAbove:
 def _list_open_lines(service: CouncilSource, home: Council) -> list[AskedLine]:
     parts = list[object]()
     for council in list_deciding_councils(service, home):
-        parts += council.head, council.ballot_box.results, council.talk.changes
+        parts += council.head, council.ballot_box.results, council.discussion.changes
         parts += [
             int.from_bytes(id) for id, one in council.ballot_box.running.items() if takes_votes(service, council, one)
         ]

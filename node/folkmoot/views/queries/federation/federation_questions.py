@@ -143,7 +143,9 @@ def find_question_above(service: CouncilSource, home: Council, id: bytes) -> tup
 def find_version_above(service: CouncilSource, home: Council, id: bytes) -> tuple[Council, FederationQuestion] | None:
     """Return the question about exactly this version, even if other versions of its proposal are more urgent."""
     for parent, child in list_tiers_above(service, home):
-        for question in list_federation_questions(service, parent, child) if id in parent.talk.proposal_of else ():
+        for question in (
+            list_federation_questions(service, parent, child) if id in parent.discussion.proposal_of else ()
+        ):
             if question.id == id:
                 return parent, question
     return None
@@ -157,9 +159,9 @@ def list_open_texts(
     if any(id not in service.councils for id in council.head.parents):
         # A suggestion names a version above, which cannot be recognised without that council's log.
         anchored = {one.body.on for one in council.anchors.said.values()}
-        proposed |= {council.talk.proposal_of[id] for id in anchored if id in council.talk.proposal_of}
+        proposed |= {council.discussion.proposal_of[id] for id in anchored if id in council.discussion.proposal_of}
     passing = {id for id in proposed if is_draft(council, id)}
-    for proposal in (one for one in council.talk.proposals.values() if one.id not in passing):
+    for proposal in (one for one in council.discussion.proposals.values() if one.id not in passing):
         for wording in statuses.list_open(proposal):
             yield wording.version.id, statuses.get_needed(wording)
 
@@ -264,7 +266,7 @@ class _Histories:
         """Return the question `id`, which is added if it is new, with the time of the operation `event`."""
         council = self._council
         if id not in self._questions:
-            proposal = council.talk.proposal_of.get(id)
+            proposal = council.discussion.proposal_of.get(id)
             self._questions[id] = FederationQuestion(
                 id=id,
                 time=0,
@@ -283,7 +285,7 @@ class _Histories:
         for fact in council.motions.values():
             assert isinstance(fact.body, Move)
             effect = fact.body.effect
-            is_text = isinstance(effect, Adopt) and effect.version in council.talk.proposal_of
+            is_text = isinstance(effect, Adopt) and effect.version in council.discussion.proposal_of
             id = effect.version if isinstance(effect, Adopt) and is_text else groups.get_lead(fact.id)
             question = self._by_reason[fact.id] = self._note(id, fact.id)
             question.motions.append(fact.id)
@@ -321,7 +323,9 @@ class _Histories:
         elif (referral := find_referral(council, subject, ballot.epoch)) is not None:
             question = self._note(self._by_reason[referral.reason].id, ballot.id)
         else:
-            question = self._note(subject if subject and subject in council.talk.proposal_of else ballot.id, ballot.id)
+            question = self._note(
+                subject if subject and subject in council.discussion.proposal_of else ballot.id, ballot.id
+            )
         question.ballots.append(ballot)
 
     def _continues(self, relay: Ballot, question: FederationQuestion) -> bool:

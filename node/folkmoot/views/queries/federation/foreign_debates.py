@@ -80,13 +80,13 @@ class SubjectReader:
             parts = (label, note, *self._describe_suggestion(id, suggestion))
             return self._build(id, author, "\n\n".join(filter(None, parts)), _MAX_COMMENT_LENGTH)
         text = comment_text(self._service, council, id)
-        on = council.talk.remarks[id].on
+        on = council.discussion.remarks[id].on
         if (objection := parse_objection(text)) is not None:
             text = objection or language.gettext("I disagree")
         return replace(
             self._build(id, author, text, _MAX_COMMENT_LENGTH),
             edited=bool(list_edits(council, id)),
-            reply_to=self.names.person(get_writer(council, on)).name if on in council.talk.remarks else None,
+            reply_to=self.names.person(get_writer(council, on)).name if on in council.discussion.remarks else None,
         )
 
     def _describe_suggestion(self, id: bytes, suggestion: Suggest) -> Iterator[str]:
@@ -96,7 +96,7 @@ class SubjectReader:
         language = self.names.language
         if (text := read_suggested_text(service, council, id)) is None:
             return
-        base = council.talk.proposals[council.talk.proposal_of[suggestion.on]].versions[suggestion.on]
+        base = council.discussion.proposals[council.discussion.proposal_of[suggestion.on]].versions[suggestion.on]
         old = attachment_text(service, council, base.id, base.body.text) or ""
         yield from describe_changed_lines(old, text, attachment_text(service, council, id, suggestion.title), language)
 

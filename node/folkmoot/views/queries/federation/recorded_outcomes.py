@@ -98,7 +98,7 @@ def read_outcome(council: Council, subject: bytes, ballot: Ballot | None, referr
     if referral is not None:
         return _read_effect_outcome(council, referral, ballot)
     head = council.head
-    proposal = council.talk.proposal_of.get(subject, b"")
+    proposal = council.discussion.proposal_of.get(subject, b"")
     if proposal in head.referred and head.adopted[proposal].version == subject:
         return read_answers(council, ballot)
     if find_epoch_in_force(council, subject) is not None:
@@ -109,7 +109,7 @@ def read_outcome(council: Council, subject: bytes, ballot: Ballot | None, referr
 
 def read_latest_outcome(council: Council, subject: bytes, referral: Referral | None = None) -> Outcome:
     """Return `read_outcome` for the ballot that counts now. Without a `referral`, `subject` is an adopted version."""
-    decision = referral or council.head.adopted[council.talk.proposal_of[subject]]
+    decision = referral or council.head.adopted[council.discussion.proposal_of[subject]]
     return read_outcome(council, subject, _find_latest_ballot(council, subject, decision.epoch), referral)
 
 

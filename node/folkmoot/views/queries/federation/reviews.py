@@ -106,7 +106,7 @@ def _list_subjects(reviewed: _ReviewedCouncil) -> list[bytes]:
     head = reviewed.council.head
     adopted = sorted(head.adopted.values(), key=lambda text: (-text.epoch, text.version))
     amendment = [] if head.amendment is None else [head.amendment.charter.digest()]
-    known = {*amendment, head.charter.digest(), *reviewed.council.talk.proposal_of}
+    known = {*amendment, head.charter.digest(), *reviewed.council.discussion.proposal_of}
     questioned = [subject for subject in (*reviewed.heard, *reviewed.said) if subject in known]
     return list(dict.fromkeys([*amendment, *(text.version for text in adopted), *questioned]))
 
@@ -117,7 +117,7 @@ def _build_review(
     council = reviewed.council
     rule = council.charter.check
     assert rule is not None
-    proposal = council.talk.proposal_of.get(subject)
+    proposal = council.discussion.proposal_of.get(subject)
     state = _get_state(council, subject)
     return ReviewAnswer(
         council=format_operation_id(council.id),
@@ -137,7 +137,7 @@ def _build_review(
 
 def _name_subject(service: CouncilSource, council: Council, subject: bytes, state: State) -> str:
     language = audience_language(service)
-    if subject in council.talk.proposal_of:
+    if subject in council.discussion.proposal_of:
         return format_version_label(service, council, subject)
     return language.gettext("our rules") if state == "in force" else language.gettext("the new rules")
 

@@ -79,7 +79,7 @@ def _list_logged(service: CouncilSource, way: Sequence[Council], *, below: bool)
         is_readable = is_shared or (is_endorsed and is_relayed)
         if not is_readable or not is_bound_by(child, top.id, adoption.matter) or is_ending(service, top, id):
             continue
-        version = top.talk.proposals[top.talk.proposal_of[id]].versions[id]
+        version = top.discussion.proposals[top.discussion.proposal_of[id]].versions[id]
         link = find_epoch_in_force(top, id) or top.branch.links[adoption.epoch]
         yield TextAbove(
             id=format_operation_id(id),

@@ -34,7 +34,7 @@ def _find_using_version(service: CouncilSource, home: Council, text: UpwardPropo
     id = parse_operation_id(text.arrived)
     if (body := council.annotations.suggestion(id)) is None:
         return None
-    proposal = council.talk.proposals[council.talk.proposal_of[body.on]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[body.on]]
     rivals = QuestionOutcomes(service, council).statuses.list_open(proposal)[:_MAX_RIVALS]
     versions = [find_current_text(council, proposal).version, find_base_version(council, proposal)]
     for version in (*versions, *(one.version for one in rivals)):

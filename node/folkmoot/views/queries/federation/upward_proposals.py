@@ -88,7 +88,7 @@ def list_upward_proposals(
     proposal: list only the versions of this one.
     """
     requests = _map_requests(service, home).items()
-    wanted = {about: one for about, one in requests if proposal in (None, home.talk.proposal_of[about.on])}
+    wanted = {about: one for about, one in requests if proposal in (None, home.discussion.proposal_of[about.on])}
     return _build_answers(service, home, wanted)
 
 
@@ -112,14 +112,14 @@ def _build_answers(
 
 def _find_withdrawal_time(council: Council, version: bytes) -> int | None:
     """Return when the proposal of a version was withdrawn (ms), or None if it stands."""
-    proposal = council.talk.proposals[council.talk.proposal_of[version]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[version]]
     return min(map(council.time_of, proposal.withdrawn)) if council.withdrawn(proposal.id) else None
 
 
 def list_proposed_up(service: CouncilSource, home: Council) -> set[bytes]:
     """Return the proposals of which a member of `home` has proposed a version to a council above."""
     return {
-        home.talk.proposal_of[about.on]
+        home.discussion.proposal_of[about.on]
         for about, request in _map_requests(service, home).items()
         if request.left_at is None or _build_answer(service, home, about, request).last_copy
     }
@@ -127,7 +127,7 @@ def list_proposed_up(service: CouncilSource, home: Council) -> set[bytes]:
 
 def can_propose_up(home: Council, version: bytes) -> bool:
     """Return whether this is a version in `home` that was neither withdrawn nor erased."""
-    proposal = home.talk.proposal_of.get(version)
+    proposal = home.discussion.proposal_of.get(version)
     if proposal is None or is_version_erased(home, version):
         return False
     return proposal in home.head.adopted or not home.withdrawn(proposal)
@@ -144,14 +144,14 @@ def build_upward_plan(
     """
     home = council
     member = council.head.members.get(Membership(me))
-    if version not in council.talk.proposal_of and member is not None and member.seat is not None:
+    if version not in council.discussion.proposal_of and member is not None and member.seat is not None:
         home = service.councils.get(member.person, council)
     if not can_propose_up(home, version):
         raise Refused("upward-text", "Your council has no such text, or it was withdrawn or deleted.")
     requests = {about: one for about, one in _map_requests(service, home).items() if one.left_at is None}
     asked = {about.council: one.parent for about, one in requests.items() if about.on == version}
     bases = (end for end in asked if find_amended_council(service, home, end))
-    base = next(bases, map_amended_versions(service, home).get(home.talk.proposal_of[version]))
+    base = next(bases, map_amended_versions(service, home).get(home.discussion.proposal_of[version]))
     is_plain = destination in asked or (home is not council and council.id in asked)
     if base is not None and not is_plain:
         ends = {base}
@@ -202,7 +202,7 @@ def build_upward_plan(
 
 
 def _list_parts(council: Council, id: bytes) -> list[tuple[str, int]]:
-    proposal = council.talk.proposals[council.talk.proposal_of[id]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[id]]
     version = proposal.versions[id]
     titled = proposal.titled(id) or version
     rest = [(format_operation_id(id), index) for index in (version.body.text, *(version.body.files or ()))]
@@ -214,10 +214,10 @@ def _map_requests(service: CouncilSource, home: Council) -> dict[About, _Request
 
     A member replaces her own, but never someone else's, by naming another version or another tier on the same way.
     """
-    anchors = [one for one in home.anchors.said.values() if one.body.on in home.talk.proposal_of]
+    anchors = [one for one in home.anchors.said.values() if one.body.on in home.discussion.proposal_of]
     ways = {end: _find_way(service, home, end) for end in {one.body.council for one in anchors}}
     latest = {
-        (one.author, way.parent, home.talk.proposal_of[one.body.on]): (one.body, way._replace(anchor=one))
+        (one.author, way.parent, home.discussion.proposal_of[one.body.on]): (one.body, way._replace(anchor=one))
         for one in sorted(anchors, key=lambda one: (one.depth, one.id))
         if (way := ways[one.body.council]) is not None
     }
@@ -258,7 +258,7 @@ def _build_answer(
 ) -> UpwardProposalAnswer:
     """Follow a text as far as the logs are here. below: the councils that it has passed, which may form a circle."""
     names = PeopleNames(service, home)
-    proposal = home.talk.proposals[home.talk.proposal_of[about.on]]
+    proposal = home.discussion.proposals[home.discussion.proposal_of[about.on]]
     parent = service.councils.get(request.parent)
     version = proposal.versions[about.on]
     wording = compute_wording_digest(service, home, proposal, version)
@@ -341,7 +341,7 @@ def _find_copy_end(parent: Council, copy: Proposal, request: _Request) -> int | 
     """Return when a copy was withdrawn or erased (ms). None if it stands, as far as the reader may know."""
     if can_propose_up(parent, copy.id):
         return None
-    operations = copy.withdrawn or parent.talk.erasures.get(copy.id) or [copy.id]
+    operations = copy.withdrawn or parent.discussion.erasures.get(copy.id) or [copy.id]
     time = min(map(parent.time_of, operations))
     return time if request.may_learn(time) else None
 
@@ -387,7 +387,7 @@ def _ends_in(service: CouncilSource, parent: Council, copies: list[Proposal]) ->
 def _list_copies(service: CouncilSource, home: Council, parent: Council, wording: tuple[str, bytes]) -> list[Proposal]:
     """List the proposals of our delegates whose first version has this digest, by id."""
     seats = parent.branch.seats_of(home.id)
-    ours = (one for one in parent.talk.proposals.values() if one.author in seats)
+    ours = (one for one in parent.discussion.proposals.values() if one.author in seats)
     same = (one for one in ours if compute_wording_digest(service, parent, one, one.versions[one.id]) == wording)
     return sorted(same, key=lambda one: one.id)
 

@@ -19,11 +19,11 @@ def map_amended_versions(service: CouncilSource, home: Council) -> dict[bytes, b
 
     Only a proposal's author can make it one, since it then loses its title in searches.
     """
-    talk = home.talk
+    discussion = home.discussion
     amended = dict[bytes, bytes]()
     for anchor in sorted(home.anchors.said.values(), key=lambda one: (one.depth, one.id)):
-        proposal = talk.proposal_of.get(anchor.body.on)
-        is_own = proposal is not None and talk.proposals[proposal].author == anchor.author
+        proposal = discussion.proposal_of.get(anchor.body.on)
+        is_own = proposal is not None and discussion.proposals[proposal].author == anchor.author
         if proposal is not None and is_own and find_amended_council(service, home, anchor.body.council):
             amended[proposal] = anchor.body.council
     return amended
@@ -34,21 +34,21 @@ def read_reason(service: CouncilSource, council: Council, version: bytes) -> str
 
     That is its author's comment from before she first asked the delegate. Later comments are written for home.
     """
-    talk = council.talk
-    proposal = talk.proposals[talk.proposal_of[version]]
+    discussion = council.discussion
+    proposal = discussion.proposals[discussion.proposal_of[version]]
     requests = (one for one in council.anchors.said.values() if one.body.on in proposal.versions)
     asked_at = min((one.depth for one in requests if one.author == proposal.author), default=0)
-    comments = ((talk.remarks[id], id) for id in talk.thread.get(version, ()))
+    comments = ((discussion.remarks[id], id) for id in discussion.thread.get(version, ()))
     earlier = [(one.depth, id) for one, id in comments if one.author == proposal.author and one.depth < asked_at]
     if not earlier:
         return None
     _, id = max(earlier)
-    return attachment_text(service, council, id, talk.remarks[id].text)
+    return attachment_text(service, council, id, discussion.remarks[id].text)
 
 
 def read_wording(service: CouncilSource, council: Council, id: bytes) -> tuple[str | None, str | None]:
     """Return the title and the text of a version, each None if it is not here."""
-    proposal = council.talk.proposals[council.talk.proposal_of[id]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[id]]
     version = proposal.versions[id]
     return proposal_title(service, council, proposal, version), attachment_text(service, council, id, version.body.text)
 

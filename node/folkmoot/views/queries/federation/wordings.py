@@ -10,7 +10,7 @@ from folkmoot_protocol.council.voting.ballot import Ballot
 
 def read_version_text(service: CouncilSource, council: Council, id: bytes) -> str | None:
     """Return the text of a version, or None if it was erased or has not arrived."""
-    version = council.talk.proposals[council.talk.proposal_of[id]].versions[id]
+    version = council.discussion.proposals[council.discussion.proposal_of[id]].versions[id]
     return attachment_text(service, council, id, version.body.text)
 
 
@@ -20,6 +20,6 @@ def list_ballot_wording(service: CouncilSource, council: Council, ballot: Ballot
         return [get_subject_text(service, council, get_ballot_subject(service, council, ballot), ballot)]
     texts = [] if ballot.body.text is None else [attachment_text(service, council, ballot.id, ballot.body.text)]
     for version in dict.fromkeys((ballot.adopts, *ballot.body.pins)):
-        if version is not None and version in council.talk.proposal_of:
+        if version is not None and version in council.discussion.proposal_of:
             texts.append(read_version_text(service, council, version))
     return texts

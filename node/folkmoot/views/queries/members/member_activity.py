@@ -48,11 +48,11 @@ def _iterate_contributions(service: CouncilSource, council: Council, membership:
 
     They are built one by one, because most members have written more than is shown.
     """
-    talk = council.talk
+    discussion = council.discussion
     ballots = council.ballot_box.ballots
     times = {
         item.id: item.versions[item.id].time
-        for item in talk.proposals.values()
+        for item in discussion.proposals.values()
         if item.author == membership and item.id in item.versions and not item.withdrawn
     }
     times |= {
@@ -64,9 +64,13 @@ def _iterate_contributions(service: CouncilSource, council: Council, membership:
     changes = dict(_list_changes(council, membership))
     times |= changes
     started = sorted(((time, id) for id, time in times.items()), reverse=True)
-    remarks = ((talk.remarks[id].time, id) for id in reversed(talk.since(0)) if talk.remarks[id].author == membership)
+    remarks = (
+        (discussion.remarks[id].time, id)
+        for id in reversed(discussion.since(0))
+        if discussion.remarks[id].author == membership
+    )
     for time, id in merge(started, remarks, reverse=True):
-        if id in talk.proposals:
+        if id in discussion.proposals:
             yield Contribution("proposed", id, time, find_title(service, council, id))
         elif id in ballots:
             yield Contribution("asked", id, time, find_title(service, council, id))
@@ -83,7 +87,7 @@ def _iterate_contributions(service: CouncilSource, council: Council, membership:
 
 def _list_changes(council: Council, membership: bytes) -> Iterator[tuple[bytes, int]]:
     """Yield the id and time (ms) of a member's suggestions, and of her versions of others' proposals."""
-    for proposal in council.talk.proposals.values():
+    for proposal in council.discussion.proposals.values():
         if council.withdrawn(proposal.id):
             continue
         for suggestion, body in list_suggestions(council, proposal):

@@ -153,7 +153,7 @@ def _build_deed(service: CouncilSource, council: Council, names: PeopleNames, id
 
 def _find_subject(service: CouncilSource, council: Council, id: bytes, body: Any) -> tuple[bytes | None, str | None]:
     """Return the id and the title of the proposal or ballot that an operation is about, or two Nones."""
-    talk = council.talk
+    discussion = council.discussion
     effect = body.get("effect")
     # In a malformed body, these fields can have other types.
     ids = {field: value for field, value in body.items() if isinstance(value, bytes)}
@@ -162,11 +162,11 @@ def _find_subject(service: CouncilSource, council: Council, id: bytes, body: Any
         candidates.append(adopted)
     motion = council.motions.get(ids.get("motion") or ids.get("on") or b"")
     candidates += [getattr(getattr(motion.body, "effect", None), "proposal", None)] if motion is not None else []
-    while (remark := talk.remarks.get(candidates[-1] or b"")) is not None:
+    while (remark := discussion.remarks.get(candidates[-1] or b"")) is not None:
         candidates.append(remark.on)  # A reply has the same subject as the comment that it answers.
     for candidate in candidates:
         if (ballot := council.ballot_box.ballots.get(candidate or b"")) is not None:
             return ballot.id, find_ballot_title(service, council, ballot)
-        if (proposal := talk.proposals.get(talk.proposal_of.get(candidate or b"", b""))) is not None:
+        if (proposal := discussion.proposals.get(discussion.proposal_of.get(candidate or b"", b""))) is not None:
             return proposal.id, proposal_title(service, council, proposal)
     return None, None

@@ -86,8 +86,8 @@ def find_item_fate(service: CouncilSource, council: Council, id: bytes, member: 
 def _list_item_motions(service: CouncilSource, council: Council, id: bytes) -> Sequence[bytes]:
     if id in council.motions:
         return list_question_motions(council, id)
-    if id in council.talk.proposal_of:
-        motions = group_adoption_motions(council).get(council.talk.proposal_of[id], ())
+    if id in council.discussion.proposal_of:
+        motions = group_adoption_motions(council).get(council.discussion.proposal_of[id], ())
         return [one.id for one in motions if get_adoption(one).version == id]
     if id not in council.dag.rows or (envelope := service.find_envelope(council.id, id)) is None:
         return [one for parent in service.councils for one in group_instructions(council).get((parent, id), ())]

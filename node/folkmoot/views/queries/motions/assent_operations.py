@@ -61,8 +61,8 @@ def build_assent_plan(service: CouncilSource, council: Council, target: bytes, m
             plan = replace(plan, riders=compute_riders_key(list_riders(council, effect.version)))
             return _limit_to_withdrawal(council, effect.proposal, plan, me)
         return plan
-    if target in council.talk.proposal_of:
-        proposal = council.talk.proposals[council.talk.proposal_of[target]]
+    if target in council.discussion.proposal_of:
+        proposal = council.discussion.proposals[council.discussion.proposal_of[target]]
         return build_version_plan(service, council, proposal, target, me)
     if target in council.pending().requests:
         return _build_admission_plan(council, target, me)
@@ -220,7 +220,7 @@ def _limit_to_withdrawal(council: Council, proposal: bytes, plan: AgreeingAnswer
     """
     if not is_reserved(council, proposal):
         return plan
-    if not any(_list_other_assents(council, council.talk.proposals[proposal], b"", me)):
+    if not any(_list_other_assents(council, council.discussion.proposals[proposal], b"", me)):
         raise Refused(
             "assembly-text", "Only an assembly can adopt this text: it is on an agenda, or an assembly has voted on it."
         )

@@ -64,7 +64,7 @@ def list_assigned_decisions(council: Council) -> list[bytes]:
         ballot = council.ballot_box.ballots.get(subject)
         version = subject if ballot is None else ballot.adopts
         if version is not None:
-            text = council.head.in_force(council.talk.proposal_of.get(version, b""))
+            text = council.head.in_force(council.discussion.proposal_of.get(version, b""))
             decisions.update(() if text is None else (text.version,))
         elif ballot is not None and is_decision_in_force(council, ballot):
             decisions.add(subject)
@@ -81,7 +81,7 @@ def _is_in_force(council: Council, decision: bytes) -> bool:
     version = decision if ballot is None else ballot.adopts
     if version is None:
         return ballot is not None and is_decision_in_force(council, ballot)
-    proposal = council.talk.proposal_of.get(version, b"")
+    proposal = council.discussion.proposal_of.get(version, b"")
     adoptions = (head.adopted.get(proposal), head.in_force(proposal))
     return any(adoption is not None and adoption.version == version for adoption in adoptions)
 
@@ -92,14 +92,16 @@ def list_contributors_since(council: Council, decision: bytes, since: int) -> fr
     Setting the decision's label ("rule" or "to do") does not count, since the author of a proposal does that.
     """
     subjects = set[bytes]().union(*_list_subjects(council, decision))
-    talk = council.talk
+    discussion = council.discussion
     contributions = [
         (annotation.author, annotation.time)
         for annotation in council.annotations.about(*subjects)
         if not isinstance(annotation.body, Classify)
     ]
     contributions += [
-        (talk.remarks[id].author, talk.remarks[id].time) for subject in subjects for id in talk.thread.get(subject, ())
+        (discussion.remarks[id].author, discussion.remarks[id].time)
+        for subject in subjects
+        for id in discussion.thread.get(subject, ())
     ]
     return frozenset(author for author, time in contributions if time >= since)
 
@@ -112,9 +114,9 @@ def _list_subjects(council: Council, decision: bytes) -> list[set[bytes]]:
     """
     ballots = council.ballot_box.ballots
     version = ballots[decision].adopts if decision in ballots else decision
-    if version not in council.talk.proposal_of:
+    if version not in council.discussion.proposal_of:
         return [{decision}]
-    versions = council.talk.proposals[council.talk.proposal_of[version]].versions
+    versions = council.discussion.proposals[council.discussion.proposal_of[version]].versions
     subjects = []
     while version in versions:
         subjects.append({version, *council.ballot_box.adopting.get(version, ())})

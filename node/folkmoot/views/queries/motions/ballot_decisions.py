@@ -92,7 +92,7 @@ def _build_endorsement_result(
     epoch: the number of the council's signed state that records the outcome.
     effect: the outcome, as plain data.
     """
-    proposal = council.talk.proposal_of.get(get_version(effect))
+    proposal = council.discussion.proposal_of.get(get_version(effect))
     wording = word_entry(service, council, names, effect)
     return DecidedAnswer(
         sort="motion" if proposal is None else "proposal",

@@ -114,7 +114,7 @@ def _find_text_end_reason(council: Council, language: Language, epoch: int, effe
 
 
 def _is_text_erased(council: Council, version: bytes) -> bool:
-    proposal = council.talk.proposals[council.talk.proposal_of[version]]
+    proposal = council.discussion.proposals[council.discussion.proposal_of[version]]
     return proposal.versions[version].body.text in council.erased(version)
 
 

@@ -193,9 +193,9 @@ def _is_decided_without_vote(effect: EpochEntry) -> bool:
 def _build_assented_decision(
     service: CouncilSource, council: Council, names: PeopleNames, effect: EpochEntry, time: int, epoch: int
 ) -> DecidedAnswer:
-    talk = council.talk
+    discussion = council.discussion
     version = get_version(effect)
-    proposal = talk.proposals.get(talk.proposal_of.get(version, b""))
+    proposal = discussion.proposals.get(discussion.proposal_of.get(version, b""))
     wording = word_entry(service, council, names, effect)
     return DecidedAnswer(
         sort="motion" if proposal is None else "proposal",

@@ -21,7 +21,7 @@ def add_endorsed_text(
         return row
     proposal = parse_operation_id(row.id)
     versions = (get_version(one) for one in council.branch.links[row.epoch].effects if one["kind"] == "in-force")
-    version = next(one for one in versions if council.talk.proposal_of.get(one) == proposal)
+    version = next(one for one in versions if council.discussion.proposal_of.get(one) == proposal)
     is_current = council.head.is_version_in_force(version)
     return replace(
         row,

@@ -47,7 +47,7 @@ def list_lost_assents(service: CouncilSource, council: Council, me: bytes) -> li
         effect = motion.effect
         title = None
         version = None
-        if isinstance(effect, Adopt) and (proposal := council.talk.proposals.get(effect.proposal)) is not None:
+        if isinstance(effect, Adopt) and (proposal := council.discussion.proposals.get(effect.proposal)) is not None:
             version = effect.version
             if all(version not in one.ids for one in statuses.list_open(proposal)):
                 continue

@@ -74,7 +74,7 @@ def check_assent_plan(service: CouncilSource, council: Council, target: bytes, m
     pending = council.pending().motions
     motion = pending.get(group_twins(council).get_lead(target))
     effect = None if motion is None else motion.effect
-    proposal = effect.proposal if isinstance(effect, Adopt) else council.talk.proposal_of.get(target)
+    proposal = effect.proposal if isinstance(effect, Adopt) else council.discussion.proposal_of.get(target)
     is_decided = any(parse_operation_id(id) not in pending for id in plan.motions)
     if proposal is not None and not is_decided and is_reserved(council, proposal):
         raise Refused(
@@ -113,7 +113,7 @@ def check_not_in_vote(service: CouncilSource, council: Council, target: bytes, p
         version = motion.effect.version
     else:
         version = parse_operation_id(plan.version) if plan.version else target
-    if version in council.talk.proposal_of and (ballot := find_deciding_vote(service, council, version)):
+    if version in council.discussion.proposal_of and (ballot := find_deciding_vote(service, council, version)):
         raise Refused(
             "text-in-vote",
             f"We are voting on this text. Give your answer in that vote: moot show {format_operation_id(ballot.id)}",

@@ -22,7 +22,7 @@ def find_subject(council: Council, decision: bytes) -> bytes:
     """
     ballot = council.ballot_box.ballots.get(decision)
     version = decision if ballot is None else ballot.adopts
-    return decision if version is None else council.talk.proposal_of.get(version, decision)
+    return decision if version is None else council.discussion.proposal_of.get(version, decision)
 
 
 def is_rule(council: Council, subject: bytes) -> bool | None:
@@ -45,7 +45,7 @@ def get_author(council: Council, subject: bytes) -> Membership | None:
     subject: the id of the proposal or the ballot.
     """
     ballot = council.ballot_box.ballots.get(subject)
-    return council.talk.proposals[subject].author if ballot is None else ballot.opener
+    return council.discussion.proposals[subject].author if ballot is None else ballot.opener
 
 
 def list_rules(council: Council) -> list[bytes]:
@@ -83,7 +83,7 @@ def _list_classified_decisions(council: Council) -> Iterator[bytes]:
     """
     for subject in sorted(council.annotations.classified):
         ballot = council.ballot_box.ballots.get(subject)
-        proposal = council.talk.proposals.get(subject)
+        proposal = council.discussion.proposals.get(subject)
         if proposal is not None:
             text = council.head.in_force(subject)
             if text is not None and proposal.versions[text.version].body.text not in council.erased(text.version):

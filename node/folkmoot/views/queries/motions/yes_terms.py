@@ -29,7 +29,7 @@ def build_terms(service: CouncilSource, home: Council, id: bytes) -> TermsAnswer
     while subject is not None and subject not in visited:
         visited.add(subject)
         for council in service.councils.values():
-            if subject in council.talk.proposal_of:
+            if subject in council.discussion.proposal_of:
                 return _build_text_terms(service, council, subject, ballot)
         ballots = (
             one.ballot_box.ballots[subject] for one in service.councils.values() if subject in one.ballot_box.ballots
@@ -67,7 +67,7 @@ def _describe_missing(service: CouncilSource, home: Council, id: bytes, ballot: 
 
 
 def _build_text_terms(service: CouncilSource, council: Council, version: bytes, ballot: Ballot | None) -> TermsAnswer:
-    body = council.talk.proposals[council.talk.proposal_of[version]].versions[version].body
+    body = council.discussion.proposals[council.discussion.proposal_of[version]].versions[version].body
     _, is_arriving = load_text(service, council.id, version, body.text)
     is_adopting = ballot is not None and ballot.council == council.id and not ballot.endorsing
     riders = list_riders(council, version, ballot.id if ballot is not None and is_adopting else None)

@@ -87,8 +87,8 @@ class QuestionOutcomes:
     def find(self, id: bytes) -> QuestionOutcome:
         """Return the outcome of a version, a ballot or a motion. A proposal's id is that of its first version."""
         council = self._council
-        if id in council.talk.proposal_of:
-            return self._follow_version(council.talk.proposals[council.talk.proposal_of[id]], id)
+        if id in council.discussion.proposal_of:
+            return self._follow_version(council.discussion.proposals[council.discussion.proposal_of[id]], id)
         if (ballot := council.ballot_box.ballots.get(id)) is not None:
             return self._follow_endorsement(ballot) if ballot.endorsing else self._follow_vote(ballot)
         return self._follow_motion(id) if id in council.motions else QuestionOutcome()
@@ -167,7 +167,7 @@ class QuestionOutcomes:
             return QuestionOutcome(stage, asking=asking, subject=subject)
         if (referral := find_referral(council, subject, ballot.epoch)) is not None:
             return self.find_referred(referral)
-        return self.find(subject) if subject in council.talk.proposal_of else QuestionOutcome()
+        return self.find(subject) if subject in council.discussion.proposal_of else QuestionOutcome()
 
     def _follow_entry(self, entry: EpochEntry, vote: Ballot | None) -> QuestionOutcome:
         """Return what has become of a decision that an epoch recorded."""
@@ -195,7 +195,7 @@ class QuestionOutcomes:
     def _find_asking(self, subject: bytes, referral: Referral | None) -> Ballot | None:
         council = self._council
         if subject in council.head.waiting() and referral is find_referral(council, subject):
-            epoch = referral.epoch if referral else council.head.adopted[council.talk.proposal_of[subject]].epoch
+            epoch = referral.epoch if referral else council.head.adopted[council.discussion.proposal_of[subject]].epoch
             return find_endorsement_ballot(council, subject, epoch)
         asked = [
             one

@@ -53,7 +53,7 @@ def build_answer_form(visit: Visit, id: str, page: str | None = None) -> AnswerF
     item_id = parse_operation_id(id)
     if (ballot := visit.council.ballot_box.ballots.get(item_id)) is not None:
         return _build_ballot_form(visit, ballot)
-    if (proposal := visit.council.talk.proposals.get(item_id)) is not None:
+    if (proposal := visit.council.discussion.proposals.get(item_id)) is not None:
         return _build_proposal_form(visit, proposal, page)
     # In a common council, only the request's own page explains what it means to admit a person.
     if is_common_council(visit.council):

@@ -66,7 +66,7 @@ def list_ballot_notes(visit: Visit, ballot: Ballot) -> list[str]:
     ]
     effect = read_effect(ballot.body.effect)
     language = visit.names.language
-    if ballot.adopts and ballot.adopts in visit.council.talk.proposal_of:
+    if ballot.adopts and ballot.adopts in visit.council.discussion.proposal_of:
         notes += list_text_warnings(visit.service, visit.council, visit.names, ballot.adopts)
     if not isinstance(effect, Elect):
         return notes

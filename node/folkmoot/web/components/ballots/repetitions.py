@@ -157,7 +157,7 @@ def find_proposal_repetition(visit: Visit, proposal: ProposalAnswer, *, is_rule:
     ):
         return None
     version = find_current_text(
-        visit.council, visit.council.talk.proposals[parse_operation_id(proposal.proposal)]
+        visit.council, visit.council.discussion.proposals[parse_operation_id(proposal.proposal)]
     ).version
     link = hooks.find_repetition_link.find(faults, visit, version.id)
     if link is not None:
@@ -169,7 +169,7 @@ def find_proposal_repetition(visit: Visit, proposal: ProposalAnswer, *, is_rule:
 
 def prefill_again(visit: Visit, id: str) -> FormDefaults:
     """Return the initial content of the form that repeats an earlier vote or proposal, whose id is `id`."""
-    proposal = visit.council.talk.proposals.get(parse_operation_id(id))
+    proposal = visit.council.discussion.proposals.get(parse_operation_id(id))
     if proposal is not None:
         version = find_current_text(visit.council, proposal).version
         title = proposal_title(visit.service, visit.council, proposal, version) or ""
@@ -208,7 +208,7 @@ def find_repeated_files(visit: Visit, id: str) -> RepeatedFiles:
 
     id: the id of that ballot or proposal.
     """
-    proposal = visit.council.talk.proposals.get(parse_operation_id(id))
+    proposal = visit.council.discussion.proposals.get(parse_operation_id(id))
     if proposal is None:
         ballot = parse_operation_id(id)
         return RepeatedFiles(id, list_ballot_files(visit.service, visit.council, ballot))

@@ -242,7 +242,7 @@ def _list_repetitions(visit: Visit, ballot: Ballot, answer: BallotAnswer) -> lis
     if isinstance(ballot, ItemBallot):
         return []
     if ballot.adopts is not None:
-        proposal = visit.council.talk.proposal_of[ballot.adopts]
+        proposal = visit.council.discussion.proposal_of[ballot.adopts]
         query = f"about={format_operation_id(proposal)}&text={format_operation_id(ballot.adopts)}"
     elif ballot.body.effect is None:
         query = f"what=vote&again={answer.ballot}"

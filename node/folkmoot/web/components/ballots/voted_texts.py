@@ -33,7 +33,7 @@ async def list_voted_texts(visit: Visit, ballot: Ballot) -> list[ChangeView]:
         change = change._replace(text=structs.replace(change.text, role=text.role))
         if ballot.certified:
             old = effect.replaces if isinstance(effect, Adopt) else None
-            is_here = old in visit.council.talk.proposal_of
+            is_here = old in visit.council.discussion.proposal_of
             found = await compare_in_thread(visit.service, visit.council, old, id) if old and is_here else None
             change = change._replace(differences=found, why=None, lookalike=None, discarded=None, voices=Voices())
         texts.append(change)

@@ -16,13 +16,13 @@ def list_amendment_news(visit: Visit, first: int) -> Iterator[PastEvent]:
     """
     service = visit.service
     council = visit.council
-    talk = visit.council.talk
-    written = {id for id in council.dag.ids[first:] if id in talk.proposal_of and id not in talk.proposals}
-    amended = sorted({talk.proposal_of[id] for id in written} & council.head.adopted.keys())
+    discussion = visit.council.discussion
+    written = {id for id in council.dag.ids[first:] if id in discussion.proposal_of and id not in discussion.proposals}
+    amended = sorted({discussion.proposal_of[id] for id in written} & council.head.adopted.keys())
     if not amended:
         return
     statuses = ProposalStatuses(service, council, visit.names)
-    for proposal in map(talk.proposals.__getitem__, amended):
+    for proposal in map(discussion.proposals.__getitem__, amended):
         for wording in statuses.list_open_alternatives(proposal):
             version = wording.version
             author = statuses.find_origin(proposal, wording.version).author

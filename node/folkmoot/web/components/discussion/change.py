@@ -168,7 +168,7 @@ def _find_obstacle(visit: Visit, id: bytes, text: PinnedText) -> Obstacle | None
 
 def mark_opened(visit: Visit, id: bytes) -> None:
     """Have the browser remember a version that this page shows, if it is the first of its proposal that it opens."""
-    is_decided = visit.council.head.in_force(visit.council.talk.proposal_of[id]) is not None
+    is_decided = visit.council.head.in_force(visit.council.discussion.proposal_of[id]) is not None
     is_first = visit.is_navigation and not is_decided and _find_seen(visit, id) is None
     if is_first and not _find_obstacle(visit, id, build_pinned_text(visit.service, visit.council, visit.names, id)):
         remember_version(visit, Basis(id, "opened"))

@@ -105,7 +105,9 @@ def build_discussion(
             message.skipped = skipped
             skipped = 0
             messages[id] = message
-    _add_citations(visit, messages, {id for id in ids if id not in council.talk.proposal_of} - {subject}, is_secret)
+    _add_citations(
+        visit, messages, {id for id in ids if id not in council.discussion.proposal_of} - {subject}, is_secret
+    )
     return Discussion(
         on=format_operation_id(find_comment_target(council, on)),
         messages=messages,
@@ -128,7 +130,9 @@ def list_message_ids(council: Council, *subjects: bytes) -> list[bytes]:
             one.author: (one.id, one.body) for one in council.annotations.about(*roots) if isinstance(one.body, Touch)
         }
         ids.update(id for id, body in last.values() if body.touched and body.text is not None)
-        ids.update(id for id in roots if id in council.talks.said or (id != subject and id in council.talk.proposal_of))
+        ids.update(
+            id for id in roots if id in council.talks.said or (id != subject and id in council.discussion.proposal_of)
+        )
         ids.update(list_contributions(council, subject))
     return sorted(ids, key=council.dag.rows.__getitem__)
 
@@ -164,7 +168,7 @@ def _select_messages(
     opened: the first row that arrived after the page was opened. Such messages push no others off it.
     """
     council = visit.council
-    remarks = visit.council.talk.remarks
+    remarks = visit.council.discussion.remarks
     rows = visit.council.dag.rows
 
     def get_priority(id: bytes) -> tuple[bool, bool, int]:
@@ -194,14 +198,14 @@ def _add_citations(visit: Visit, messages: Mapping[bytes, Message], citable: set
     texts = QuotedTexts(visit)
     edits = dict[bytes, bytes]()
     for id, message in messages.items():
-        on = council.talk.remarks[id].on if message.kind == "comment" else b""
+        on = council.discussion.remarks[id].on if message.kind == "comment" else b""
         if on in citable:
             parent = messages.get(on) or read_message(visit, on, is_secret=is_secret)
             query = "" if on in messages else "?" + urlencode({**visit.browser.query_params, "around": parent.id})
             message.cited = cite_message(visit, parent, f"{query}#{parent.id}")
             if parent.is_edited:
                 edits[id] = list_edits(council, on)[-1].id
-        elif on in council.talk.proposal_of and message.text:
+        elif on in council.discussion.proposal_of and message.text:
             message.cited, message.text = texts.cite(on, message.text)
     for id in edits.keys() - find_informed_replies(council, edits):
         messages[id].is_before_edit = True

@@ -84,7 +84,7 @@ def read_message(visit: Visit, id: bytes, *, is_secret: bool) -> Message:
     """
     service = visit.service
     council = visit.council
-    remarks = visit.council.talk.remarks
+    remarks = visit.council.discussion.remarks
     body = None if id in remarks else find_body(council, id)
     author = get_writer(council, id)
     kind = _KINDS.get(type(body), "statement")

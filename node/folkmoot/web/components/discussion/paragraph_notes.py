@@ -81,9 +81,9 @@ def _map_comments(visit: Visit, proposal: Proposal, shown: QuotedText) -> dict[i
     council = visit.council
     texts = QuotedTexts(visit)
     comments = defaultdict[int, list[str]](list)
-    ids = [id for version in proposal.versions for id in council.talk.thread.get(version, ())]
+    ids = [id for version in proposal.versions for id in council.discussion.thread.get(version, ())]
     for id in sorted(ids, key=council.dag.rows.__getitem__):
-        version = council.talk.remarks[id].on
+        version = council.discussion.remarks[id].on
         quoted, _ = texts.split(version, comment_text(visit.service, council, id) or "")
         index = None if quoted is None or is_hidden(council, id) else shown.find_same(texts[version], quoted)
         if index is not None:

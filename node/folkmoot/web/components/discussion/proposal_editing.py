@@ -58,7 +58,7 @@ class Erasure(NamedTuple):
 
 def get_proposal(visit: Visit, id: str) -> Proposal:
     """Return the proposal with this id. Raises `AccessDenied` if there is none."""
-    proposal = visit.council.talk.proposals.get(parse_operation_id(id))
+    proposal = visit.council.discussion.proposals.get(parse_operation_id(id))
     if proposal is None:
         raise AccessDenied
     return proposal

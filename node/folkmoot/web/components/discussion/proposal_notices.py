@@ -210,6 +210,6 @@ def _map_committee_ballots(council: Council) -> Mapping[bytes, list[tuple[Ballot
     ballots = defaultdict[bytes, list[tuple[Ballot, bytes]]](list)
     for ballot in council.ballot_box.ballots.values():
         for pin in ballot.body.pins if ballot.body.committee is not None else ():
-            if pin in council.talk.proposal_of:
-                ballots[council.talk.proposal_of[pin]].append((ballot, pin))
+            if pin in council.discussion.proposal_of:
+                ballots[council.discussion.proposal_of[pin]].append((ballot, pin))
     return ballots

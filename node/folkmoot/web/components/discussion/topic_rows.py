@@ -57,10 +57,10 @@ def map_last_messages(visit: Visit, first: int) -> dict[bytes, bytes]:
     """Map discussions to their last visible message from a position in the log on, the latest arrival first."""
     council = visit.council
     last = dict[bytes, bytes]()
-    remarks = council.talk.remarks
+    remarks = council.discussion.remarks
     talks = council.talks.said
     annotations = council.annotations.said
-    versions = council.talk.proposal_of
+    versions = council.discussion.proposal_of
     find_subject = cache(partial(find_discussion, council))
     for id in reversed(council.dag.ids[first:]):
         message = council.annotations.suggestion(id) if id in annotations else remarks.get(id)
@@ -91,8 +91,8 @@ def build_message(visit: Visit, id: bytes) -> LastMessage:
     words = ""
     if read_visible(visit, id) is not None and id not in council.ballot_box.ballots:
         words = read_words(visit.service, council, id)
-        if id in council.talk.proposal_of:
-            body = council.talk.proposals[council.talk.proposal_of[id]].versions[id].body
+        if id in council.discussion.proposal_of:
+            body = council.discussion.proposals[council.discussion.proposal_of[id]].versions[id].body
             words = attachment_text(visit.service, council, id, getattr(body, "note", None)) or ""
     time = min(council.time_of(id), reader.now)
     day, today = (datetime.fromtimestamp(one / 1000, language.zone).date() for one in (time, reader.now))

@@ -56,7 +56,7 @@ def read_visible(visit: Visit, id: bytes) -> str | None:
     council = visit.council
     if find_muted(visit, [get_writer(council, id)]):
         return None
-    if id in council.talk.remarks or id in council.talks.said or council.annotations.suggestion(id):
+    if id in council.discussion.remarks or id in council.talks.said or council.annotations.suggestion(id):
         return read_announced_text(visit.service, council, id)
     return None if is_hidden(council, id) else ""
 

@@ -48,10 +48,10 @@ def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, a
     also: further versions whose objections count.
     """
     council = visit.council
-    remarks = visit.council.talk.remarks
+    remarks = visit.council.discussion.remarks
     vote = ballot if isinstance(ballot, Ballot) else council.ballot_box.ballots.get(ballot or id)
     subject = id if vote is None else vote.id
-    page = visit.get_version_path(id) if subject in council.talk.proposal_of else visit.get_page_path(subject)
+    page = visit.get_version_path(id) if subject in council.discussion.proposal_of else visit.get_page_path(subject)
     messages = [one for one in list_contributions(council, find_discussion(council, subject)) if one in remarks]
     found = dict[bytes, Voice]()
 
@@ -86,7 +86,7 @@ def _find_first_row(visit: Visit, id: bytes) -> int:
     A decided text shares its discussion with all later changes, which earlier messages cannot be about.
     """
     council = visit.council
-    proposal = council.talk.proposal_of.get(id)
+    proposal = council.discussion.proposal_of.get(id)
     return council.dag.rows[id] if proposal in council.head.adopted else 0
 
 
@@ -104,7 +104,7 @@ def drop_statements(voices: Voices) -> Voices:
 def find_last_message(visit: Visit, ballot: bytes, member: bytes) -> Voice | None:
     """Return a member's last message about a ballot. None if there is none, or if it is erased, hidden or muted."""
     council = visit.council
-    remarks = visit.council.talk.remarks
+    remarks = visit.council.discussion.remarks
     own = [
         one
         for one in list_contributions(council, find_discussion(council, ballot))
@@ -120,7 +120,7 @@ def find_last_message(visit: Visit, ballot: bytes, member: bytes) -> Voice | Non
 
 def _find_vote_page(visit: Visit, id: bytes) -> str | None:
     """Return the address of the ballot in which the operation `id` is a vote. None if it is anything else."""
-    envelope = None if id in visit.council.talk.remarks else visit.service.find_envelope(visit.council.id, id)
+    envelope = None if id in visit.council.discussion.remarks else visit.service.find_envelope(visit.council.id, id)
     if envelope is None or envelope.operation.kind != "ballot.cast":
         return None
     return visit.get_page_path(envelope.operation.body["ballot"])
@@ -136,7 +136,7 @@ def _list_objections(
         if ballot and cast.choice in ("block", "disagree") and cast in ballot.latest(Membership(cast.voter)):
             yield ballot.now(Membership(cast.voter)), cast.choice, cast.id, read_vote_reason(service, council, cast.id)
     statements = [] if ballot is None else list_affected_by_ballot(service, council, visit.names, ballot)
-    if id in council.talk.proposal_of:
+    if id in council.discussion.proposal_of:
         proposal = locate_version(council, id)[0]
         kinds = _map_related(visit, id) | dict.fromkeys(also, "disagree")
         for block in list_blocks(council, id, [one for one in kinds if kinds[one] == "disagree"]):
@@ -146,7 +146,7 @@ def _list_objections(
         agree = {member for member, _, basis in list_assents(council, proposal) if basis == (id, "agreed")}
         for member, said in list_objections(service, council, kinds).items():
             if member not in agree:
-                yield member, kinds[council.talk.remarks[said].on], said, comment_text(service, council, said)
+                yield member, kinds[council.discussion.remarks[said].on], said, comment_text(service, council, said)
         statements = statements if ballot else list_affected_by_proposal(service, council, visit.names, proposal)
     for one in statements:
         touch = parse_operation_id(one.touch)
@@ -164,7 +164,7 @@ def _map_related(visit: Visit, id: bytes) -> dict[bytes, Kind]:
     digest = compute_wording_digest(service, council, proposal, version)
     kinds = dict[bytes, Kind]()
     for one in proposal.versions.values():
-        if one.id in council.talk.thread or one.id in map_version_ballots(council):
+        if one.id in council.discussion.thread or one.id in map_version_ballots(council):
             is_recent = adopted is None or dag.epoch[dag.rows[one.id]] >= adopted.epoch
             if one is version or (digest and digest == compute_wording_digest(service, council, proposal, one)):
                 kinds[one.id] = "disagree"

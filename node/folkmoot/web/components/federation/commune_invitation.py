@@ -78,7 +78,9 @@ def _list_texts_in_force(visit: Visit) -> list[tuple[str, str | None]]:
     texts = []
     adoptions = filter(None, map(council.head.in_force, council.head.adopted))
     for adoption in sorted(adoptions, key=lambda one: (-one.epoch, one.version)):
-        version = council.talk.proposals[council.talk.proposal_of[adoption.version]].versions[adoption.version]
+        version = council.discussion.proposals[council.discussion.proposal_of[adoption.version]].versions[
+            adoption.version
+        ]
         lines = [language.gettext("“%(title)s”", title=format_version_title(service, council, version.id))]
         if adoption.matter:
             matter = language.gettext("“%(title)s”", title=adoption.matter)

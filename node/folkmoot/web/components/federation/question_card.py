@@ -49,7 +49,7 @@ def build_question_card(visit: Visit, id: str) -> AnswerForm | None:
     change = None
     words = endorsement.text or ""
     is_short = len(words) <= MAX_SHORT_LENGTH and reveal_controls(words) == words
-    if ballot.body.endorses in origin.talk.proposal_of:
+    if ballot.body.endorses in origin.discussion.proposal_of:
         change = make_foreign(build_quick_change(replace(visit, council=origin), ballot.body.endorses, original))
         change = change if shares_debate(origin) else change._replace(reason=None)
         is_short = change.fits_now and not change.text.files

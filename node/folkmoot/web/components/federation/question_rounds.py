@@ -60,4 +60,4 @@ def _is_debated(visit: Visit, question: FederationQuestion, debated: Set[bytes])
     vote = _find_vote_above(visit, question)
     if vote is None or vote.adopts is None:
         return False
-    return visit.service.councils[vote.council].talk.proposal_of.get(vote.adopts) in debated
+    return visit.service.councils[vote.council].discussion.proposal_of.get(vote.adopts) in debated

@@ -86,8 +86,10 @@ def list_suggestion_news(visit: Visit, since: int) -> Iterator[PastEvent]:
     service = visit.service
     home = visit.council
     for draft, base in map_amended_versions(service, home).items():
-        above = find_amended_council(service, home, base) if home.talk.proposals[draft].author == visit.me else None
-        versions = {} if above is None else above.talk.proposals[above.talk.proposal_of[base]].versions
+        above = (
+            find_amended_council(service, home, base) if home.discussion.proposals[draft].author == visit.me else None
+        )
+        versions = {} if above is None else above.discussion.proposals[above.discussion.proposal_of[base]].versions
         if all(one.time <= since for one in versions.values()):
             continue
         for text in list_upward_proposals(service, home, draft):

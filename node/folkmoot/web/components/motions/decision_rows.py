@@ -52,13 +52,13 @@ def find_adopted(visit: Visit, decision: DecidedAnswer) -> tuple[Proposal, Versi
     """Return the version that a decision of this council adopted, with its proposal. None if it adopted no text."""
     if decision.on is None or (decision.brief and not decision.brief.is_decision):
         return None
-    talk = visit.council.talk
+    discussion = visit.council.discussion
     on = parse_operation_id(decision.on)
     ballot = visit.council.ballot_box.ballots.get(on)
     version = on if ballot is None else ballot.adopts
-    if version is None or version not in talk.proposal_of:
+    if version is None or version not in discussion.proposal_of:
         return None
-    proposal = talk.proposals[talk.proposal_of[version]]
+    proposal = discussion.proposals[discussion.proposal_of[version]]
     return proposal, proposal.versions[version]
 
 
@@ -113,7 +113,7 @@ def add_changes(visit: Visit, row: DecisionRow) -> DecisionRow:
     proposal, version = adopted
     for effect in council.branch.links[decision.epoch].effects:
         replaced = effect.get("replaces")
-        if effect.get("version") == version.id and replaced in council.talk.proposal_of:
+        if effect.get("version") == version.id and replaced in council.discussion.proposal_of:
             origin = ProposalStatuses(visit.service, council, visit.names).find_origin(proposal, version)
             whose = visit.names.language.gettext("A change by %(name)s.", name=visit.names.person(origin.author).name)
             differences = compare_versions(visit.service, council, replaced, version.id, quick=True)

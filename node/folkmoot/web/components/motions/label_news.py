@@ -35,7 +35,7 @@ def list_label_news(visit: Visit, since: int) -> Iterator[PastEvent]:
         else:
             words = language.gettext("%(name)s has listed this as something to do.", name=name)
         title = (
-            proposal_title(visit.service, council, council.talk.proposals[subject])
+            proposal_title(visit.service, council, council.discussion.proposals[subject])
             if ballot is None
             else find_ballot_title(visit.service, council, ballot)
         )
