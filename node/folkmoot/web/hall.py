@@ -103,7 +103,7 @@ class Hall:
         self.mailboxes: Final = self.storage.mailboxes
         self.push_subscriptions: Final = self.storage.push_subscriptions
         self.signature_limiter: Final = self.storage.signature_limiter
-        local.service.list_unlisted_keys = self._list_unlisted_keys
+        local.service.set_unlisted_keys_finder(self._list_unlisted_keys)
         settings = local.config.settings
         if has is None:
             self.storage.zone = (local.service.load_fact(_ZONE_FACT) or b"").decode()

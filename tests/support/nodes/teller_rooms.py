@@ -87,7 +87,7 @@ class Computer:
             self.host, self.service, self.store, self.read_run_clock, lambda _: False, self.teller.wake, FaultCounter()
         )
         self.teller.check_connection = self.last_minute.check_connection
-        self.service.find_count_wait = self.last_minute.find_wait
+        self.service.set_count_wait_finder(self.last_minute.find_wait)
         self.scope = await self.room.nursery.start(self._watch)
         self.last_minute.tick()
         if self.room.id not in self.service.councils:

@@ -160,7 +160,7 @@ async def test_every_page_of_a_vote_says_that_its_count_waits_for_the_gate(tmp_p
             )
         us.world.clock += 8 * MINUTE
         assert "The result of a vote is waiting for" in plain_page_text(await hall.page(BEN))
-        hall.node.service.find_count_wait = lambda council, ballot: CountWait("gate", us.world.clock + MINUTE)
+        hall.node.service.set_count_wait_finder(lambda council, ballot: CountWait("gate", us.world.clock + MINUTE))
         hall.node.service.signal_change()
         for path in paths:
             page = plain_page_text(await hall.page(BEN, path))

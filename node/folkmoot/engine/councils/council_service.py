@@ -12,7 +12,7 @@ more, and the node stops with a sentence that says why.
 from collections.abc import Callable, Container, Iterable, Sequence, Set
 from math import inf
 from secrets import token_hex
-from typing import Final, TypeGuard
+from typing import Final, TypeAlias, TypeGuard
 
 import trio
 
@@ -67,6 +67,8 @@ _MAX_STEP: Final = 0.05
 
 The cost of a database commit is small in comparison.
 """
+_CountWaitFinder: TypeAlias = Callable[[Council, Ballot], CountWait | None]
+_UnlistedKeysFinder: TypeAlias = Callable[[Council], Iterable[UnlistedKeys]]
 
 
 class CouncilService(CouncilReader):
@@ -97,14 +99,9 @@ class CouncilService(CouncilReader):
         self.node = node
         self.teller = teller
         self.clock = clock
-        self.earliest_clock = clock
-        """The clock for the ends of votes only, in ms.
-
-        It uses the time of most other nodes if that is earlier, and this clock may be ahead. The teller, which compares
-        clocks, sets it.
-        """
-        self.find_count_wait: Callable[[Council, Ballot], CountWait | None] = lambda council, ballot: None
-        """Returns what this node's teller waits for before it closes a ballot. See `LastMinute`."""
+        self._earliest_clock = clock
+        self._count_wait_finder: _CountWaitFinder = lambda council, ballot: None
+        self._unlisted_keys_finder: _UnlistedKeysFinder = lambda council: ()
         shares = DiskShares(node, store.measure_free, self._read_clock)
         self._validator = OperationValidator(store, self._stored, self._add_council, self._is_expected, shares)
         self._full_limbos: set[bytes] = set()
@@ -124,11 +121,6 @@ class CouncilService(CouncilReader):
         self.teller_keys = TellerKeyAnswers(store, node, teller, self.signal_change)
         self.seat_applications = SeatApplications(self.signal_change)
         """Applications for seats in these councils that no member has entered in the log yet."""
-        self.list_unlisted_keys: Callable[[Council], Iterable[UnlistedKeys]] = lambda _: ()
-        """Returns the new keys of members that are waiting on this node.
-
-        The part that receives them, such as the hall, sets it.
-        """
         self.changed = trio.Event()
         """Set at the next change of anything that this class shows, and then replaced by a new event."""
         self.state_id = token_hex(8)
@@ -169,6 +161,44 @@ class CouncilService(CouncilReader):
                 delete_abandoned_copies(stored, self._store, list_erased_operations(stored.council))
         if batch.erased:
             self.disk.save(batch)
+
+    # Callbacks of the parts that are built on this service
+
+    def set_receipt_timer(self, timer: ReceiptTimer) -> None:
+        """Set the callback that decides which arrival times to save with new operations.
+
+        This node's teller needs these times to count votes.
+
+        timer: takes a council's id and the ids of its new operations, and returns `(operation id, time in ms)` pairs.
+        """
+        self._validator.receipt_timer = timer
+
+    def set_earliest_clock(self, clock: Callable[[], int]) -> None:
+        """Set the callback behind `earliest_clock`. The teller does, since it compares clocks."""
+        self._earliest_clock = clock
+
+    def set_count_wait_finder(self, finder: _CountWaitFinder) -> None:
+        """Set the callback behind `find_count_wait`. See `LastMinute`."""
+        self._count_wait_finder = finder
+
+    def set_unlisted_keys_finder(self, finder: _UnlistedKeysFinder) -> None:
+        """Set the callback behind `list_unlisted_keys`. The part that receives such keys does, such as the hall."""
+        self._unlisted_keys_finder = finder
+
+    def earliest_clock(self) -> int:
+        """Return the time for the ends of votes only, in ms. Without a callback, it is this node's own.
+
+        It is the time of most other nodes if that is earlier, and this node's clock may be ahead.
+        """
+        return self._earliest_clock()
+
+    def find_count_wait(self, council: Council, ballot: Ballot) -> CountWait | None:
+        """Return what this node's teller waits for before it closes a ballot. Without a callback, None."""
+        return self._count_wait_finder(council, ballot)
+
+    def list_unlisted_keys(self, council: Council) -> Iterable[UnlistedKeys]:
+        """Return the new keys of members that are waiting on this node. Without a callback, there are none."""
+        return self._unlisted_keys_finder(council)
 
     # Readers
 
@@ -479,15 +509,6 @@ class CouncilService(CouncilReader):
         except Exception as error:  # Whatever the cause, the node cannot go on without these councils.
             failure = StoreFailed(f"The program failed, and cannot read the data that was saved before ({error}).")
             raise self.disk.record_failure(failure) from error
-
-    def set_receipt_timer(self, timer: ReceiptTimer) -> None:
-        """Set the callback that decides which arrival times to save with new operations.
-
-        This node's teller needs these times to count votes.
-
-        timer: takes a council's id and the ids of its new operations, and returns `(operation id, time in ms)` pairs.
-        """
-        self._validator.receipt_timer = timer
 
     def signal_change(self) -> None:
         """Wake the tasks that wait for `changed`, because a council or other data of this node has changed."""

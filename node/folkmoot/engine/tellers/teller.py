@@ -133,7 +133,7 @@ class Teller(OperationObserver):
         )
         self.clocks = self._time.clocks
         service.set_receipt_timer(self._time_operations)
-        service.earliest_clock = self._time.get_earliest_time
+        service.set_earliest_clock(self._time.get_earliest_time)
         if restored:
             store.save_fact(RESTORED_FACT, b"%d" % service.clock())
         was_away = clock is not None and clock.downtime > _LONG_DOWNTIME_MS

@@ -91,7 +91,7 @@ def create_last_minute(
         is_simulated=state.clock.is_simulated,
     )
     last_minute.list_local_peers = lambda: set(filter(host.is_nearby, host.list_connected_peers()))
-    service.find_count_wait = last_minute.find_wait
+    service.set_count_wait_finder(last_minute.find_wait)
     return last_minute
 
 

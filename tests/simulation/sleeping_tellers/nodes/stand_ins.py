@@ -63,6 +63,9 @@ class Service:
     def set_receipt_timer(self, timer: Callable[[bytes, Sequence[bytes]], list[tuple[bytes, int]]]) -> None:
         self.receipt_timer = timer
 
+    def set_earliest_clock(self, clock: Callable[[], int]) -> None:
+        self.earliest_clock = clock
+
     def subscribe(self) -> nullcontext[Feed]:
         return nullcontext(self.feed)
 

@@ -28,7 +28,8 @@ def describe_vote(path: Path, sitting: FederationBallot, **more: Any) -> tuple[l
     """
     parent = sitting.parent.council
     with run_node_with_logs(path, sitting, **more) as service:
-        service.clock = service.earliest_clock = lambda: sitting.parent.clock
+        service.clock = lambda: sitting.parent.clock
+        service.set_earliest_clock(service.clock)
         service.set_petname(sitting.ben.key, "Ben")
         council = service.councils[parent.id]
         reader = Reader(sitting.parent.clock, format_operation_id(sitting.seat))

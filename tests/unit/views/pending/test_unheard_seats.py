@@ -93,7 +93,8 @@ class Restore(FederationBallot):
         (folder := next(self.folders)).mkdir()
         worlds = [self.parent] if above else [self.parent, *self.other_parents, self.restored]
         with open_service(folder, *worlds) as service:
-            service.clock = service.earliest_clock = lambda: self.parent.clock
+            service.clock = lambda: self.parent.clock
+            service.set_earliest_clock(service.clock)
             return query(service, service.councils[worlds[-1].council.id], *args)
 
     def membership(self, who):

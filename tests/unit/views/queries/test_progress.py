@@ -31,7 +31,8 @@ def ask(tmp_path):
     def ask(world, *ids, above=None):
         (folder := tmp_path / str(next(numbers))).mkdir()
         with open_service(folder, world, *([above] if above else [])) as service:
-            service.clock = service.earliest_clock = lambda: (above or world).clock
+            service.clock = lambda: (above or world).clock
+            service.set_earliest_clock(service.clock)
             answers = [build_progress(service, service.councils[world.council.id], id) for id in ids]
         assert all((one.rule is not None) == (one.state == "failed") for one in answers)
         return [one.rule or one.state for one in answers]
