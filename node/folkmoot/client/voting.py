@@ -1,4 +1,4 @@
-"""Check and cast a program's vote."""
+"""Check a vote before a command or a program signs it, and cast a program's vote."""
 
 import logging
 from typing import Any
@@ -37,15 +37,12 @@ def sign_vote(
     plain: signs the answer that can go with a yes. Unlike `signer`, it must not save that as the vote, for `once`.
     attached: the key of the rotas and closings that the program has named.
     """
-    if ballot.endorsement is not None:
-        raise Refused("cast-endorsement", "The communes answer this ballot. Their members call endorse().")
+    refuse_endorsement(ballot)
+    refuse_revealing_reason(ballot, reason)
     is_private = ballot.hidden or ballot.secret
-    if reason and is_private:
-        raise Refused("cast-reason", "A hidden or secret vote cannot have a reason, since everyone could read it.")
     choice = read_answer(ballot, answer)
     draft = _fetch_draft(signer, ballot.ballot, None if is_private else choice)
-    if draft.ticks_only and choice and read_ticks(choice, len(ballot.question.options)) is None:
-        raise Refused("cast-election", "This election takes no ranking. Pass a list of the candidates whom you want.")
+    refuse_ranking(ballot, draft, choice)
     refuse_overridden(draft)
     refuse_false_keys(draft, choice)
     check_terms(fetch_vote_terms(signer, ballot, choice), attached)
@@ -60,10 +57,44 @@ def sign_vote(
     return vote
 
 
-def refuse_overridden(draft: CastDraft) -> None:
-    """Raise `Refused` for a delegate's vote against her council's instruction."""
+def refuse_endorsement(ballot: BallotAnswer) -> None:
+    """Raise `Refused` for a ballot that asks communes to endorse a decision, in which no delegate votes."""
+    if ballot.endorsement is not None:
+        raise Refused(
+            "cast-endorsement",
+            "Communes answer this with a decision of their members, not through a delegate. To propose an answer, call endorse() in a program, or type: moot endorse",
+        )
+
+
+def refuse_revealing_reason(ballot: BallotAnswer, reason: str | None) -> None:
+    """Raise `Refused` for a reason that goes with a hidden or secret vote."""
+    if reason and (ballot.hidden or ballot.secret):
+        raise Refused(
+            "cast-reason",
+            "A hidden or secret vote cannot have a reason, since everyone could read it. Vote again without the reason.",
+        )
+
+
+def refuse_ranking(
+    ballot: BallotAnswer, draft: CastDraft, choice: Any, advice: str = "Give a list of those whom you want."
+) -> None:
+    """Raise `Refused` for a ranking in an election that only takes a yes or no to each candidate.
+
+    advice: ends the message, and says how to answer instead.
+    """
+    if draft.ticks_only and choice and read_ticks(choice, len(ballot.question.options)) is None:
+        raise Refused("cast-election", f"You cannot rank the candidates in this election. {advice}")
+
+
+def refuse_overridden(
+    draft: CastDraft, advice: str = "The council has instructed its delegate otherwise. Vote as instructed."
+) -> None:
+    """Raise `Refused` for a delegate's vote against her council's instruction.
+
+    advice: ends the message. A caller that knows the instruction can name it there.
+    """
     if draft.against_instruction:
-        raise Refused("overridden", "This vote would not count: the council has instructed its delegate otherwise.")
+        raise Refused("overridden", f"This vote would not count, and was not signed. {advice}")
 
 
 def refuse_false_keys(draft: CastDraft, choice: Any) -> None:

@@ -51,7 +51,7 @@ def test_nothing_is_signed_that_the_assembly_rules_out(tmp_path: Path) -> None:
     home = build_home(tmp_path, us)
     with run_in_thread(tmp_path) as running:
         for words, reason in (
-            (("ballot", "cast", ticked, "Cyd > Ada"), "You cannot rank the candidates"),
+            (("ballot", "cast", ticked, "Cyd > Ada"), "You cannot rank the candidates in this election. Write: "),
             (("ballot", "cast", secret, "abstain"), "you cannot abstain either"),
             (("ballot", "cast", public, "yes"), "Abstain to count as present"),
             (("assent", "Dues"), "assembly"),

@@ -55,7 +55,6 @@ from folkmoot.client.motions import plan_implied_answer, sign_plans
 from folkmoot.client.signer import cast_vote
 from folkmoot.client.terms import fetch_vote_terms
 from folkmoot.errors import Refused
-from folkmoot.formats.parsing.elections import read_ticks
 from folkmoot.formats.parsing.pledges import restore_question
 from folkmoot.support.name_matching import LATEST_WORDS, normalized_name
 from folkmoot.views.messages.answer_steps import IMPLIED_ANSWER
@@ -73,17 +72,15 @@ _MISSING_RULES: Final = ("not-member", "id-unknown")
 
 def _prepare_vote(caller: CommandContext, query: str) -> tuple[Signer, BallotAnswer, CastDraft]:
     """Return the signer, the ballot and the node's draft. A refusal says how to answer what is no vote for her."""
+    from folkmoot.client.voting import refuse_endorsement
+
     try:
         signer = unlock_signer(caller, about=query)
         path = f"{signer.path}/ballots/{pick_ballot(signer.client, signer.council.council, query, prefer_open=True)}"
         # The node decides whether a vote can count. The choice itself stays in this process if votes are hidden.
         draft = signer.client.post(f"{path}/draft", CastAsked(membership=signer.me.membership), CastDraft)
         answer = signer.client.get(path, BallotAnswer)
-        if answer.endorsement is not None:
-            raise Refused(
-                "cast-endorsement",
-                "Councils answer this with a decision of their members, not through a delegate. To propose an answer: moot endorse",
-            )
+        refuse_endorsement(answer)
     except Refused as refused:
         if refused.rule in ("id-unknown", "id-kind") and (advice := _suggest_agreement(caller, query)):
             raise Refused(refused.rule, advice) from None
@@ -250,7 +247,7 @@ def cast(
         counts: True, since an answer that contradicts that instruction is refused. A dry run gives false for it.
     """
     from folkmoot.cli.actions.ballots.typed_choices import parse_typed_choice
-    from folkmoot.client.voting import refuse_false_keys
+    from folkmoot.client.voting import refuse_false_keys, refuse_ranking, refuse_revealing_reason
     from folkmoot.formats.parsing.choice import format_choice
 
     signer, answer, draft = _prepare_vote(caller, ballot)
@@ -294,17 +291,8 @@ def cast(
     chosen = (
         totals.choice if totals and choice == offered else parse_typed_choice(question, choice, is_secret=answer.secret)
     )
-    if draft.ticks_only and chosen and read_ticks(chosen, len(question.options)) is None:
-        raise Refused("cast-election", f"You cannot rank the candidates in this election. Write: {raw_question.how}")
-    if reason and draft.secret is not None:
-        raise Refused(
-            "cast-reason", "This vote is secret, and a reason could reveal how you voted. Leave out --reason."
-        )
-    if reason and draft.hidden:
-        raise Refused(
-            "cast-reason",
-            "Votes are hidden until the end, but everyone could read your reason right away. Leave out --reason.",
-        )
+    refuse_ranking(answer, draft, chosen, f"Write: {raw_question.how}")
+    refuse_revealing_reason(answer, reason)
     if not draft.hidden and draft.secret is None:
         request = CastAsked(membership=signer.me.membership, choice=chosen)
         draft = signer.client.post(f"{path}/draft", request, CastDraft)
@@ -321,7 +309,7 @@ def cast(
     signer.show_summary({**summary, "Readers": readers} if readers else summary)
     is_warned = draft.against_instruction
     if is_warned:
-        _warn_of_ignored_vote(signer, path)
+        _warn_of_ignored_vote(signer, path, draft)
     skip_in_dry_run(f"vote in {quoted_title(answer.title)}: {answer_text}")
     if (plan := get_plan()) is not None:
         plan.counts = not draft.against_instruction
@@ -332,7 +320,7 @@ def cast(
     draft = signer.client.post(f"{path}/draft", request, CastDraft)
     refuse_false_keys(draft, chosen)
     if draft.against_instruction and not is_warned:
-        _warn_of_ignored_vote(signer, path)
+        _warn_of_ignored_vote(signer, path, draft)
     if (implied := plan_implied_answer(signer, draft.implied)) is not None:
         sign_plans(signer, [implied])
     cast_id = cast_vote(signer, id_text, draft, chosen, reason)
@@ -403,8 +391,10 @@ def _describe_terms(answer: BallotAnswer) -> Summary:
     return {label: text for label, text in rows.items() if text}
 
 
-def _warn_of_ignored_vote(signer: Signer, path: str) -> None:
+def _warn_of_ignored_vote(signer: Signer, path: str, draft: CastDraft) -> None:
     """Say that the vote is against the instruction, and ask about that. Raise `Refused` if no person can answer."""
+    from folkmoot.client.voting import refuse_overridden
+
     assert signer.seat is not None, "only delegates are instructed"
     ballot = signer.client.get(path, BallotAnswer)
     instruction = find_instruction(ballot, signer.me.membership)
@@ -413,7 +403,7 @@ def _warn_of_ignored_vote(signer: Signer, path: str) -> None:
         return
     if not is_typed_by_person():
         advice = f"To see what counts: moot ballot show {short_id(ballot.ballot)}"
-        raise Refused("overridden", f"{clean_text(warning)}. This vote would not count, and was not signed. {advice}")
+        refuse_overridden(draft, f"{clean_text(warning)}. {advice}")
     consequence = "Your answer will not count, and everyone there can see that you voted differently."
     print_notes([f"{clean_text(warning)}. {consequence}"])
     get_consent().set_question("Vote anyway?")
