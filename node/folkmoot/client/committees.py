@@ -26,21 +26,22 @@ def build_form(signer: MemberSigner, name: str, remit: str, members: Sequence[st
     return Form(name, parse_remit(remit), _parse_members(members))
 
 
-def build_reform(signer: MemberSigner, name: str, remit: str | None, members: Sequence[str] | None) -> Reform:
+def build_reform(committee: CommitteeAnswer, remit: str | None, members: Sequence[str] | None) -> Reform:
     """Return the effect with whatever differs from the committee as it is. Raise `Refused` if nothing does."""
-    committee = _get_committee(signer, name)
+    if members is not None and not members:
+        raise Refused("committee-member", "The committee would have no members left. Keep one, or dissolve it.")
     if remit is not None and (remit := parse_remit(remit)) == committee.remit:
         remit = None
     if members is not None and set(members) == {one.membership for one in committee.members}:
         members = None
     if remit is None and members is None:
-        raise Refused("committee-same", "Nothing would change. Give other members or a new remit.")
+        raise Refused("committee-same", "Nothing would change. Add or remove a member, or give a new remit.")
     return Reform(committee.committee, remit, None if members is None else _parse_members(members))
 
 
 def build_dissolve(signer: MemberSigner, name: str) -> Dissolve:
     """Return the effect that ends a committee. Raise `Refused` if there is none with this name."""
-    return Dissolve(_get_committee(signer, name).committee)
+    return Dissolve(fetch_committee(signer, name).committee)
 
 
 def build_overrule(signer: MemberSigner, ballot: str) -> Overrule:
@@ -64,6 +65,20 @@ def parse_remit(text: str) -> str:
     return remit
 
 
+def fetch_committee(signer: MemberSigner, name: str) -> CommitteeAnswer:
+    """Return a committee as it will be once all decisions take effect. Raise `Refused` if none has this name."""
+    committee = next((one for one in _list_coming(signer) if one.committee in (name, _clean_name(name))), None)
+    if committee is None:
+        raise Refused("committee-name", f"There is no committee called '{name}'.")
+    return committee
+
+
+def refuse_repeated_members(members: Sequence[str]) -> None:
+    """Raise `Refused` if a membership is named twice."""
+    if len(set(members)) != len(members):
+        raise Refused("committee-member", "You named someone twice. Name each member once.")
+
+
 def _clean_name(name: str) -> str:
     return unicodedata.normalize("NFC", collapse_spaces(name))
 
@@ -71,17 +86,9 @@ def _clean_name(name: str) -> str:
 def _parse_members(members: Sequence[str]) -> list[bytes]:
     if isinstance(members, str) or not 0 < len(members) <= _MAX_MEMBERS:
         raise Refused("committee-member", f"A committee needs a list of 1 to {_MAX_MEMBERS} members.")
-    if len(set(members)) != len(members):
-        raise Refused("committee-member", "You named someone twice. Name each member once.")
+    refuse_repeated_members(members)
     return [parse_operation_id(member) for member in members]
 
 
 def _list_coming(signer: MemberSigner) -> list[CommitteeAnswer]:
     return signer.client.get(f"{signer.path}/coming", ComingAnswer).committees
-
-
-def _get_committee(signer: MemberSigner, name: str) -> CommitteeAnswer:
-    committee = next((one for one in _list_coming(signer) if one.committee in (name, _clean_name(name))), None)
-    if committee is None:
-        raise Refused("committee-name", f"There is no committee called '{name}'.")
-    return committee

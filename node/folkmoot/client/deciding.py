@@ -306,7 +306,7 @@ class Deciding(ABC):
 
         def build() -> Effect:
             ids = None if members is None else read_memberships(self._signer, members)
-            return committees.build_reform(self._signer, name, remit, ids)
+            return committees.build_reform(committees.fetch_committee(self._signer, name), remit, ids)
 
         return self._support("change_committee", build, reason, once)
 

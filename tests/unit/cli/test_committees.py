@@ -81,6 +81,8 @@ def test_impossible_requests_are_refused(hall: Hall) -> None:
         (("form", " ", "ana", "--remit", "x"), "1 to 80 characters"),
         (("form", "Bridges", "ana", "--remit", " "), "1 to 1,000 characters"),
         (("form", "Bridges", "ana", "ana", "--remit", "x"), "named someone twice"),
+        (("change", "Roads", "--add", "cleo", "--add", "cleo"), "named someone twice"),
+        (("change", "Roads", "--add", "ana"), "Nothing would change"),
         (("change", "Roads"), "Nothing would change"),
         (("change", "Roads", "--without", "cleo"), "You can only remove people who are in the committee"),
         (("change", "Roads", "--without", "ana", "--without", "ben"), "no members left"),

@@ -24,13 +24,11 @@ from folkmoot.cli.terminal.formatting import (
     start_group,
 )
 from folkmoot.cli.terminal.selection import pick_council, pick_member
-from folkmoot.client.committees import build_form, build_overrule, parse_remit
+from folkmoot.client.committees import build_form, build_overrule, build_reform, refuse_repeated_members
 from folkmoot.errors import Refused
 from folkmoot.views.schemas.ballots import BallotLine
 from folkmoot.views.schemas.committees import CommitteeAnswer
-from folkmoot_protocol.council.operations.committees import Dissolve, Reform
-from folkmoot_protocol.ids import parse_operation_id
-from folkmoot_protocol.ids import parse_operation_id as parse_operation
+from folkmoot_protocol.council.operations.committees import Dissolve
 
 
 @click.group("committee", short_help="Let a few members (a committee) decide on the council's behalf.")
@@ -107,9 +105,7 @@ def change(
     """
     signer = unlock_signer(caller)
     committee = pick_committee(get_upcoming_state(signer).committees, name)
-    old_members = [
-        parse_operation_id(member.membership) for member in committee.members if member.membership is not None
-    ]
+    old_members = [member.membership for member in committee.members if member.membership is not None]
     removed = _pick_memberships(signer, left)
     if not set(removed) <= set(old_members):
         raise Refused(
@@ -119,16 +115,9 @@ def change(
     members = [
         member for member in dict.fromkeys([*old_members, *_pick_memberships(signer, added)]) if member not in removed
     ]
-    if not members:
-        raise Refused(
-            "committee-member", "The committee would have no members left. To end it: moot committee dissolve NAME"
-        )
-    new_remit = None if remit is None or remit == committee.remit else parse_remit(remit)
-    if members == old_members and new_remit is None:
-        raise Refused("committee-same", "Nothing would change. Add --add MEMBER, --without MEMBER or a new --remit.")
-    propose_or_assent(
-        signer, Reform(committee.committee, new_remit, None if members == old_members else members), (), params
-    )
+    # A member whom the node cannot name yet is missing from both lists, and must not be dropped by a new remit.
+    new_members = None if members and members == old_members else members
+    propose_or_assent(signer, build_reform(committee, remit, new_members), (), params)
 
 
 @command.command("dissolve")
@@ -221,8 +210,7 @@ def _show_committee(committee: CommitteeAnswer, ballots: list[BallotLine]) -> No
         print_lines(f"{prefix}{label}: {clean_text(decision.words)}{overruled_note}")
 
 
-def _pick_memberships(signer: Signer, members: Sequence[str]) -> list[bytes]:
+def _pick_memberships(signer: Signer, members: Sequence[str]) -> list[str]:
     chosen = [pick_member(signer.client, signer.council.council, who).membership for who in members]
-    if len(set(chosen)) != len(chosen):
-        raise Refused("committee-member", "You named someone twice. Name each member once.")
-    return [parse_operation(member) for member in chosen]
+    refuse_repeated_members(chosen)
+    return chosen
