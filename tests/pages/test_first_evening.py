@@ -62,6 +62,7 @@ def ask_to_join(phones: Phones, link: str, name: str) -> Page:
 def start_group(phones: Phones, group: str) -> Page:
     """Start a group as Ana, which takes two names and one press; return her phone's page."""
     ana = create_phone(phones)
+    ana.add_init_script("delete HTMLFormElement.prototype.requestSubmit")  # as in Safari 15
     ana.goto(phones.url)
     expect(ana.get_by_text("Valley Federation runs this server. They can read everything")).to_be_visible()
     ana.get_by_label("Council’s name").fill(group)

@@ -28,13 +28,13 @@ READ_SLOWLY = """async () => {
   self.fetch = async (_, { signal }) => new Response(new ReadableStream({
     start(body) {
       self.body = body;
-      signal.addEventListener("abort", () => body.error(signal.reason));
+      signal.addEventListener("abort", () => body.error(new DOMException("Aborted", "AbortError")));  // as Safari does
     },
   }));
   const pending = fetchUnlessStalled("/");
   self.fetch = fetch;
   const reader = (await pending).body.getReader();
-  self.read = () => reader.read().then(() => "piece", () => "failed");
+  self.read = () => reader.read().then(() => "piece", String);
 }"""
 
 
@@ -124,4 +124,4 @@ def test_slow_response_fails_only_when_it_stalls(phones: Phones, hall: RunningHa
         ben.clock.fast_forward(40_000)
         assert ben.evaluate("() => (body.enqueue(new Uint8Array(1)), read())") == "piece"
     ben.clock.fast_forward(61_000)
-    assert ben.evaluate("read()") == "failed"
+    assert ben.evaluate("read()") == "TypeError: fetch"

@@ -31,5 +31,5 @@ tellForgetful();
 button.disabled = false;
 for (const name of ["group", "name"]) form.elements[name].value = params.get(name) ?? "";
 history.replaceState(null, "", location.pathname);
-if (params.get("group") && params.get("name") && form.checkValidity()) form.requestSubmit();
+if (params.get("group") && params.get("name") && form.checkValidity()) button.click();  // Safari 15 has no `requestSubmit`
 else await adviseBrowser().then(show);

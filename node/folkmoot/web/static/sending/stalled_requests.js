@@ -29,6 +29,8 @@ export async function fetchUnlessStalled(address, { seconds = SILENCE_SECONDS, s
   if (!response.body || response.status === 204) return response;
   restart();
   const progress = new TransformStream({
+    // Not all browsers pass the reason on to a body that is being read.
+    start: (output) => (controller.signal.onabort = () => output.error(controller.signal.reason)),
     transform(piece, output) {
       restart();
       output.enqueue(piece);
