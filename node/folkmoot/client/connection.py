@@ -149,7 +149,7 @@ def start(config: Config) -> str:
 
 
 def stop(config: Config) -> None:
-    """Stop the node with this data folder, and wait until it has ended. A starting node finishes its start first.
+    """Stop the node with this data folder, and wait until it has ended.
 
     Raise `Refused` if none is running, or not on this computer, or if it does not end.
     """

@@ -52,6 +52,7 @@ from folkmoot.engine.transport import Host
 from folkmoot.engine.transport.public_dial import Connect
 from folkmoot.errors import Refused, StoreFailed
 from folkmoot.runtime.startup.carriers import Carriers
+from folkmoot.runtime.startup.early_stop import EarlyStop, catch_early_stop
 from folkmoot.runtime.startup.home_lock import lock_home
 from folkmoot.runtime.startup.network import PeerProtocols, create_last_minute, open_network
 from folkmoot.runtime.startup.ports import Ports
@@ -252,6 +253,7 @@ async def serve(
     opens: Callable[[], None] = lambda: None,
     open_rooms: "Callable[[Node], HostedPages] | None" = None,
     may_map_port: bool = False,
+    check_stop: Callable[[], None] = lambda: None,
     task_status: trio.TaskStatus[tuple[Node, int]] = trio.TASK_STATUS_IGNORED,
 ) -> None:
     """Run a node with its API until cancelled. Once it has started, pass the node and the API's port to `task_status`.
@@ -262,6 +264,7 @@ async def serve(
     opens: called before the pages for members open.
     open_rooms: creates the pages of the councils that this computer hosts; None if it hosts none.
     may_map_port: whether the node asks the router for a port once its administrator has agreed.
+    check_stop: called repeatedly while the logs are read. It can raise to end the start.
     """
     with paused_gc():
         from folkmoot.api.app import build_application
@@ -279,7 +282,7 @@ async def serve(
     listener: socket.socket | None = None
     with contextlib.ExitStack() as stack:
         async with open_node(
-            config, retry_intervals=retry_intervals, report_progress=partial(_publish_progress, config)
+            config, retry_intervals=retry_intervals, report_progress=partial(_publish_progress, config, check_stop)
         ) as node:
             ports = Ports(config.settings, node.store)
             sign_in_links = SignInLinks()
@@ -371,8 +374,9 @@ async def serve(
                     remove_run_files(config)
 
 
-def _publish_progress(config: Config, progress: StartProgress) -> None:
+def _publish_progress(config: Config, check_stop: Callable[[], None], progress: StartProgress) -> None:
     """Pass the progress of a start on to commands, to systemd, and to the page that browsers see meanwhile."""
+    check_stop()
     write_start_progress(config, progress)
     if progress.checked:
         extend_start_timeout()
@@ -436,6 +440,9 @@ def _run(config: Config, ready: Callable[[Node, int], None] | None, serve_node: 
             return False
         except BaseException as error:
             causes = flatten_exceptions(error)
+            if all(isinstance(leaf, EarlyStop) for leaf in causes):
+                log.info("The node has stopped during its start: %s", causes[0])
+                return False
             if all(isinstance(leaf, _Restart) for leaf in causes):
                 log.info("The node is restarting with the data that it has received.")
                 return True
@@ -460,9 +467,11 @@ async def _copy_program() -> None:
 async def _serve_until_signal(
     config: Config, ready: Callable[[Node, int], None] | None, serve_node: Callable[..., Awaitable[None]]
 ) -> None:
-    with trio.open_signal_receiver(signal.SIGINT, *list_stop_signals()) as signals:
+    stop_signals = [signal.SIGINT, *list_stop_signals()]
+    with trio.open_signal_receiver(*stop_signals) as signals:
         async with trio.open_nursery() as nursery:
-            node, port = await nursery.start(serve_node, config)
+            with catch_early_stop(stop_signals) as check_stop:
+                node, port = await nursery.start(partial(serve_node, check_stop=check_stop), config)
             log.info("The node is running: API on port %d, addresses %s", port, ", ".join(node.host.addresses))
             notify_systemd(b"READY=1")
             if ready is not None:

@@ -2,12 +2,14 @@
 
 import os
 import pty
+import signal
 import socket
 import subprocess
 import sys
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager
+from pathlib import Path
 from types import SimpleNamespace
 from typing import BinaryIO
 
@@ -21,6 +23,7 @@ from folkmoot.engine.home import start_progress
 from folkmoot.engine.home.config import Config
 from folkmoot.engine.home.keystore import NodeKeys
 from folkmoot.engine.home.start_progress import StartProgress, write_start_progress
+from folkmoot.engine.home.start_record import ShutdownKind, ShutdownRecord
 from folkmoot.engine.storage.store import Store
 from folkmoot.errors import Refused
 from folkmoot.runtime import run
@@ -157,14 +160,39 @@ def test_stopping_does_not_give_up_while_a_start_advances(tmp_path, monkeypatch)
         assert connection.process_of(config) is None
 
 
-@pytest.mark.slow
-def test_systemd_is_asked_for_more_time_whenever_the_check_advances(tmp_path, monkeypatch):
-    home = Home(tmp_path / "home")
+def create_home_with_long_log(path: Path) -> Home:
+    """Return a data folder whose node reports its progress twice while it reads the log."""
+    home = Home(path)
     world = World()
     write_comments(world, world.council.id, 1000 - len(world.said))
     give_keys(home.config, NodeKeys(bytes(range(32)), bytes(range(32, 64))))
     with closing(Store(home.config.database_path)) as store:
         trio.run(CouncilService(store, lambda: 0, bytes(32)).submit, [envelope.encode() for envelope in world.said])
+    return home
+
+
+@pytest.mark.slow
+def test_a_signal_ends_a_node_that_is_still_reading_its_log(tmp_path, monkeypatch):
+    config = create_home_with_long_log(tmp_path / "home").config
+    reports = []
+
+    def stop_while_reading(_: Config, progress: StartProgress) -> None:
+        if progress.checked:
+            reports.append(progress)
+            signal.raise_signal(signal.SIGTERM)
+
+    monkeypatch.setattr(run, "write_start_progress", stop_while_reading)
+    run.run(config)
+    assert [progress.checked < progress.total for progress in reports] == [True]
+    assert "The node has stopped during its start: SIGTERM" in config.log_path.read_text()
+    record = ShutdownRecord(config)
+    with closing(Store(config.database_path)) as store:
+        assert record.classify(config, store) is ShutdownKind.ENDED
+
+
+@pytest.mark.slow
+def test_systemd_is_asked_for_more_time_whenever_the_check_advances(tmp_path, monkeypatch):
+    home = create_home_with_long_log(tmp_path / "home")
     monkeypatch.setenv("NOTIFY_SOCKET", str(tmp_path / "notify"))
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
         systemd.bind(str(tmp_path / "notify"))

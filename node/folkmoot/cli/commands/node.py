@@ -3,7 +3,6 @@
 import atexit
 import contextlib
 import gc
-import sys
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urlencode
@@ -40,7 +39,6 @@ from folkmoot.cli.terminal.formatting import (
 from folkmoot.cli.terminal.selection import council_option, pick_council, wait_options
 from folkmoot.client import Client
 from folkmoot.client import stop as stop_node
-from folkmoot.client.connection import find_start_progress
 from folkmoot.client.enrolment import get_node_proofs
 from folkmoot.errors import Refused
 from folkmoot.support.host_names import encode_host
@@ -567,8 +565,6 @@ def stop(caller: CommandContext) -> None:
 
     config = caller.config_or_defaults()
     warnings = describe_votes_before_stop(config)
-    if sys.stderr.isatty() and find_start_progress(config) is not None:
-        print_notes("Folkmoot is still starting. It stops as soon as it has finished.")
     try:
         with follow_start(config):
             stop_node(config)

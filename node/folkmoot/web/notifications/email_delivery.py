@@ -256,7 +256,7 @@ class MailServer:
             if self.is_paused:
                 raise Refused("mail-server", "The mail server does not accept this email.")
             try:
-                await trio.to_thread.run_sync(self._send, message)
+                await trio.to_thread.run_sync(self._send, message, abandon_on_cancel=True)
             except (smtplib.SMTPRecipientsRefused, smtplib.SMTPDataError) as error:
                 raise self._record_refusal(error) from error
             except (OSError, smtplib.SMTPException, ValueError) as error:  # `ValueError`: an impossible port or host

@@ -1,6 +1,7 @@
 """Tests: the administrator learns why a mail server refuses, and neither members nor the password suffer from it."""
 
 import base64
+import socket
 import socketserver
 import threading
 import time
@@ -187,6 +188,18 @@ def test_an_impossible_port_is_reported() -> None:
     with pytest.raises(Refused):
         send_one(server)
     assert "out of range" in server.error
+
+
+@pytest.mark.trio
+async def test_a_stop_does_not_wait_for_a_silent_server() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        server = MailServer(f"smtp://127.0.0.1:{listener.getsockname()[1]}", SENDER)
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(server.send, build_email(SENDER, "ben@mill.example", "One thing", "Text"))
+            connection, _ = await trio.to_thread.run_sync(listener.accept)
+            nursery.cancel_scope.cancel()
+        connection.close()
+    assert server.error == "", "it did not wait for its time limit"
 
 
 def test_long_addresses_in_headers_are_not_encoded(smtp: ScriptedMailServer) -> None:
