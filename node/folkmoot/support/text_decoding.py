@@ -19,8 +19,8 @@ from folkmoot_protocol.text import replace_unprintable
 UTF8: Final = "utf-8"
 _OFFERED: Final = (
     *("windows-1252", "windows-1250", "windows-1254", "windows-1257", "iso-8859-15", "iso-8859-2"),
-    *("cp850", "cp852", "cp857", "mac-roman"),
-    *("windows-1251", "cp866", "windows-1253", "windows-1255", "windows-1256", "cp874"),
+    *("cp850", "cp852", "cp857", "cp775", "mac-roman"),
+    *("windows-1251", "cp866", "windows-1253", "cp737", "windows-1255", "cp862", "windows-1256", "cp720", "cp874"),
     *("gb18030", "cp950", "cp932", "cp949"),
 )
 _OFFERED_WITH_ZEROS: Final = ("utf-16-le", "utf-16-be")
@@ -144,6 +144,12 @@ def _find_encoding(name: str) -> webencodings.Encoding:
         codec = codecs.lookup(name)
         if codec.name.startswith(_CHARACTER_SETS):
             return webencodings.Encoding(name, codec)
+    if (
+        name.isascii()
+        and (encoding := webencodings.lookup(name))
+        and encoding.codec_info.name.startswith(_CHARACTER_SETS)
+    ):
+        return encoding
     raise Malformed("file.encoding-name", f"{name[:40]!r} is not a text encoding. Use a name such as windows-1252.")
 
 

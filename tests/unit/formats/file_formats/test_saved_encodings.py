@@ -124,7 +124,17 @@ def test_each_file_for_an_archive_gets_its_own_choice() -> None:
 
 
 @pytest.mark.parametrize(
-    ("title", "encoding"), [("Протокол", "cp866"), ("Toplantı kararı", "cp857"), ("Møte", "cp850"), ("Møte", UTF8)]
+    ("title", "encoding"),
+    [
+        ("Протокол", "cp866"),
+        ("Toplantı kararı", "cp857"),
+        ("Møte", "cp850"),
+        ("Møte", UTF8),
+        ("محضر الاجتماع", "cp720"),
+        ("Πρακτικά", "cp737"),
+        ("Posėdis", "cp775"),
+        ("ישיבה", "cp862"),
+    ],
 )
 def test_the_names_in_a_zip_become_titles_with_the_right_letters(title: str, encoding: str) -> None:
     name = title.encode(encoding)
@@ -141,7 +151,17 @@ def test_the_names_in_a_zip_become_titles_with_the_right_letters(title: str, enc
     assert [entry.title for entry in read_source(files, chosen).groups[0].entries] == [title]
 
 
-@pytest.mark.parametrize("name", ["", "klingon", "zlib", "unicode_escape", "punycode", "a\0"])
+@pytest.mark.parametrize(
+    ("label", "text", "codec"),
+    [("ascii", "Zoë", "cp1252"), ("windows-874", "สมชาย", "cp874"), ("Windows-31J", "①山田", "cp932")],
+)
+def test_an_encoding_can_be_named_as_in_a_browser(label: str, text: str, codec: str) -> None:
+    assert decode_text(text.encode(codec), label) == text
+
+
+@pytest.mark.parametrize(
+    "name", ["", "klingon", "zlib", "unicode_escape", "punycode", "a\0", "x-user-defined", "\udc80"]
+)
 def test_a_name_that_is_no_encoding_is_refused(name: str) -> None:
     with pytest.raises(Malformed, match="is not a text encoding"):
         decode_text(b"Zo\xeb", name)
