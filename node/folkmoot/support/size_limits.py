@@ -18,12 +18,14 @@ _SENTENCES: Final[dict[Unit, str]] = {
 _UNITS_BY_TYPE: Final[dict[str, Unit]] = {
     "array": "entries",
     "bytes": "bytes",
+    "float": "value",
     "int": "value",
     "object": "entries",
     "str": "characters",
 }
 _MSGSPEC_ERROR: Final = re.compile(
-    r"Expected `(array|bytes|int|object|str)` (?:of length )?<= (\d+)(?: - at `(?:key` in `)?\$?\.?([^`]*)`)?"
+    r"Expected `(array|bytes|float|int|object|str)` (?:of length )?<= (\d+)(?:\.0)?(?!\.?\d|e)"
+    r"(?: - at `(?:key` in `)?\$?\.?([^`]*)`)?"
 )
 _CODEC_ERROR: Final = re.compile(r"the data has \d+ bytes, more than the (\d+) allowed")
 

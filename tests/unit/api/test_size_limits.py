@@ -3,8 +3,9 @@
 import re
 from collections.abc import Iterator
 from random import Random
-from typing import Any
+from typing import Annotated, Any
 
+import msgspec
 import pytest
 from msgspec import inspect
 
@@ -12,7 +13,7 @@ from folkmoot import Person, Program, Refused
 from folkmoot.client.deciding import refuse_malformed
 from folkmoot.client.fields import sign_fields
 from folkmoot.client.signer import build_body
-from folkmoot.support.size_limits import Excess
+from folkmoot.support.size_limits import Excess, find_excess
 from folkmoot_protocol.codec import encode
 from folkmoot_protocol.council.operations.kinds import CONTENT_FIELDS, OPERATION_KINDS
 from folkmoot_protocol.keys import OPERATION_DOMAIN, sign
@@ -285,3 +286,13 @@ async def test_too_many_or_too_large_attachments_on_a_page(tmp_path, sizes: list
 )
 def test_a_limit_is_never_rounded_up(size: int, words: str) -> None:
     assert f"The limit is {words}." in Excess(size, "bytes").describe()
+
+
+@pytest.mark.parametrize(
+    ("limit", "excess"), [(1e9, Excess(10**9, "value", "The field `seconds`")), (10.05, None), (1e20, None)]
+)
+def test_the_limit_of_a_float_is_named_if_it_is_written_as_a_whole_number(limit: float, excess: Excess | None) -> None:
+    request = msgspec.defstruct("Request", [("seconds", Annotated[float, msgspec.Meta(le=limit)])])
+    with pytest.raises(msgspec.ValidationError) as error:
+        msgspec.convert({"seconds": 1e30}, request)
+    assert find_excess(str(error.value)) == excess
