@@ -7,19 +7,13 @@ from pathlib import Path
 
 import pytest
 
-import folkmoot
 from tests.support.nodes.homes import PASSPHRASE, run_in_thread
 from tests.walkthroughs.terminal import Step, Terminal
 
 pytestmark = pytest.mark.slow
 
-PROBE = f"""#!{sys.executable} -S
-import sys
-sys.path.insert(0, {str(Path(folkmoot.__file__).parent.parent)!r})
+PROBE = f"""#!{sys.executable}
 from folkmoot.cli.terminal.script_detection import is_run_by_script
-from folkmoot.support import system
-if "no-proc" in sys.argv:
-    system._PROCESSES = system.Path("missing")
 with open("answers", "a") as file:
     print(is_run_by_script(["assent"]), file=file)
 """
@@ -53,7 +47,6 @@ FILES = {
         ("sh -c 'sh -s plain < plain'", False),
         ("sh indirect", False),
         ("./launcher --as ana assent Soup", False),
-        ("./launcher no-proc", False),
         ("python console", False),
         ("python -m run run.py", False),
     ],
@@ -66,10 +59,9 @@ def test_only_a_file_that_chooses_the_command_is_a_script(tmp_path: Path, comman
     assert set((tmp_path / "answers").read_text().split()) == {str(is_script)}
 
 
-@pytest.mark.parametrize("is_linux", [True, False])
-def test_the_parent_is_read_only_within_its_job(is_linux: bool) -> None:
+def test_the_parent_is_read_only_within_its_job() -> None:
     code = (
-        f"import os; from folkmoot.support import system; system._is_linux = lambda: {is_linux}; "
+        "import os; from folkmoot.support import system; "
         "print(system.read_parent_command()[:2]); os.setpgrp(); print(system.read_parent_command())"
     )
     output = subprocess.check_output(["sh", "-c", f"{shlex.join([sys.executable, '-c', code])}; exit"], text=True)

@@ -1,6 +1,5 @@
 """A client for certificate authorities that speak ACME (RFC 8555). It blocks, so run it in a thread. Slow to import."""
 
-import base64
 import http.client
 import json
 import logging
@@ -18,6 +17,7 @@ from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.hazmat.primitives.asymmetric.utils import decode_dss_signature
 
 from folkmoot.errors import Refused
+from folkmoot.support.base64url import encode_base64url
 from folkmoot.support.http_times import parse_http_date, parse_retry_after
 from folkmoot.support.tls import create_verifying_context
 
@@ -110,8 +110,8 @@ class AcmeClient:
         self._jwk = {
             "crv": "P-256",
             "kty": "EC",
-            "x": _encode_base64(point.x.to_bytes(32)),
-            "y": _encode_base64(point.y.to_bytes(32)),
+            "x": encode_base64url(point.x.to_bytes(32)),
+            "y": encode_base64url(point.y.to_bytes(32)),
         }
         self._key = key
         self._account = ""
@@ -144,7 +144,7 @@ class AcmeClient:
             it to connections that use `acme-tls/1`.
         replaces: the id of the certificate that is renewed (RFC 9773), or empty.
         """
-        thumbprint = _encode_base64(
+        thumbprint = encode_base64url(
             sha256(json.dumps(self._jwk, separators=(",", ":"), sort_keys=True).encode()).digest()
         )
         placed = self._place_order(name, replaces)
@@ -161,7 +161,7 @@ class AcmeClient:
         request = x509.CertificateSigningRequestBuilder().subject_name(x509.Name([]))
         request = request.add_extension(x509.SubjectAlternativeName([x509.DNSName(name)]), critical=False)
         der = request.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.DER)
-        finalized = self._post_signed(order.finalize, {"csr": _encode_base64(der)})
+        finalized = self._post_signed(order.finalize, {"csr": encode_base64url(der)})
         return self._post_signed(self._wait_until_valid(placed.location, finalized).certificate or "").body
 
     def _place_order(self, name: str, replaces: str) -> _Response:
@@ -223,11 +223,11 @@ class AcmeClient:
         if not self._nonce:
             self._send("HEAD", self._get_endpoint("newNonce"))
         identity = {"kid": self._account} if self._account else {"jwk": self._jwk}
-        header = _encode_base64(json.dumps({"alg": "ES256", "nonce": self._nonce, "url": url, **identity}).encode())
+        header = encode_base64url(json.dumps({"alg": "ES256", "nonce": self._nonce, "url": url, **identity}).encode())
         self._nonce = ""
-        body = "" if payload is None else _encode_base64(json.dumps(payload).encode())
+        body = "" if payload is None else encode_base64url(json.dumps(payload).encode())
         r, s = decode_dss_signature(self._key.sign(f"{header}.{body}".encode(), ec.ECDSA(hashes.SHA256())))
-        signature = _encode_base64(r.to_bytes(32) + s.to_bytes(32))
+        signature = encode_base64url(r.to_bytes(32) + s.to_bytes(32))
         return json.dumps({"protected": header, "payload": body, "signature": signature}).encode()
 
     def _send(self, method: str, url: str, data: bytes | None = None) -> _Response:
@@ -286,7 +286,3 @@ def _parse_object(data: bytes) -> dict[str, Any]:
     except ValueError:
         value = None
     return value if isinstance(value, dict) else {}
-
-
-def _encode_base64(data: bytes) -> str:
-    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()

@@ -325,11 +325,9 @@ def read_parent_command() -> list[str]:
     try:
         if os.getpgid(parent) != os.getpgrp():
             return []
-        if _is_linux():
-            return os.fsdecode((_PROCESSES / str(parent) / "cmdline").read_bytes()).split("\0")[:-1]
     except OSError:
         return []
-    import psutil
+    import psutil  # Typed commands have returned by now, and are spared this import.
 
     try:
         return list(psutil.Process(parent).cmdline())
@@ -339,17 +337,14 @@ def read_parent_command() -> list[str]:
 
 def has_file_open(process: int, file: Path) -> bool:
     """Return whether the process with this id has `file` open. False if it has ended, or may not be inspected."""
-    if _is_linux():
-        opened = list((_PROCESSES / str(process) / "fd").glob("*"))
-    else:
-        import psutil
+    import psutil
 
-        try:
-            opened = [Path(entry.path) for entry in psutil.Process(process).open_files()]
-        except psutil.Error:
-            return False
+    try:
+        opened = [Path(entry.path) for entry in psutil.Process(process).open_files()]
+    except psutil.Error:
+        return False
     for path in opened:
-        with suppress(OSError):  # The descriptor may have been closed since.
+        with suppress(OSError):  # The file may have been deleted since.
             if path.samefile(file):
                 return True
     return False

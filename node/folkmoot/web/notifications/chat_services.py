@@ -20,6 +20,8 @@ from urllib.parse import quote, urlsplit
 import msgspec
 
 from folkmoot.errors import Refused
+from folkmoot.support.http_times import parse_retry_after
+from folkmoot.support.system import read_wall_clock
 from folkmoot.web.notifications.chat_connection import ChatConnector, ChatRequest, ChatResponse, parse_origin
 from folkmoot.web.notifications.feeds import plain_line
 from folkmoot_protocol.time_units import DAY_SECONDS
@@ -122,8 +124,8 @@ def _parse_retry_delay(response: ChatResponse, body: dict[str, Any]) -> float:
     seconds = parameters.get("retry_after") if isinstance(parameters, dict) else None
     if seconds is None and isinstance(body.get("retry_after_ms"), int):
         seconds = body["retry_after_ms"] / 1000
-    if seconds is None and re.fullmatch(r"\d{1,9}", header := response.headers.get("retry-after", ""), re.ASCII):
-        seconds = int(header)
+    if seconds is None:
+        seconds = parse_retry_after(response.headers.get("retry-after", ""), read_wall_clock() / 1000)
     return float(seconds) if isinstance(seconds, int | float) and seconds > 0 else 0.0
 
 

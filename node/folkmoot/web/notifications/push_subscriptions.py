@@ -5,7 +5,6 @@ A phone is given by the public key with which it signs, its `device`.
 
 import re
 import time
-from base64 import urlsafe_b64decode
 from collections.abc import Callable
 from pathlib import Path
 from typing import Final
@@ -15,6 +14,7 @@ import trio
 from msgspec import structs
 
 from folkmoot.errors import Refused
+from folkmoot.support.base64url import decode_base64url
 from folkmoot.web.json_file import JsonFile
 from folkmoot.web.notifications.alert_state import AlertProgress, AlertSettings
 from folkmoot_protocol.time_units import DAY_SECONDS
@@ -155,6 +155,6 @@ class PushSubscriptions:
 
 def _decode_base64(text: str) -> bytes:
     try:
-        return urlsafe_b64decode(text.rstrip("=") + "=" * (-len(text.rstrip("=")) % 4))
+        return decode_base64url(text)
     except ValueError:
         return b""

@@ -6,7 +6,6 @@ Only the phone can read them. Slow to import.
 import json
 import re
 import secrets
-from base64 import urlsafe_b64encode
 from hashlib import blake2b
 from typing import Final
 from urllib.parse import urlsplit
@@ -17,6 +16,8 @@ from cryptography.hazmat.primitives.asymmetric.utils import decode_dss_signature
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
+
+from folkmoot.support.base64url import encode_base64url
 
 _RECORD_BYTES: Final = 4096
 """The size of an encrypted message that every push service has to accept, in bytes (RFC 8030, 7.2)."""
@@ -80,7 +81,7 @@ class PushSender:
     def __init__(self, secret: bytes) -> None:
         seed = int.from_bytes(blake2b(secret, person=b"web push").digest())
         self._key: Final = ec.derive_private_key(seed % (_CURVE_ORDER - 1) + 1, _CURVE)
-        self.public_key: Final = _encode_base64(_encode_public_key(self._key.public_key()))
+        self.public_key: Final = encode_base64url(_encode_public_key(self._key.public_key()))
         """The key that a browser is given when it subscribes, so that no one else can send to it."""
         self._headers: dict[tuple[str, str], tuple[float, str]] = {}  # (service, contact) -> (when signed, header)
 
@@ -102,11 +103,11 @@ class PushSender:
     def _sign(self, service: str, subject: str, now: float) -> str:
         claims = {"aud": service, "exp": int(now) + _SIGNATURE_SECONDS, "sub": subject}
         parts = [
-            _encode_base64(json.dumps(part, separators=(",", ":")).encode())
+            encode_base64url(json.dumps(part, separators=(",", ":")).encode())
             for part in ({"typ": "JWT", "alg": "ES256"}, claims)
         ]
         r, s = decode_dss_signature(self._key.sign(".".join(parts).encode(), ec.ECDSA(hashes.SHA256())))
-        return f"vapid t={'.'.join([*parts, _encode_base64(r.to_bytes(32, 'big') + s.to_bytes(32, 'big'))])}, k={self.public_key}"
+        return f"vapid t={'.'.join([*parts, encode_base64url(r.to_bytes(32, 'big') + s.to_bytes(32, 'big'))])}, k={self.public_key}"
 
 
 def _encode_public_key(key: ec.EllipticCurvePublicKey) -> bytes:
@@ -115,7 +116,3 @@ def _encode_public_key(key: ec.EllipticCurvePublicKey) -> bytes:
 
 def _derive_key(secret: bytes, salt: bytes, info: bytes, length: int) -> bytes:
     return HKDF(hashes.SHA256(), length, salt, info).derive(secret)
-
-
-def _encode_base64(data: bytes) -> str:
-    return urlsafe_b64encode(data).rstrip(b"=").decode()

@@ -155,7 +155,9 @@ async def test_nothing_is_sent_to_this_computer_or_its_network(host: str, monkey
         ({"retry-after": "30"}, b"", 30),
         ({}, b'{"ok": false, "parameters": {"retry_after": 17}}', 17),
         ({}, b'{"errcode": "M_LIMIT_EXCEEDED", "retry_after_ms": 2500}', 2.5),
-        ({"retry-after": "9" * 40}, b"[" * 5000, 0),
+        ({"retry-after": "9" * 40}, b"[" * 5000, 86_400),
+        ({"retry-after": "Fri, 31 Dec 9999 23:59:59 GMT"}, b"", 86_400),
+        ({"retry-after": "Fri, 31 Dec 1999 23:59:59 GMT"}, b"", 0),
         ({"retry-after": "999999999"}, b'{"parameters": 3, "retry_after_ms": "x"}', 86_400),
     ],
 )

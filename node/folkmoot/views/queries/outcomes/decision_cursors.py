@@ -6,7 +6,6 @@ a table of fixed size, from which the node can read how they differ from its own
 and others, "What's the Difference?", 2011). If too many differ for that, all older outcomes are announced again.
 """
 
-from base64 import urlsafe_b64decode, urlsafe_b64encode
 from collections.abc import Iterable, Sequence
 from hashlib import sha256
 from heapq import heapify, heappop, heappush
@@ -16,6 +15,7 @@ import msgspec
 
 from folkmoot.engine.councils.cursors import NOW, START
 from folkmoot.errors import Refused
+from folkmoot.support.base64url import decode_base64url, encode_base64url
 from folkmoot_protocol.errors import Malformed
 
 LISTED: Final = 200
@@ -110,7 +110,7 @@ class HeardOutcomes:
         listed = b"".join(value.to_bytes(_MARK_BYTES) for value in self._listed.values())
         table = b"".join(cell.to_bytes(_CELL_BYTES) for cell in self._table).rstrip(b"\0")
         fields = _Fields(self._tag, listed, table, self._horizon, self._repeated)
-        return urlsafe_b64encode(msgspec.msgpack.encode(fields)).decode().rstrip("=")
+        return encode_base64url(msgspec.msgpack.encode(fields))
 
     def _compare_older(self, marks: Sequence[Mark]) -> set[int]:
         """Return the marks that are both in the table and here. Move those that are only there to the list."""
@@ -140,7 +140,7 @@ class HeardOutcomes:
 
 def _decode(cursor: str) -> _Fields:
     try:
-        return msgspec.msgpack.decode(urlsafe_b64decode(f"{cursor}=="), type=_Fields)
+        return msgspec.msgpack.decode(decode_base64url(cursor), type=_Fields)
     except (ValueError, msgspec.DecodeError, RecursionError) as error:
         message = "This is not a cursor for decisions. Send one that came with a decision, or 'start' or 'now'."
         raise Malformed("cursor", message) from error
