@@ -149,15 +149,15 @@ def _fill_placeholders(hall: PageClient, council: Council, me: bytes) -> dict[st
         "revised": revised.id,
         "revision": revised.ordered()[-1].id,
         "suggestion": council.annotations.suggestions(*revised.versions)[-1][0].id,
-        "talk": list(council.talks.said)[-1],
+        "talk": list(council.talks.operations)[-1],
         "app": next(
             annotation.body.on
-            for annotation in council.annotations.said.values()
+            for annotation in council.annotations.operations.values()
             if isinstance(annotation.body, SayInApp)
         ),
         "ballot": list(council.ballot_box.ballots)[-1],
         "motion": list(council.motions)[-1],
-        "order": [id for id, posting in council.orders.said.items() if isinstance(posting.body, OpenOrder)][-1],
+        "order": [id for id, posting in council.orders.operations.items() if isinstance(posting.body, OpenOrder)][-1],
         "meeting": [meeting.id for meeting in council.meetings.all()][-1],
         "ask": council.quick.all()[-1].id,
         "entry": [entry.id for entry in council.book.entries() if entry.body.unit == MINUTES][-1],

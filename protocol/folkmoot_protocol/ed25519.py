@@ -30,8 +30,8 @@ def verify(key: bytes, domain: bytes, message: bytes, signature: bytes) -> bool:
     return not _open(_NULL, _NULL, signed, len(signed), key)
 
 
-def verify_many(domain: bytes, said: Iterable[tuple[bytes, bytes, bytes]]) -> list[bool]:
-    """Return what `verify` returns for each `(key, message, signature)` in `said`, with less overhead.
+def verify_many(domain: bytes, signed_messages: Iterable[tuple[bytes, bytes, bytes]]) -> list[bool]:
+    """Return what `verify` returns for each `(key, message, signature)` in `signed_messages`, with less overhead.
 
     domain: the purpose of these signatures, which precedes each message.
     """
@@ -39,5 +39,5 @@ def verify_many(domain: bytes, said: Iterable[tuple[bytes, bytes, bytes]]) -> li
         len(key) == 32
         and len(signature) == 64
         and not _open(_NULL, _NULL, signed := signature + domain + message, len(signed), key)
-        for key, message, signature in said
+        for key, message, signature in signed_messages
     ]

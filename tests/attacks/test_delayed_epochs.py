@@ -88,7 +88,7 @@ def test_a_teller_cannot_use_up_rounds_while_nothing_is_due(liars_round):
     """Each round would double the time for which the others wait when the members next decide something."""
     network, people = start_network(liars_round)
     use_up_rounds(network)
-    assert set(network.agreement.said) == {network.liar.key}
+    assert set(network.agreement.messages_by_teller) == {network.liar.key}
     network.send(agree_on_cashier(network.world, people))
     network.run(MINUTE)
     assert has_cashier(network)
@@ -102,7 +102,7 @@ def test_a_teller_that_follows_the_liar_does_not_draw_the_others_in():
     network.liar = follower
     network.vote_for_nothing(0)
     network.run(DAY)
-    assert len(network.agreement.said) == 2
+    assert len(network.agreement.messages_by_teller) == 2
 
 
 def test_a_wrong_proposal_only_uses_up_the_liars_own_round():

@@ -195,7 +195,7 @@ class AccountsFeature(Feature):
 
     def open(self, c: Commune) -> Iterator[ExpectedItem]:
         for entry in c.council.book.waiting():
-            if not c.council.book.said(entry.id, no=True) and c.called(entry.author) in c.here():
+            if not c.council.book.list_responders(entry.id, no=True) and c.called(entry.author) in c.here():
                 names = ", ".join(
                     c.called(line[1]) if line[0] == MEMBER_ACCOUNT else "all" for line in entry.body.lines
                 )
@@ -210,7 +210,7 @@ class AccountsFeature(Feature):
             if entry.author in c.council.head.members and entry.id not in returned:
                 yield ExpectedItem(frozenset({entry.id}), f"whether what {c.called(entry.author)} wrote down was so")
         for entry in c.council.book.waiting():
-            denied = c.council.book.said(entry.id, no=True)
+            denied = c.council.book.list_responders(entry.id, no=True)
             if denied and entry.author == c.member(who) and entry.author not in denied:
                 yield ExpectedItem(frozenset({entry.id}), "that somebody says that what they wrote down was not so")
 

@@ -116,7 +116,7 @@ def _check_orders(c: Commune) -> Iterator[str]:
 
 def _check_shifts(c: Commune, names: PeopleNames) -> Iterator[str]:
     """Compare the shifts on the rota's page with those in the calendar, and check the draft of the next rota."""
-    for name in c.here() if c.council.rota.said else ():
+    for name in c.here() if c.council.rota.operations else ():
         me = c.member(name)
         own = {(shift.of, shift.number) for shift in build_rota(c.shelf, c.council, names, me).shifts if shift.who and shift.who.membership == format_operation_id(me)}  # fmt: skip
         if own != {(format_operation_id(shift.of), shift.number) for shift in list_own_shifts(c.council, me, c.day)}:

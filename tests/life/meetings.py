@@ -124,7 +124,7 @@ class MeetingsFeature(Feature):
         for meeting in c.council.meetings.all():
             if queries.get_stage(meeting, c.world.clock) in ("called", "on"):
                 yield ExpectedItem(
-                    frozenset({meeting.id, meeting.said.id}), f"the meeting that {c.called(meeting.by)} called"
+                    frozenset({meeting.id, meeting.last_call.id}), f"the meeting that {c.called(meeting.by)} called"
                 )
 
     def waits(self, c: Commune, who: str) -> Iterator[ExpectedItem]:
@@ -136,8 +136,8 @@ class MeetingsFeature(Feature):
             day, wishes = today(meeting.at, None), c.council.rota.wishes().get(me)
             if wishes is not None and any(first <= day <= last for first, last in wishes.away):
                 continue  # she has said that she is not there on that day
-            if is_ahead and me != meeting.said.author and me not in {reply.author for reply in meeting.replies}:
-                yield ExpectedItem(frozenset({meeting.id, meeting.said.id}), "whether they come to a meeting")
+            if is_ahead and me != meeting.last_call.author and me not in {reply.author for reply in meeting.replies}:
+                yield ExpectedItem(frozenset({meeting.id, meeting.last_call.id}), "whether they come to a meeting")
 
     def counted(self, c: Commune) -> Iterator[PlannedMember]:
         for meeting in queries.list_upcoming_meetings(c.council, c.world.clock):

@@ -79,7 +79,7 @@ class SignupFeature(Feature):
                 yield from (OfferedAction(change, id) for change in (change_places, toggle, cancel_places))
 
     def open(self, c: Commune) -> Iterator[ExpectedItem]:
-        for id, posting in c.council.signups.said.items():
+        for id, posting in c.council.signups.operations.items():
             if isinstance(posting.body, SignupOffer) and posting.body.day >= c.day.isoformat():
                 yield ExpectedItem(frozenset({id}), f"a sign-up list of {c.called(posting.author)}")
 

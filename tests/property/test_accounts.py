@@ -219,7 +219,8 @@ def face(council: Council) -> dict[str, Any]:
         "balances": {unit: dict(book.balances(unit)) for unit in book.units()},
         "between": book.between("EUR"),
         "entries": [
-            (one.id, book.missing(one.id), book.said(one.id), book.said(one.id, no=True)) for one in book.entries()
+            (one.id, book.missing(one.id), book.list_responders(one.id), book.list_responders(one.id, no=True))
+            for one in book.entries()
         ],
         "silent": [(book.is_unconfirmed(one.id), book.objection_end(one.id)) for one in book.entries()],
         "asked": [[one.id for one in book.asked(who)] for who in sorted(council.head.members)],
@@ -235,7 +236,12 @@ def face(council: Council) -> dict[str, Any]:
 def said_of(book: Book, entry: SignedEntry[Entry]) -> tuple[Any, ...]:
     """Return everything that the accounts state about an entry, such as whether it counts. It is cached per entry."""
     bill = book.bill_of(entry)
-    answers = book.said(entry.id), book.said(entry.id, no=True), book.receipts(entry.id), book.is_gift(entry)
+    answers = (
+        book.list_responders(entry.id),
+        book.list_responders(entry.id, no=True),
+        book.receipts(entry.id),
+        book.is_gift(entry),
+    )
     answers = *answers, book.is_unconfirmed(entry.id)
     return entry.id, book.counts(entry.id), book.missing(entry.id), answers, None if bill is None else bill.id
 

@@ -109,7 +109,7 @@ def _describe_meetings(council: Council) -> dict[str, Any]:
 
 def _list_open_points(council: Council) -> list[str]:
     """Return the ids of points on the agenda that no minutes mention yet."""
-    noted = {entry.body.about for entry in council.meetings.said.values() if isinstance(entry.body, Note)}
+    noted = {entry.body.about for entry in council.meetings.operations.values() if isinstance(entry.body, Note)}
     return _format_ids(point.id for point in council.meetings.points() if point.id not in noted)
 
 
@@ -139,7 +139,9 @@ def _describe_annotations(council: Council) -> dict[str, Any]:
     authors = {id: remark.author for id, remark in discussion.remarks.items()}
     authors |= {
         id: said.author
-        for id, said in (annotations.said | council.meetings.said | council.ideas.said | council.talks.said).items()
+        for id, said in (
+            annotations.operations | council.meetings.operations | council.ideas.operations | council.talks.operations
+        ).items()
     }
     deeds = {}
     for on in [*discussion.proposal_of, *council.ballot_box.ballots]:
@@ -169,7 +171,7 @@ def _describe_annotations(council: Council) -> dict[str, Any]:
     }
     likes = {on.hex(): sorted(_format_ids(annotations.likers(on, roll))) for on in authors}
     return {
-        "talks": sorted(_format_ids(council.talks.said)),
+        "talks": sorted(_format_ids(council.talks.operations)),
         "suggestions": suggestions,
         "likes": {on: who for on, who in likes.items() if who},
         "touched": {on: who for on, who in touched.items() if who},

@@ -253,7 +253,7 @@ def _list_erasures(council: Council) -> list[_Erasure]:
     """
     requests = council.discussion.erasures
     in_bulk = sum(subject.count_operations() for subject in council.fold.bulk_subjects)
-    counts = (len(council.passes.said), len(council.annotations.said), in_bulk)
+    counts = (len(council.passes.operations), len(council.annotations.operations), in_bulk)
     key = (council.head.digest, sum(map(len, requests.values())), *counts)
     cached = _erasures.get(council)
     if cached is None or cached[0] != key:
@@ -262,7 +262,7 @@ def _list_erasures(council: Council) -> list[_Erasure]:
             erased = council.erased(id)
             for by, indexes in by_erasure.items():
                 found += [(id, index, by) for index in indexes if index in erased]
-        found += [(id, index, id) for id in council.passes.said for index in sorted(council.passes.erased(id))]
+        found += [(id, index, id) for id in council.passes.operations for index in sorted(council.passes.erased(id))]
         for edit in council.fold.list_derived_erasures():
             unreported = edit.indices - council.discussion.erased(edit.operation)
             found += [(edit.operation, index, edit.operation) for index in unreported]

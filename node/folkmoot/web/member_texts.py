@@ -63,9 +63,9 @@ def find_body(council: Council, id: bytes) -> Body | None:
     if id in council.discussion.proposal_of:
         return council.discussion.proposals[council.discussion.proposal_of[id]].versions[id].body
     record = (
-        council.annotations.said.get(id)
+        council.annotations.operations.get(id)
         or council.ballot_box.ballots.get(id)
-        or council.talks.said.get(id)
+        or council.talks.operations.get(id)
         or council.motions.get(id)
         or council.assemblies.get(id)
     )
@@ -183,8 +183,8 @@ def find_page(council: Council, id: bytes) -> str:
         proposal = discussion.proposals[discussion.proposal_of[id]]
         is_text = find_current_text(council, proposal).version.id == id
         return f"p/{format_operation_id(proposal.id)}{'' if is_text else f'?text={name}'}"
-    if id in council.anchors.said:
-        return f"question/{format_operation_id(council.anchors.said[id].body.on)}"
+    if id in council.anchors.operations:
+        return f"question/{format_operation_id(council.anchors.operations[id].body.on)}"
     if isinstance(body, Suggest):
         return f"p/{format_operation_id(discussion.proposal_of[body.on])}/s/{name}"
     if (texts := find_feature_texts(council, id)) is not None:

@@ -208,9 +208,9 @@ class Visit:
             return f"{self.get_page_path(discussion.proposal_of[id])}?text={format_operation_id(id)}"
         if (suggestion := self.council.annotations.suggestion(id)) is not None:
             return f"{self.get_page_path(discussion.proposal_of[suggestion.on])}/s/{format_operation_id(id)}"
-        if (anchor := self.council.anchors.said.get(id)) is not None:
+        if (anchor := self.council.anchors.operations.get(id)) is not None:
             return f"{self.path}/question/{format_operation_id(anchor.body.on)}"
-        if id in self.council.talks.said:
+        if id in self.council.talks.operations:
             return f"{self.path}/t/{format_operation_id(id)}"
         envelope = self.service.find_envelope(self.council.id, id)
         kind = None if envelope is None else envelope.operation.kind

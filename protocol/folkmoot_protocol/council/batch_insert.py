@@ -21,13 +21,13 @@ from .operations.kinds import OPERATION_KINDS, parse_body
 __all__ = ["insert_simple_operations"]
 
 
-def insert_simple_operations(council: CoreCouncil, said: Iterable[Operation]) -> int:
+def insert_simple_operations(council: CoreCouncil, operations: Iterable[Operation]) -> int:
     """Insert a batch of comments, and operations of bulk subjects or unknown kinds, into a council's log.
 
     Inserting stops at the first one that only `Council.insert` can check. Returns how many were inserted. They are the
     newest rows of the log, in this order. The rest are left untouched.
 
-    said: operations with valid signatures, in order.
+    operations: with valid signatures, in order.
     """
     comments: dict[bytes, CommentRecord] = {}
     subject_of = {kind: subject for subject in council.fold.bulk_subjects for kind in subject.kinds}
@@ -59,7 +59,7 @@ def insert_simple_operations(council: CoreCouncil, said: Iterable[Operation]) ->
             return None
         return write_right.number
 
-    count = council.dag.extend(said, accept)
+    count = council.dag.extend(operations, accept)
     council.discussion.remark_all(comments.items())
     for subject in council.fold.bulk_subjects:
         subject.finish_batch()

@@ -407,8 +407,11 @@ class CoreCouncil:
         return {**self.ballot_box.parted, **self._list_departures(effects)}
 
     def _list_departures(self, effects: Iterable[EpochEntry]) -> dict[bytes, tuple[frozenset[bytes], int]]:
-        said_at = self.fold.unabsorbed.said_at
-        return {member: (causes, said_at(causes)) for member, causes in list_departures(effects).items()}
+        unabsorbed = self.fold.unabsorbed
+        return {
+            member: (causes, unabsorbed.find_last_signing_time(causes))
+            for member, causes in list_departures(effects).items()
+        }
 
     def data(self) -> dict[str, Any]:
         """Return a summary of the council's state as plain data, equal on every node that keeps the same operations.

@@ -153,7 +153,7 @@ class UnabsorbedOperations:
             self._recorded = absorb_operations(self._branch.head, [self._facts[row] for row in rows])
         return self._recorded
 
-    def said_at(self, operations: Iterable[bytes]) -> int:
+    def find_last_signing_time(self, operations: Iterable[bytes]) -> int:
         """Return when the last of these operations was signed, in ms by its author's clock.
 
         Absorbed operations are ignored. Return 0 if no others are left.

@@ -140,8 +140,8 @@ class Dag:
             self.limbo.add(row)
         return row
 
-    def extend(self, said: Iterable[Operation], standing: Callable[[Operation, int], int | None]) -> int:
-        """Insert the operations in `said` one after the other, until one builds on an operation that is not kept.
+    def extend(self, operations: Iterable[Operation], standing: Callable[[Operation, int], int | None]) -> int:
+        """Insert `operations` one after the other, until one builds on an operation that is not kept.
 
         Return how many were inserted. They are kept even if nothing refers to them (roots). This does what `add` does
         for each, in less than half the time.
@@ -163,7 +163,7 @@ class Dag:
         starts: list[int] = []
         standings = self.standing
         times = self.time
-        for operation in said:
+        for operation in operations:
             id = operation.id
             deps = operation.deps
             deepest = -1

@@ -90,8 +90,8 @@ class Agreement:
 
     context: AgreementContext
     valid: dict[bytes, AgreementMessage] = field(default_factory=dict)
-    said: dict[bytes, list[AgreementMessage]] = field(default_factory=dict)
-    """Teller -> its valid messages, in order of arrival."""
+    messages_by_teller: dict[bytes, list[AgreementMessage]] = field(default_factory=dict)
+    """The valid messages, in order of arrival."""
     proposals: dict[int, Votes] = field(default_factory=dict)
     prevotes: dict[int, Votes] = field(default_factory=dict)
     precommits: dict[int, Votes] = field(default_factory=dict)
@@ -171,7 +171,7 @@ class Agreement:
         if refusal is not None:
             return refusal
         self.valid[message.id] = message
-        self.said.setdefault(message.author, []).append(message)
+        self.messages_by_teller.setdefault(message.author, []).append(message)
         self._spoken.setdefault(message.round, set()).add(message.author)
         tables = {"propose": self.proposals, "prevote": self.prevotes, "precommit": self.precommits}
         votes = tables[message.sort].setdefault(message.round, {}).setdefault(message.value, {})

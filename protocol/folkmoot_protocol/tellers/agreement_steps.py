@@ -101,7 +101,7 @@ class AgreementProgress:
 
         The lock is the round and the value of its latest final vote (precommit) for a value.
         """
-        own_messages = self.agreement.said.get(self.key, [])
+        own_messages = self.agreement.messages_by_teller.get(self.key, [])
         for message in own_messages[self._read :]:
             step = {"propose": PROPOSE, "prevote": PREVOTE, "precommit": PRECOMMIT}[message.sort]
             if (message.round, step) > (self.round, self.step):

@@ -28,6 +28,6 @@ async def report_head_counts(region: Region) -> None:
             for errand in list(task._list_errands(copy)):
                 await task._run_errand(copy, errand)
         above = tier.above
-        for id in [id for id in service.councils[above.council.id].passes.said if id not in above.council]:
+        for id in [id for id in service.councils[above.council.id].passes.operations if id not in above.council]:
             above.world.insert(service.find_envelope(above.council.id, id))
     await region.sync()

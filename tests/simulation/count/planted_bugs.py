@@ -53,10 +53,10 @@ def plant_forgetting() -> Iterator[None]:
 
     def careless(step: AgreementProgress) -> None:
         forgotten = known.get(step.key, set())
-        messages = step.agreement.said.get(step.key, [])
-        step.agreement.said[step.key] = [message for message in messages if message.id not in forgotten]
+        messages = step.agreement.messages_by_teller.get(step.key, [])
+        step.agreement.messages_by_teller[step.key] = [message for message in messages if message.id not in forgotten]
         recall(step)
-        step.agreement.said[step.key] = messages
+        step.agreement.messages_by_teller[step.key] = messages
 
     with patch.object(Node, "start", forget), patch.object(AgreementProgress, "recall", careless):
         yield

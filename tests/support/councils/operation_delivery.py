@@ -68,10 +68,10 @@ def closure(envelopes: Sequence[Envelope], tips: Iterable[bytes]) -> list[Envelo
 def assert_consistent(council: Council) -> None:
     """Assert that the data that a council updates step by step equals the same data computed from scratch."""
     undertaken = [
-        posting.body.on for posting in council.annotations.said.values() if isinstance(posting.body, Undertake)
+        posting.body.on for posting in council.annotations.operations.values() if isinstance(posting.body, Undertake)
     ]
     assert council.annotations.undertaken == Counter(undertaken)
-    beside = sorted(council.annotations.said.values(), key=lambda posting: (posting.depth, posting.id))
+    beside = sorted(council.annotations.operations.values(), key=lambda posting: (posting.depth, posting.id))
     assert council.annotations.hides == {posting.id: posting for posting in beside if isinstance(posting.body, Hide)}
     app_entries = [posting for posting in beside if isinstance(posting.body, SayInApp)]
     for app, after in {
@@ -95,7 +95,7 @@ def assert_consistent(council: Council) -> None:
         (council.orders, Orders()),
     )
     for threads, fresh in pairs:
-        for posting in threads.said.values():
+        for posting in threads.operations.values():
             fresh.add(posting)
         assert threads.all() == fresh.all()
     assert [one.parts() for one in council.orders.all()] == [replace(one).parts() for one in council.orders.all()]
@@ -157,8 +157,8 @@ def comparable_state(council: Council) -> dict[str, Any]:
         "settled": council.settled,
         "motions": sorted(council.motions),
         "proposals": council.discussion.data(),
-        "annotations": (council.annotations.said, council.annotations.suggested),
-        "talks": council.talks.said,
+        "annotations": (council.annotations.operations, council.annotations.suggested),
+        "talks": council.talks.operations,
         "ballot keys": council.ballot_box.keys.all,
         "ballots": {id: _describe_ballot(ballot) for id, ballot in council.ballot_box.ballots.items()},
         "without effect": {id: council.without_effect[id] for id in kept if id in council.without_effect},

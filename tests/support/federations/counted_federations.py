@@ -88,7 +88,7 @@ async def write_reports(folder, child, parent, *, known=(), start=0):
         await service.submit([*list_logs(child, parent), *map(wire, known)])
         if start is not None:
             service.save_fact(START_FACT, str(start).encode())
-        passes = service.councils[parent.id].passes.said
+        passes = service.councils[parent.id].passes.operations
         before = set(passes)
         task = HeadCountCarrier(service, seed("node", teller.name), teller.seed, partial(map_answers_to, service), 0.0)
         async with trio.open_nursery() as nursery:

@@ -86,7 +86,7 @@ async def test_pages_open_when_a_hook_for_one_item_fails(tmp_path: Path, monkeyp
 
     for hook in (operation_hooks.find_page_path, hooks.show_entry, hooks.prefill_form, hooks.build_answer_form):
         monkeypatch.setattr(hook, "by_module", dict.fromkeys(hook.by_module, partial(fail_as, hook.name)))
-    question = next(id for id in c.council.dag.ids if id in c.council.quick.said)
+    question = next(id for id in c.council.dag.ids if id in c.council.quick.operations)
     entry = next(id for id in c.council.dag.ids if c.council.book.entry(id) is not None)
     async with open_pages(tmp_path, c.world) as hall:
         for path in ("", "/us", f"/new?quick={format_operation_id(question)}"):

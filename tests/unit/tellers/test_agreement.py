@@ -105,7 +105,7 @@ def test_the_decision_and_its_proof_are_from_the_lowest_round_with_a_quorum() ->
 def test_a_repeated_message_changes_nothing() -> None:
     state = apply_messages(PROPOSAL)
     assert state.add(PROPOSAL) is None
-    assert state.said[A] == [PROPOSAL]
+    assert state.messages_by_teller[A] == [PROPOSAL]
 
 
 def test_precommits_of_different_rounds_decide_nothing() -> None:

@@ -161,7 +161,7 @@ async def test_talks_suggestions_and_likes_are_signed_again_with_the_new_ids(hal
     )
     assert [one.id for one, _ in council.annotations.suggestions(new_text)] == [new_suggestion]
     assert council.annotations.likers(new_suggestion, council.head.members) == [council.id]
-    assert list(council.talks.said) == [new_talk]
+    assert list(council.talks.operations) == [new_talk]
 
 
 async def test_an_operation_of_a_plugin_is_signed_again(hall: PageClient) -> None:

@@ -31,7 +31,7 @@ def talks(local: NodeDependency, council: FromPath[str], most: FromQuery[int | N
 def one_talk(local: NodeDependency, council: FromPath[str], talk: FromPath[str]) -> TalkAnswer:
     """Return a talk with its comments."""
     target = local.get_council(council)
-    stored = target.talks.said.get(parse_operation_id(talk))
+    stored = target.talks.operations.get(parse_operation_id(talk))
     if stored is None:
         raise Refused("unknown-operation", f"There is no talk {talk} in this council's log on this computer.")
     return build_talk_answer(local.service, target, stored)

@@ -23,7 +23,7 @@ _REPEATING: Final = {"proposal.suggest": "on", "talk.edit": "on", "talk.pass": "
 def list_erased_operations(council: Council) -> set[bytes]:
     """Return the ids of all operations in a council's log that may have erased attachments."""
     derived = (event.operation for event in council.fold.list_derived_erasures())
-    return {*council.discussion.erasures, *(id for id, _ in council.head.erased), *council.passes.said, *derived}
+    return {*council.discussion.erasures, *(id for id, _ in council.head.erased), *council.passes.operations, *derived}
 
 
 def delete_abandoned_copies(stored: StoredCouncil, store: Store, operations: Iterable[bytes]) -> None:

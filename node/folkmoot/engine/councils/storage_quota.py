@@ -199,7 +199,7 @@ class StorageQuota:
         standings = self._council.dag.standing
         by_standing: dict[int, int] = {}  # A `Counter` takes twice as long.
         rows = self._council.dag.rows
-        passes = {rows[id]: argument.author for id, argument in self._council.passes.said.items()}
+        passes = {rows[id]: argument.author for id, argument in self._council.passes.operations.items()}
         for row, size in sizes:
             if row in passes:
                 sums[passes[row]] += size
@@ -249,7 +249,7 @@ class StorageQuota:
         }
 
     def _get_row_owner(self, row: int) -> bytes:
-        argument = self._council.passes.said.get(self._council.dag.ids[row])
+        argument = self._council.passes.operations.get(self._council.dag.ids[row])
         return self._get_owner(self._council.dag.standing[row]) if argument is None else argument.author
 
     def _get_owner(self, right_number: int) -> bytes:

@@ -207,7 +207,7 @@ class ArgumentCarrier(TellerTask[_Copy]):
         if errand not in self._list_errands(council):
             return
         parent = self._service.councils[errand.parent]
-        argument = None if errand.ends else council.passes.said[errand.subject]
+        argument = None if errand.ends else council.passes.operations[errand.subject]
         source = errand.subject if argument is None else argument.onward_source
         texts: dict[str, bytes] = {}
         if argument is not None and (words := self._read_words(council, argument)) is not None:

@@ -27,8 +27,8 @@ def compute_name_subject(parent: bytes, person: bytes) -> About:
 
 def list_name_passes(council: Council, parent: bytes, person: bytes) -> Sequence[Argument]:
     """List the arguments in a council's log on a person's name, whoever wrote them, and whether or not they stand."""
-    said = council.passes.said
-    key = (council.head, len(said), next(reversed(said), None))
+    arguments = council.passes.operations
+    key = (council.head, len(arguments), next(reversed(arguments), None))
     index = _INDEXES.setdefault(council, CachedValue()).of(key, lambda: _index_arguments(council))
     return index.get(compute_name_subject(parent, person), ())
 
@@ -91,7 +91,9 @@ def is_about_name(service: CouncilSource, council: Council, operation: bytes) ->
     For a seat's pass, that is the name of one of the seat's delegates.
     """
     remark = council.discussion.remarks.get(operation)
-    record = council.passes.said.get(operation) or council.anchors.said.get(remark.on if remark else operation)
+    record = council.passes.operations.get(operation) or council.anchors.operations.get(
+        remark.on if remark else operation
+    )
     if record is None:
         return False
     people = [find_signing_person(service, council, operation)]

@@ -108,7 +108,7 @@ def list_reports(service: CouncilSource, council: Council, ballot: Ballot, seat:
 def count_readable_reports(service: CouncilSource, council: Council) -> Counter[bytes]:
     """Count the head counts of a council that can be read here, by their subject. Passed arguments are left out."""
     known = _READ_REPORTS.setdefault(council, {})
-    passes = (one for one in council.passes.said.values() if one.body.on == one.body.source)
+    passes = (one for one in council.passes.operations.values() if one.body.on == one.body.source)
     readable = (one for one in passes if one.id in known or _read_report(service, council, one).heads is not None)
     return Counter(one.body.on for one in readable)
 

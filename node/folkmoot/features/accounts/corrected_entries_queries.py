@@ -17,7 +17,7 @@ T = TypeVar("T")
 
 def is_entry_active(book: Book, entry: SignedEntry[Entry]) -> bool:
     """Return whether an accounting entry counts, or can still be confirmed since its author has not withdrawn it."""
-    return book.counts(entry.id) or entry.author not in book.said(entry.id, no=True)
+    return book.counts(entry.id) or entry.author not in book.list_responders(entry.id, no=True)
 
 
 def is_in_transit(book: Book, entry: SignedEntry[Entry]) -> bool:
@@ -80,7 +80,9 @@ def list_surplus_reversals(council: Council, id: bytes) -> list[bytes]:
     book = council.book
     first = list_corrected_entries(council).get(id)
     others = [entry for entry in book.waiting() if entry.body.on == id and entry.id != first]
-    return [entry.id for entry in others if find_reversed_entry(book, entry) and not book.said(entry.id, no=True)]
+    return [
+        entry.id for entry in others if find_reversed_entry(book, entry) and not book.list_responders(entry.id, no=True)
+    ]
 
 
 def is_first_reversal(council: Council, entry: SignedEntry[Entry]) -> bool:
@@ -115,7 +117,11 @@ def map_denied_payments(council: Council, unit: str) -> dict[bytes, int]:
     book = council.book
     corrected = list_corrected_entries(council)
     paid = map_payments_in_transit(book, unit)
-    return {id: amount for id, amount in paid.items() if amount > 0 and id not in corrected and book.said(id, no=True)}
+    return {
+        id: amount
+        for id, amount in paid.items()
+        if amount > 0 and id not in corrected and book.list_responders(id, no=True)
+    }
 
 
 @cached_by_entry

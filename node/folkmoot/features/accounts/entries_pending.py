@@ -124,7 +124,7 @@ def list_unconfirmed_entries(snapshot: CouncilSnapshot) -> Iterator[UnconfirmedE
     """List all accounting entries that still have to be confirmed, the oldest first."""
     book = snapshot.council.book
     for entry in book.waiting():
-        deniers = frozenset(book.said(entry.id, no=True))
+        deniers = frozenset(book.list_responders(entry.id, no=True))
         if entry.author not in deniers:
             missing = book.missing(entry.id)
             member_accounts = frozenset(account.name for account in missing if account.sort == MEMBER_ACCOUNT)

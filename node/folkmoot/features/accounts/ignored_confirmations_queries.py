@@ -23,7 +23,7 @@ def find_ignored_reason(council: Council, operation: bytes) -> str | None:
 
 def _is_for_others(book: Book, who: Membership, id: bytes) -> bool:
     entry = book.entry(id)
-    if entry is None or book.counts(id) or who in book.keepers() or who in book.said(id, no=True):
+    if entry is None or book.counts(id) or who in book.keepers() or who in book.list_responders(id, no=True):
         return False
     debited = [Account.of(kind, name) for kind, name, amount in entry.body.lines if amount < 0]
     allowed = [account for account in debited if account.sort == MEMBER_ACCOUNT or entry.body.unit == MINUTES]

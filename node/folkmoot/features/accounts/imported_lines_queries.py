@@ -22,7 +22,7 @@ def build_imported_marks(council: Council) -> MarksAnswer:
         for entry in book.entries()
         if entry.body.mark is not None
         and entry.id not in undone
-        and (not book.missing(entry.id) or entry.author not in book.said(entry.id, no=True))
+        and (not book.missing(entry.id) or entry.author not in book.list_responders(entry.id, no=True))
     ]
     return MarksAnswer(
         marks=sorted({mark.hex() for mark, _ in imported}),

@@ -58,14 +58,14 @@ async function askMember(dialog, kind, requests, nameOf) {
   dialog.showModal();
   dialog.scrollTop = 0;  // "Yes" is below the last text, so the member scrolls past all of them
   ask(yes);
-  return new Promise((resolve) => (pending = { said: requests.map(({ said }) => said), titles: requests.map(({ shown }) => shown.title), done: resolve, signed: null }));
+  return new Promise((resolve) => (pending = { operations: requests.map(({ operation }) => operation), titles: requests.map(({ shown }) => shown.title), done: resolve, signed: null }));
 }
 
 // "Yes" submits an ordinary form: if the connection breaks, the next press sends the same signed bytes again.
 const idsOf = ({ signed }) => signed.map(({ id }) => operationText(id));
 export async function permit({ council, device }, _, __, form) {
   const request = pending;
-  request.signed ??= await preparedAll(device, council, request.said);
+  request.signed ??= await preparedAll(device, council, request.operations);
   const { signed } = request;
   try {
     const together = signed.length > 1 && !signed.some(({ later }) => later.length);
@@ -140,7 +140,7 @@ export function openApp({ path, council }, frame) {
     await place(council, ids);  // throws if the hall does not have these operations
     unconfirmed.delete(request);
     const [notice, link] = [element("arrived"), element("arrived").querySelector("a")];
-    Object.assign(link, { textContent: request.titles.join(" · "), href: `${path}/w/${request.said[0][0] === "talk.erase" ? request.said[0][2].needs[0] : ids[0]}` });
+    Object.assign(link, { textContent: request.titles.join(" · "), href: `${path}/w/${request.operations[0][0] === "talk.erase" ? request.operations[0][2].needs[0] : ids[0]}` });
     notice.hidden = false;
     entriesPromise = null;
     return ids;

@@ -51,7 +51,7 @@ async function buildEntry([word, title, more], { app, version }) {
     on: parseOperation(app), version: parseOperation(version), word: type, title: 0,
     ...(texts[1] && { text: 1 }), ...(values && { data: values }), ...(files.length && { files: files.map((_, index) => texts.length + index) }),
   };
-  return { said: ["app.say", body, { needs: [...new Set([app, version])], texts, files }], shown: { title: texts[0], text: texts[1], files, word: type, data: values } };
+  return { operation: ["app.say", body, { needs: [...new Set([app, version])], texts, files }], shown: { title: texts[0], text: texts[1], files, word: type, data: values } };
 }
 
 // The only requests that an app can make; votes and membership have their own pages.
@@ -65,7 +65,7 @@ export const wishes = {
   erase: async ({ id }, { entries }) => {
     const entry = entries.find((entry) => entry.id === id && entry.mine && entry.attachments.length) ?? fail("erase: an entry of her own that is not erased yet");
     const body = { operation: parseOperation(id), attachments: entry.attachments };
-    return [{ said: ["talk.erase", body, { needs: [id] }], shown: { title: entry.title, text: entry.text, word: entry.word, data: entry.data } }];
+    return [{ operation: ["talk.erase", body, { needs: [id] }], shown: { title: entry.title, text: entry.text, word: entry.word, data: entry.data } }];
   },
 };
 

@@ -56,7 +56,7 @@ def find_page_path(council: Council, id: bytes) -> str | None:
 
     None if the operation `id` is not such a post.
     """
-    annotation = council.annotations.said.get(id)
+    annotation = council.annotations.operations.get(id)
     if annotation is None or not isinstance(annotation.body, SayInApp):
         return None
     return f"a/{format_operation_id(annotation.body.on)}#{format_operation_id(id)}"
@@ -65,5 +65,5 @@ def find_page_path(council: Council, id: bytes) -> str | None:
 @hooks.find_comment_template.implement
 def find_comment_template(council: Council, id: bytes) -> str | None:
     """Give what members posted in an app the page of a comment."""
-    annotation = council.annotations.said.get(id)
+    annotation = council.annotations.operations.get(id)
     return "app_comment.html" if annotation is not None and isinstance(annotation.body, SayInApp) else None

@@ -88,12 +88,12 @@ class ArchiveFiles:
 
     def _is_current(self, file: KeptFile) -> bool:
         """Return whether no text from a file was replaced or erased after the file was added."""
-        said = self._council.archives.said
+        postings = self._council.archives.operations
         pages = (
             self._archive.pages[entry, page] for entry in file.label.entries for page in self._pages.get(entry, ())
         )
         return all(
-            said[page.operation].depth < said[file.operation].depth
+            postings[page.operation].depth < postings[file.operation].depth
             and page.text not in self._council.erased(page.operation)
             for page in pages
         )

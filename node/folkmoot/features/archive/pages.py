@@ -252,7 +252,7 @@ def find_page_path(council: Council, id: bytes) -> str | None:
 
     None if the operation is not part of an archive.
     """
-    posting: Any = council.archives.said.get(id)
+    posting: Any = council.archives.operations.get(id)
     return None if posting is None else f"archive/{format_operation_id(getattr(posting.body, 'on', id))}"
 
 

@@ -19,12 +19,12 @@ from folkmoot_protocol.ids import format_operation_id
 
 
 def _find_page(council: Council, id: bytes) -> str | None:
-    body = council.archives.said[id].body
+    body = council.archives.operations[id].body
     return f"archive/{format_operation_id(body.on if isinstance(body, AddToArchive) else id)}"
 
 
 def _get_added(council: Council, id: bytes) -> AddToArchive:
-    body = council.archives.said[id].body
+    body = council.archives.operations[id].body
     assert isinstance(body, AddToArchive)
     return body
 
@@ -66,10 +66,14 @@ def _describe_archived(
 
 
 TEXTS: Final = operation_hooks.member_texts.provide(
-    MemberTexts(lambda council, id: council.archives.said.get(id), _find_page)
+    MemberTexts(lambda council, id: council.archives.operations.get(id), _find_page)
 )
 IMPORTED_TEXTS: Final = operation_hooks.imported_texts.provide(
     ImportedTexts(
-        AddToArchive, lambda council: council.archives.said, _list_archived_texts, format_plain_text, _describe_archived
+        AddToArchive,
+        lambda council: council.archives.operations,
+        _list_archived_texts,
+        format_plain_text,
+        _describe_archived,
     )
 )

@@ -103,7 +103,7 @@ def _list_given_hours(
         lines = {Account(kind, name): amount for kind, name, amount in entry.body.lines}
         if entry.body.unit != MINUTES or account not in lines or (counterpart is not None and counterpart not in lines):
             continue
-        if book.counts(entry.id) or not book.said(entry.id, no=True):
+        if book.counts(entry.id) or not book.list_responders(entry.id, no=True):
             yield InterCouncilEntry(entry.body.day, entry.id, lines[account], entry.body.mark)
 
 

@@ -192,7 +192,7 @@ def _build_entry(
     giver, receiver, minutes = _split_entry(entry)
     awaited = next((Membership(account.name) for account in missing if account.sort == MEMBER_ACCOUNT), None)
     # Until an entry counts, a denial keeps its effect even if the same member has also confirmed it.
-    deniers = council.book.said(entry.id, no=True) if missing else council.book.list_objectors(entry.id)
+    deniers = council.book.list_responders(entry.id, no=True) if missing else council.book.list_objectors(entry.id)
     return EntryAnswer(
         entry=format_operation_id(entry.id),
         author=names.person(entry.author),
@@ -269,7 +269,7 @@ def _find_possible_duplicates(
     for entry in unconfirmed:
         alike = council.book.repeats.find_prevailing(entry)
         for other in by_pair[_split_entry(entry)[:2]]:
-            if _is_possible_duplicate(entry, other, me) and not council.book.said(other.id, no=True) & {
+            if _is_possible_duplicate(entry, other, me) and not council.book.list_responders(other.id, no=True) & {
                 me,
                 other.author,
             }:

@@ -299,7 +299,7 @@ def find_question(council: Council, operation: bytes) -> bytes | None:
 @hooks.find_hide_requests.implement
 def find_hide_requests(council: Council, operation: bytes) -> tuple[list[HideRequest], bool] | None:
     """Return each member's latest request to hide or show an idea, and whether it is hidden."""
-    if operation not in council.ideas.said:
+    if operation not in council.ideas.operations:
         return None
     latest, folded = council.ideas.folding(operation, council.membership_of(operation), council.head.members)
     return [

@@ -11,7 +11,7 @@ from folkmoot_protocol.ids import format_operation_id
 
 
 def _find_page(council: Council, id: bytes) -> str | None:
-    body = council.ideas.said[id].body
+    body = council.ideas.operations[id].body
     if isinstance(body, TopicHide):
         return f"w/{format_operation_id(body.on)}"
     return f"ideas/{format_operation_id(id)}" if isinstance(body, TopicAsk) else None
@@ -19,12 +19,12 @@ def _find_page(council: Council, id: bytes) -> str | None:
 
 def _is_shown(council: Council, id: bytes) -> bool:
     """Return False for a request to hide an idea that its author has replaced."""
-    body = council.ideas.said[id].body
+    body = council.ideas.operations[id].body
     if not isinstance(body, TopicHide):
         return True
     return any(request.id == id for request in find_hide_requests(council, body.on)[0])
 
 
 TEXTS: Final = operation_hooks.member_texts.provide(
-    MemberTexts(lambda council, id: council.ideas.said.get(id), _find_page, _is_shown)
+    MemberTexts(lambda council, id: council.ideas.operations.get(id), _find_page, _is_shown)
 )

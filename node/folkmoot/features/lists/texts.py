@@ -14,13 +14,13 @@ _CLEARED_ITEMS: "WeakKeyDictionary[Council, CachedValue[set[bytes]]]" = WeakKeyD
 
 
 def _find_page(council: Council, id: bytes) -> str | None:
-    body = council.lists.said[id].body
+    body = council.lists.operations[id].body
     return f"list/{body.to}" if isinstance(body, ListAdd) else None
 
 
 def _is_shown(council: Council, id: bytes) -> bool:
     """Return False for an item that was cleared, or whose list has no page."""
-    body = council.lists.said[id].body
+    body = council.lists.operations[id].body
     return not isinstance(body, ListAdd) or (body.to in LISTS and id not in _list_cleared_items(council))
 
 
@@ -31,5 +31,5 @@ def _list_cleared_items(council: Council) -> set[bytes]:
 
 
 TEXTS: Final = operation_hooks.member_texts.provide(
-    MemberTexts(lambda council, id: council.lists.said.get(id), _find_page, _is_shown)
+    MemberTexts(lambda council, id: council.lists.operations.get(id), _find_page, _is_shown)
 )

@@ -99,7 +99,7 @@ def _list_planned_times(council: Council, meeting_id: bytes) -> list[int]:
     """List the times for which a meeting was ever called, in ms."""
     return [
         operation.body.at
-        for operation in council.meetings.said.values()
+        for operation in council.meetings.operations.values()
         if isinstance(operation.body, Call)
         and operation.body.at is not None
         and meeting_id in (operation.id, operation.body.on)

@@ -82,7 +82,7 @@ def build_current_point(
     if proposal is not None:
         version = build_pinned_text(service, council, names, parse_operation_id(point.about))
     elif point.sort == "point":
-        body = council.meetings.said[key].body
+        body = council.meetings.operations[key].body
         text = attachment_text(service, council, key, body.text) if isinstance(body, Point) else None
     yes = frozenset[bytes]() if pending is None else pending.participants
     can_agree = point.sort in ("text", "join", "motion") and point.page != "communes"

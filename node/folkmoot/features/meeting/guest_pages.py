@@ -29,7 +29,7 @@ def show_guest_page(guest: Guest, page: str, id: bytes) -> Response[Any] | None:
 
     page: the part of the address before the id.
     """
-    if page != "meet" or id not in guest.council.meetings.said:
+    if page != "meet" or id not in guest.council.meetings.operations:
         return None
     meeting = queries.get_meeting(guest.council, id)
     if queries.get_stage(meeting, guest.reader.now) != "held":
@@ -65,4 +65,4 @@ def _is_impersonal(guest: Guest, about: bytes) -> bool:
 
     about: the id of the topic.
     """
-    return about in guest.council.meetings.said or is_impersonal_item(guest.council, guest.names, about)
+    return about in guest.council.meetings.operations or is_impersonal_item(guest.council, guest.names, about)

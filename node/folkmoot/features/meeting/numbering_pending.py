@@ -197,7 +197,7 @@ class MeetingStart:
         for id in self.late:
             if id in discussion.remarks:
                 yield discussion.proposal_of.get(discussion.remarks[id].on, discussion.remarks[id].on)
-            elif (annotation := self._council.annotations.said.get(id)) is not None:
+            elif (annotation := self._council.annotations.operations.get(id)) is not None:
                 yield discussion.proposal_of.get(annotation.body.on, annotation.body.on)
         for motion in self._council.pending().motions.values():
             if self.late.isdisjoint(motion.assents):
@@ -217,8 +217,8 @@ class MeetingStart:
         for version, erasures in council.discussion.erasures.items():
             if version in council.discussion.proposal_of and erasures and erasures.keys() <= self.late:
                 yield council.discussion.proposal_of[version]
-        for id in self.late & council.annotations.said.keys():
-            body = council.annotations.said[id].body
+        for id in self.late & council.annotations.operations.keys():
+            body = council.annotations.operations[id].body
             if isinstance(body, MarkDraft) and body.on not in self.late and is_draft(council, body.on):
                 yield body.on
         for motion in council.pending().motions.values():

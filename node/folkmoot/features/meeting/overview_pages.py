@@ -68,7 +68,7 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
 
     None if the meeting has begun or was cancelled, or if the id is not a meeting's.
     """
-    operation = visit.council.meetings.said.get(parse_operation_id(id))
+    operation = visit.council.meetings.operations.get(parse_operation_id(id))
     reader = get_reader(visit)
     if operation is None or not isinstance(operation.body, Call):
         return None
@@ -97,7 +97,7 @@ def list_answered_questions(visit: Visit) -> Iterator[AnsweredQuestion]:
         if line.stage == "called" and line.at > reader.now and find_own_reply(replies, reader.me) is not None:
             title = format_time_and_place(line, reader.now, reader.language)
             summary = describe_replies(replies, reader)
-            address = f"{visit.path}/meet/{format_operation_id(meeting.said.id)}"
+            address = f"{visit.path}/meet/{format_operation_id(meeting.last_call.id)}"
             answered = len(replies.yes) + len(replies.from_home) + len(replies.no)
             yield AnsweredQuestion(line.at, title, summary, address, answered, answered + len(replies.missing))
 
@@ -182,7 +182,7 @@ def find_page_path(council: Council, id: bytes) -> str | None:
 
     For a point that was added to the agenda, it is the path of the list of meetings.
     """
-    operation = council.meetings.said.get(id)
+    operation = council.meetings.operations.get(id)
     if operation is None:
         return None
     return "meetings" if isinstance(operation.body, Point) else f"meet/{format_operation_id(council.meetings.of(id))}"
@@ -191,4 +191,4 @@ def find_page_path(council: Council, id: bytes) -> str | None:
 @hooks.find_comment_template.implement
 def find_comment_template(council: Council, id: bytes) -> str | None:
     """Give notes and items on the agenda the page of a comment."""
-    return "meeting_comment.html" if id in council.meetings.said else None
+    return "meeting_comment.html" if id in council.meetings.operations else None

@@ -207,14 +207,14 @@ def _render_begun_meeting(visit: Visit, meeting: Meeting, line: MeetingLine, rea
         open={
             topic.about: visit.get_page_path(parse_operation_id(topic.about))
             for topic in minutes.topics
-            if topic.about and topic.title and parse_operation_id(topic.about) not in council.meetings.said
+            if topic.about and topic.title and parse_operation_id(topic.about) not in council.meetings.operations
         },
         ends=_list_end_times(minutes.begun, _get_last_note_time(minutes), reader) if minutes.held is None else [],
         topics=[(topic.about, topic.title or "") for topic in minutes.topics if topic.about],
         confirmed=describe_confirmations(minutes, reader),
         mine=any(attest.who.membership == me and not attest.since for attest in minutes.attests),
         others=[(other, describe_attendance(other, minutes.roll, reader.language)) for other in minutes.others],
-        said=list_comments(service, council, visit.names, meeting.id),
+        comments=list_comments(service, council, visit.names, meeting.id),
     )
 
 

@@ -65,27 +65,29 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             "meet.note": snapshot.members if line.begun else NO_MEMBERS,
         }
         yield PendingItem(format_operation_id(meeting.id), can=can, is_optional=True)
-        recipients = snapshot.members - ({meeting.said.author} if base_kind == "uncalled" else NO_MEMBERS)
+        recipients = snapshot.members - ({meeting.last_call.author} if base_kind == "uncalled" else NO_MEMBERS)
         asked = NO_MEMBERS
         if is_ahead:
             replies = collect_replies(snapshot.council, meeting, snapshot.zone)
             yield _build_invitation(snapshot, meeting, when, replies)
             asked = replies.missing
             recipients = replies.yes | replies.from_home
-        if line.stage == "called" and meeting.said.id != meeting.id:
+        if line.stage == "called" and meeting.last_call.id != meeting.id:
             yield _build_change_notice(snapshot, meeting, when, asked)
         if base_kind != "called":
             # Of several meetings in progress, the one that began last is listed first.
             kind = "today" if meeting in in_progress and meeting is not last else base_kind
-            time = meeting.said.time
+            time = meeting.last_call.time
             if base_kind == "unheld":
-                time = max(meeting.at + MAX_DELAY, get_arrival(snapshot.service, snapshot.council, meeting.said.id))
+                time = max(
+                    meeting.at + MAX_DELAY, get_arrival(snapshot.service, snapshot.council, meeting.last_call.id)
+                )
             fresh = base_kind in ("uncalled", "unheld")
-            request = ActionRequest(kind, recipients, time, meeting.said.author, when, fresh=fresh)
+            request = ActionRequest(kind, recipients, time, meeting.last_call.author, when, fresh=fresh)
             if meeting.off and _is_today(snapshot, meeting.before):
                 request = request._replace(urgency=2)
             title = _build_title(snapshot, meeting, line) if base_kind == "meeting" else None
-            yield PendingItem(format_operation_id(meeting.said.id), (request,), title, is_optional=True)
+            yield PendingItem(format_operation_id(meeting.last_call.id), (request,), title, is_optional=True)
 
 
 def _build_invitation(snapshot: CouncilSnapshot, meeting: Meeting, when: str, replies: Replies) -> PendingItem:
@@ -96,19 +98,19 @@ def _build_invitation(snapshot: CouncilSnapshot, meeting: Meeting, when: str, re
     when: the time and the place, as text.
     replies: the answers so far.
     """
-    is_moved = meeting.said.id != meeting.id
+    is_moved = meeting.last_call.id != meeting.id
     # Members who are already on their way have to learn at once that a meeting was moved.
     request = ActionRequest(
         "called",
         replies.missing,
-        meeting.said.time,
-        meeting.said.author,
+        meeting.last_call.time,
+        meeting.last_call.author,
         when,
         says=_MOVED_TEXT if is_moved else None,
         urgency=2 if is_moved and _is_today(snapshot, meeting.before) else None,
     )
     return PendingItem(
-        format_operation_id(meeting.said.id),
+        format_operation_id(meeting.last_call.id),
         (request,),
         snapshot.names.language.gettext("Are you coming to the meeting?"),
         until=meeting.at,
@@ -125,21 +127,21 @@ def _build_change_notice(snapshot: CouncilSnapshot, meeting: Meeting, when: str,
     asked: the members who learn of it from the invitation.
     """
     dag = snapshot.council.dag
-    change = dag.rows[meeting.said.id]
-    later = [reply for reply in meeting.replies if reply.depth > meeting.said.depth]
+    change = dag.rows[meeting.last_call.id]
+    later = [reply for reply in meeting.replies if reply.depth > meeting.last_call.depth]
     pasts = dag.map_pasts([dag.rows[reply.id] for reply in later], [change])
-    informed = {meeting.said.author, *(reply.author for reply in later if pasts[dag.rows[reply.id]])}
+    informed = {meeting.last_call.author, *(reply.author for reply in later if pasts[dag.rows[reply.id]])}
     is_urgent = _is_today(snapshot, meeting.before) or _is_today(snapshot, meeting.at)
     request = ActionRequest(
         "meeting-moved",
         snapshot.members - asked - informed,
-        meeting.said.time,
-        meeting.said.author,
+        meeting.last_call.time,
+        meeting.last_call.author,
         when,
         fresh=True,
         urgency=2 if is_urgent else None,
     )
-    return PendingItem(format_operation_id(meeting.said.id), (request,), is_optional=True)
+    return PendingItem(format_operation_id(meeting.last_call.id), (request,), is_optional=True)
 
 
 def _build_title(snapshot: CouncilSnapshot, meeting: Meeting, line: MeetingLine) -> str:

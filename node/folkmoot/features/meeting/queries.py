@@ -61,7 +61,7 @@ def ignore_mistaken_start(meeting: Meeting, now: int) -> Meeting:
     early = [
         operation
         for operation in (*meeting.begun, *ends)
-        if meeting.said.time < cast("Hold", operation.body).begun < cutoff
+        if meeting.last_call.time < cast("Hold", operation.body).begun < cutoff
     ]
     head_counts = [
         sum(operation.body.people or (2,))
@@ -105,7 +105,7 @@ def get_stage(meeting: Meeting, now: int) -> Literal["called", "on", "held", "of
 
 def find_running_hold(council: Council, id: bytes, now: int) -> MeetingOperation | None:
     """Return the first operation to arrive that began the meeting `id`. None if no such meeting is in progress."""
-    if id not in council.meetings.said:
+    if id not in council.meetings.operations:
         return None
     meeting = ignore_mistaken_start(council.meetings.meeting(id), now)
     if get_stage(meeting, now) != "on":
@@ -148,7 +148,7 @@ def build_meeting_line(service: CouncilSource, council: Council, meeting: Meetin
         meeting=format_operation_id(meeting.id),
         at=meeting.at,
         where=load_place(service, council, meeting),
-        by=names.person(meeting.said.author),
+        by=names.person(meeting.last_call.author),
         called=meeting.called,
         stage=stage,
         begun=begun,
@@ -180,7 +180,9 @@ def collect_replies(council: Council, meeting: Meeting, zone: tzinfo | None = No
     """
     members = frozenset(council.head.members)
     day = today(meeting.at, zone)
-    answers = {meeting.said.author: "yes"} | {reply.author: cast("Reply", reply.body).says for reply in meeting.replies}
+    answers = {meeting.last_call.author: "yes"} | {
+        reply.author: cast("Reply", reply.body).says for reply in meeting.replies
+    }
     away = list_absent_members(council) | {
         member for member, wishes in council.rota.wishes().items() if wishes.is_away(day)
     }
@@ -287,7 +289,7 @@ def build_upcoming_lines(service: CouncilSource, council: Council, now: int) -> 
 
 def get_meeting(council: Council, id: bytes) -> Meeting:
     """Return a meeting by the id of any operation that called or moved it. Raises `Refused` if there is none."""
-    operation = council.meetings.said.get(id)
+    operation = council.meetings.operations.get(id)
     if operation is None or not isinstance(operation.body, Call):
         raise Refused("unknown-operation", "That is not a meeting of this council.")
     return council.meetings.meeting(operation.body.on or id)
@@ -306,7 +308,7 @@ def find_topic_title(service: CouncilSource, council: Council, names: PeopleName
         return proposal_title(service, council, proposal, proposal.versions[id])
     if id in council.ballot_box.ballots:
         return find_ballot_title(service, council, council.ballot_box.ballots[id])
-    operation = council.meetings.said.get(id)
+    operation = council.meetings.operations.get(id)
     if operation is not None and isinstance(operation.body, Point):
         return collapse_spaces(title_text(service, council, id, operation.body.title) or "") or None
     if id in council.motions:

@@ -320,7 +320,12 @@ def _find_screen_meeting(hall: Hall, browser: BrowserRequest) -> tuple[Visit, Me
     for (council_id, id), room in get_rooms(hall.local.service).open.items():
         council = hall.service.councils.get(council_id)
         member = room.screen_allowed_by
-        if member is None or council is None or id not in council.meetings.said or member not in council.head.members:
+        if (
+            member is None
+            or council is None
+            or id not in council.meetings.operations
+            or member not in council.head.members
+        ):
             continue
         meeting = council.meetings.meeting(id)
         line = queries.build_meeting_line(hall.service, council, meeting, hall.local.clock())

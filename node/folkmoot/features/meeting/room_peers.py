@@ -214,7 +214,7 @@ class _Listener:
         while True:
             changed = self._service.changed
             loaded = self._service.councils[council]
-            if gesture.said.on in loaded.meetings.said:
+            if gesture.said.on in loaded.meetings.operations:
                 result = _find_gesture_author(loaded, gesture, self._service.clock() - gesture.age)
                 if result is not None:
                     return result[0]

@@ -12,7 +12,7 @@ from folkmoot_protocol.ids import format_operation_id
 
 
 def _find_page(council: Council, id: bytes) -> str | None:
-    match body := council.meetings.said[id].body:
+    match body := council.meetings.operations[id].body:
         case Call():
             return f"meet/{format_operation_id(council.meetings.of(id))}"
         case Note() if _has_ended(council.meetings.meeting(body.on)):  # Until then, its page shows only some notes.
@@ -26,7 +26,7 @@ def _has_ended(meeting: Meeting) -> bool:
 
 def _is_shown(council: Council, id: bytes) -> bool:
     """Return False for a note or a place that was replaced."""
-    match body := council.meetings.said[id].body:
+    match body := council.meetings.operations[id].body:
         case Note():
             return any(note.id == id for note in council.meetings.meeting(body.on).notes)
         case Call():
@@ -35,5 +35,7 @@ def _is_shown(council: Council, id: bytes) -> bool:
 
 
 TEXTS: Final = operation_hooks.member_texts.provide(
-    MemberTexts(lambda council, id: council.meetings.said.get(id), _find_page, _is_shown, name=gettext_noop("Meetings"))
+    MemberTexts(
+        lambda council, id: council.meetings.operations.get(id), _find_page, _is_shown, name=gettext_noop("Meetings")
+    )
 )

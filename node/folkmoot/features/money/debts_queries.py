@@ -195,7 +195,7 @@ def _list_repayments_to_former_members(
         transfer = item.given
         id = item.entry.id
         is_repayment = transfer.whom not in members and item.entry.author == transfer.who and not transfer.is_bill_share
-        if not is_repayment or council.book.said(id, no=True):
+        if not is_repayment or council.book.list_responders(id, no=True):
             continue
         if 0 < transfer.amount <= remaining[transfer.who, transfer.whom]:
             remaining[transfer.who, transfer.whom] -= transfer.amount

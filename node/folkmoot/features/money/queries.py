@@ -136,7 +136,7 @@ def _get_entry_state(council: Council, item: MemberEntry) -> EntryState:
         return "back"
     if council.book.counts(item.entry.id):
         return "counts"
-    denied_by = council.book.said(item.entry.id, no=True)
+    denied_by = council.book.list_responders(item.entry.id, no=True)
     if item.entry.author in denied_by:
         return "back"
     if Membership(item.given.whom) in denied_by:

@@ -268,7 +268,11 @@ def _list_work_to_confirm(
         body = entry.body
         if body.unit == MINUTES and first.isoformat() <= body.day <= last.isoformat():
             account = next(iter(council.book.may_say(me, entry.id)), None)
-            if account is not None and account.sort == COMMON_ACCOUNT and not council.book.said(entry.id, no=True):
+            if (
+                account is not None
+                and account.sort == COMMON_ACCOUNT
+                and not council.book.list_responders(entry.id, no=True)
+            ):
                 by_worker[next(name for _, name, minutes in body.lines if minutes > 0)].append(entry)
     answers: list[OthersAnswer] = []
     for worker in sorted(by_worker, key=lambda member: names.person(member).name.casefold()):

@@ -303,7 +303,7 @@ def _get_entry_state(council: Council, part: SignedEntry[Entry], member: Members
         return "back"
     if council.book.counts(part.id):
         return "counts"
-    denied_by = council.book.said(part.id, no=True)
+    denied_by = council.book.list_responders(part.id, no=True)
     if part.author in denied_by:
         return "back"
     if member in denied_by:
@@ -314,8 +314,8 @@ def _get_entry_state(council: Council, part: SignedEntry[Entry], member: Members
 @hooks.find_ignored_reason.implement
 def find_ignored_reason(council: Council, operation: bytes) -> str | None:
     """Return why an order's new deadline, its placing, its cancellation or its delivery does not count."""
-    said = council.orders.said.get(operation)
-    if said is None or not isinstance(body := said.body, Prolong | Send | Came):
+    posting = council.orders.operations.get(operation)
+    if posting is None or not isinstance(body := posting.body, Prolong | Send | Came):
         return None
     order = next(one for one in council.orders.all() if one.id == body.order)
     if order.sent is None:

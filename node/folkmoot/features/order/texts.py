@@ -11,7 +11,7 @@ from folkmoot_protocol.ids import format_operation_id
 
 
 def _find_page(council: Council, id: bytes) -> str | None:
-    return f"orders/{format_operation_id(id)}" if isinstance(council.orders.said[id].body, OpenOrder) else None
+    return f"orders/{format_operation_id(id)}" if isinstance(council.orders.operations[id].body, OpenOrder) else None
 
 
 def _list_articles(body: Body) -> list[str]:
@@ -19,5 +19,5 @@ def _list_articles(body: Body) -> list[str]:
 
 
 TEXTS: Final = operation_hooks.member_texts.provide(
-    MemberTexts(lambda council, id: council.orders.said.get(id), _find_page, list_choices=_list_articles)
+    MemberTexts(lambda council, id: council.orders.operations.get(id), _find_page, list_choices=_list_articles)
 )

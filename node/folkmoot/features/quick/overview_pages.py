@@ -31,7 +31,7 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
 
     If it has many or long answers, the form only has a link to the question's own page.
     """
-    if parse_operation_id(id) not in visit.council.quick.said:
+    if parse_operation_id(id) not in visit.council.quick.operations:
         return None
     reader = get_reader(visit)
     question = build_question(visit.service, visit.council, parse_operation_id(id), visit.me, reader.now)
@@ -91,7 +91,7 @@ def prefill_form(visit: Visit, id: str, what: str) -> FormDefaults | None:
 
     what: `vote` for the form of a ballot; anything else for the form of a proposal.
     """
-    if parse_operation_id(id) not in visit.council.quick.said:
+    if parse_operation_id(id) not in visit.council.quick.operations:
         return None
     reader = get_reader(visit)
     question = build_question(visit.service, visit.council, parse_operation_id(id), visit.me, reader.now)
@@ -112,7 +112,7 @@ def prefill_form(visit: Visit, id: str, what: str) -> FormDefaults | None:
 @operation_hooks.find_page_path.implement
 def find_page_path(council: Council, id: bytes) -> str | None:
     """Return the path of the page of a quick question (an informal poll), or None if `id` is not one."""
-    return f"quick/{format_operation_id(id)}" if id in council.quick.said else None
+    return f"quick/{format_operation_id(id)}" if id in council.quick.operations else None
 
 
 @hooks.list_links.implement

@@ -10,9 +10,9 @@ from folkmoot_protocol.ids import format_operation_id
 
 
 def _find_page(council: Council, id: bytes) -> str | None:
-    return f"quick/{format_operation_id(id)}" if isinstance(council.quick.said[id].body, QuickAsk) else None
+    return f"quick/{format_operation_id(id)}" if isinstance(council.quick.operations[id].body, QuickAsk) else None
 
 
 TEXTS: Final = operation_hooks.member_texts.provide(
-    MemberTexts(lambda council, id: council.quick.said.get(id), _find_page)
+    MemberTexts(lambda council, id: council.quick.operations.get(id), _find_page)
 )

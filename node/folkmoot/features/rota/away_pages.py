@@ -32,7 +32,7 @@ class _OwnShift(NamedTuple):
 def list_absences(visit: Visit) -> Iterator[tuple[Membership, date, date]]:
     """Yield the periods in which members asked for no shifts."""
     rota = visit.council.rota
-    for membership, wishes in rota.wishes().items() if rota.said else ():
+    for membership, wishes in rota.wishes().items() if rota.operations else ():
         yield from ((membership, first, last) for first, last in wishes.away)
 
 

@@ -20,7 +20,7 @@ def list_day_entries(visit: Visit, first: date, days: int) -> Iterator[DayEntry]
     """Yield who does which task on each of a number of `days`, from the day `first` on."""
     council = visit.council
     reader = get_reader(visit)
-    if not council.rota.said:
+    if not council.rota.operations:
         return
     current_day = today(reader.now, reader.language.zone)
     end = first + timedelta(days=days)
@@ -60,7 +60,7 @@ def list_shared_items(visit: Visit) -> Iterator[SharedItem]:
         name = language.format_near_day(own[0].day.isoformat(), reader.now)
         summary = language.gettext("Your turn: %(day)s", day=name)
     purpose = language.gettext("Take turns at regular tasks")
-    yield SharedItem(3, "rota", language.gettext("Rota"), summary, bool(visit.council.rota.said), purpose)
+    yield SharedItem(3, "rota", language.gettext("Rota"), summary, bool(visit.council.rota.operations), purpose)
 
 
 @hooks.list_beginnings.implement
@@ -111,7 +111,7 @@ def build_answer_form(visit: Visit, id: str) -> AnswerForm | None:
     operation_id = parse_operation_id(id)
     council = visit.council
     reader = get_reader(visit)
-    if operation_id not in council.rota.said:
+    if operation_id not in council.rota.operations:
         return None
     current_day = today(reader.now, reader.language.zone)
     upcoming = queries.list_open_shifts(visit.service, council, current_day)

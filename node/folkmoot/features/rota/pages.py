@@ -132,7 +132,7 @@ async def show_next_list(
         "rota_next.html",
         "us",
         it=draft,
-        said=msgspec.json.encode(draft).decode(),
+        draft_json=msgspec.json.encode(draft).decode(),
         weeks=draft.days // 7,
         choice=_WEEK_CHOICES,
         first=first.isoformat(),

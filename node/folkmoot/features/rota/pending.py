@@ -60,7 +60,9 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
 
 
 def _list_upcoming_shifts(snapshot: CouncilSnapshot) -> list[Shift]:
-    return list_open_shifts(snapshot.service, snapshot.council, snapshot.day) if snapshot.council.rota.said else []
+    return (
+        list_open_shifts(snapshot.service, snapshot.council, snapshot.day) if snapshot.council.rota.operations else []
+    )
 
 
 def _build_list_item(snapshot: CouncilSnapshot, list_id: bytes, upcoming: list[Shift]) -> PendingItem:

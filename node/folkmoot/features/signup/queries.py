@@ -66,8 +66,8 @@ def build_offer(service: CouncilSource, council: Council, source: SignupList) ->
 @hooks.find_ignored_reason.implement
 def find_ignored_reason(council: Council, operation: bytes) -> str | None:
     """Return why a change to a sign-up list does not count."""
-    said = council.signups.said.get(operation)
-    if said is None or not isinstance(said.body, SignupChange) or said.body.state == "cancelled":
+    posting = council.signups.operations.get(operation)
+    if posting is None or not isinstance(posting.body, SignupChange) or posting.body.state == "cancelled":
         return None
     signup_list = council.signups.find(operation)
     return "the offer has been cancelled." if signup_list is not None and signup_list.state == "cancelled" else None

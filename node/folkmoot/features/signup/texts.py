@@ -10,9 +10,9 @@ from folkmoot_protocol.ids import format_operation_id
 
 
 def _find_page(council: Council, id: bytes) -> str | None:
-    return f"signup/{format_operation_id(id)}" if isinstance(council.signups.said[id].body, SignupOffer) else None
+    return f"signup/{format_operation_id(id)}" if isinstance(council.signups.operations[id].body, SignupOffer) else None
 
 
 TEXTS: Final = operation_hooks.member_texts.provide(
-    MemberTexts(lambda council, id: council.signups.said.get(id), _find_page)
+    MemberTexts(lambda council, id: council.signups.operations.get(id), _find_page)
 )

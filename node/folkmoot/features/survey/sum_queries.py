@@ -50,7 +50,7 @@ def list_valid_sums(
 
 def _load_proof(service: CouncilSource, council: Council, operation: bytes) -> SumProof | None:
     envelope = service.find_envelope(council.id, operation)
-    body = council.surveys.said[operation].body
+    body = council.surveys.operations[operation].body
     assert isinstance(body, SurveySum)
     parts = [] if envelope is None else [envelope.contents[getattr(body, name)] for name in SumProof._fields]
     data = [part.data for part in parts if part is not None]

@@ -9,7 +9,7 @@ from folkmoot_protocol.council.operations.surveys import SurveyAsk
 
 
 def _find_page(council: Council, id: bytes) -> str | None:
-    return "surveys" if isinstance(council.surveys.said[id].body, SurveyAsk) else None
+    return "surveys" if isinstance(council.surveys.operations[id].body, SurveyAsk) else None
 
 
 def _is_shown(council: Council, id: bytes) -> bool:
@@ -18,5 +18,5 @@ def _is_shown(council: Council, id: bytes) -> bool:
 
 
 TEXTS: Final = operation_hooks.member_texts.provide(
-    MemberTexts(lambda council, id: council.surveys.said.get(id), _find_page, _is_shown)
+    MemberTexts(lambda council, id: council.surveys.operations.get(id), _find_page, _is_shown)
 )

@@ -205,7 +205,7 @@ def list_open_contributions(
     waiting = Counter[tuple[bytes | None, str]]()
     for entry in council.book.waiting() if groups else ():
         for kind, name, amount in entry.body.lines:
-            if kind == HOUSEHOLD_ACCOUNT and amount > 0 and not council.book.said(entry.id, no=True):
+            if kind == HOUSEHOLD_ACCOUNT and amount > 0 and not council.book.list_responders(entry.id, no=True):
                 waiting[entry.body.on, normalize_name(name.decode())] += amount
     debtors = Debtors(council, names)
     answers = []

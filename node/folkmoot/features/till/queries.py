@@ -277,7 +277,7 @@ match_refunds = cache_value(
 def _get_entry_state(book: Book, entry: SignedEntry[Entry]) -> EntryState:
     if book.counts(entry.id):
         return "counts"
-    denied_by = book.said(entry.id, no=True)
+    denied_by = book.list_responders(entry.id, no=True)
     if not denied_by:
         return "waits"
     return "back" if entry.author in denied_by else "no"

@@ -137,7 +137,7 @@ class BankBook:
         body = entry.body
         is_import = body.mark is not None and (body.mark in self.marks or entry.author in self._importers)
         is_plain = sum(amount for _, _, amount in body.lines if amount > 0) == abs(self._get_amount_moved(body))
-        return is_import and is_plain and book.keepers().isdisjoint(book.said(entry.id, no=True))
+        return is_import and is_plain and book.keepers().isdisjoint(book.list_responders(entry.id, no=True))
 
     def _describe_accounts(self, entry: SignedEntry[Entry], place: Account) -> str:
         """List the accounts of an entry with their amounts, except `place`."""
@@ -291,7 +291,7 @@ class BankBook:
                 continue
             if entry.id in self._named or body.mark in self._named:  # A copy has the original's id as its mark.
                 continue
-            if self.is_accepted(entry.id) or (len(body.lines) == 2 and not book.said(entry.id, no=True)):
+            if self.is_accepted(entry.id) or (len(body.lines) == 2 and not book.list_responders(entry.id, no=True)):
                 names = [
                     self._build_side(CounterAccount(kind, name)).name
                     for kind, name, _ in body.lines

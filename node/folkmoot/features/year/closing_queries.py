@@ -119,7 +119,7 @@ def _count_missed_entries(council: Council, period: ClosedPeriod) -> int:
         if entry.id not in final
         and entry.body.unit != MINUTES
         and any(kind != MEMBER_ACCOUNT for kind, _, _ in entry.body.lines)
-        and (book.counts(entry.id) or not book.said(entry.id, no=True))
+        and (book.counts(entry.id) or not book.list_responders(entry.id, no=True))
     }
     days = map_report_days(council, missed, final | missed, list_adopted_reports(council).numbers)
     last_day = find_last_day(council, period.version)

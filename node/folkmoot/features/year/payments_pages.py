@@ -53,7 +53,7 @@ def show_entry(visit: Visit, id: bytes) -> Response[str] | None:
             format_decision_title(visit.service, council, visit.names, decision),
         ),
         decisions=list_decision_choices(visit.service, council, visit.names) if can_name else [],
-        said=[
+        comments=[
             one
             for twin in council.book.list_twins(id)
             for one in list_comments(visit.service, council, visit.names, twin)

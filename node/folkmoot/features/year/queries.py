@@ -583,7 +583,7 @@ def build_reversal(council: Council, id: bytes) -> UndoAnswer:
 
 
 def _list_confirmers(council: Council, entry: bytes) -> list[str]:
-    others = council.head.members.keys() - council.book.said(entry)
+    others = council.head.members.keys() - council.book.list_responders(entry)
     return sorted(format_operation_id(member) for member in others if council.book.may_say(member, entry))
 
 

@@ -108,8 +108,8 @@ class Minutes:
     checked: tuple[str, ...]
     """The facts about the result that were verified when these minutes were made."""
     warnings: tuple[str, ...]
-    said: tuple[str, ...] = ()
-    """Sentences that the tellers do not sign: who is strongly affected, and who carries out the decision."""
+    unsigned_notes: tuple[str, ...] = ()
+    """Who is strongly affected, and who carries out the decision."""
     secret: bool = False
     seal: str = ""
     """The council's seal, with which a stranger checks the certificate."""
@@ -277,7 +277,7 @@ def format_minutes_text(minutes: Minutes) -> str:
         wrap_text(line, "  ", "    ") for line in (*minutes.rounds, *_add_full_stops(minutes.classes), *minutes.ties)
     ]
     lines += [wrap_text(line) for line in (minutes.equal, minutes.effect, minutes.finality) if line]
-    lines += [wrap_text(line) for line in minutes.said]
+    lines += [wrap_text(line) for line in minutes.unsigned_notes]
     lines += [wrap_text(line, "  ! ", "    ") for line in minutes.warnings]
     lines += ["", format_heading("How to check it"), wrap_text(minutes.counted_by)]
     if not minutes.details:

@@ -118,8 +118,8 @@ def summarize_trace(trace: VerifiedTrace, format_label: LabelFormat = str) -> Tr
     is_in_tally = False
     try:
         for step in trace.steps:
-            said = _format_vote(step, question, is_in_tally=is_in_tally)
-            steps.append(_summarize_step(step, said, format_label))
+            vote_words = _format_vote(step, question, is_in_tally=is_in_tally)
+            steps.append(_summarize_step(step, vote_words, format_label))
             is_in_tally = step.is_tally
             if not is_in_tally:  # A tally's lists answer the question above it.
                 question = None if step.opening is None else _read_question(step, format_label)
@@ -184,7 +184,7 @@ def _format_tallied(question: BallotQuestion | None, parts: Sequence[tuple[Fract
     return _format_choices(question, parts) if is_valid else _NOT_SHOWN
 
 
-def _summarize_step(step: TraceStep, said: str | None, format_label: LabelFormat) -> TraceSummaryStep:
+def _summarize_step(step: TraceStep, vote_words: str | None, format_label: LabelFormat) -> TraceSummaryStep:
     vote = step.word
     title = words = figure = approval = None
     answers: list[tuple[str, str]] = []
@@ -214,7 +214,7 @@ def _summarize_step(step: TraceStep, said: str | None, format_label: LabelFormat
         voted=measure_tally(_read_tally(vote)).number if vote is not None and step.is_tally else len(step.voices),
         people=None if step.decided is None else step.decided.people,
         answers=answers,
-        said=said,
+        said=vote_words,
         delegate=None if vote is None or vote.delegate is None else format_did_key(vote.delegate),
         signed=step.signed,
         tellers=TELLER_PROFILES[step.deciding_link.profile].n,

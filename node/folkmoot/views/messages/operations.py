@@ -162,18 +162,18 @@ def describe_operation(
     def get_title(operation: bytes) -> str:
         proposal = discussion.proposals.get(discussion.proposal_of.get(operation, b""))
         title = None if proposal is None else proposal_title(service, council, proposal)
-        if (opened := council.talks.said.get(operation)) is not None:
+        if (opened := council.talks.operations.get(operation)) is not None:
             title = load_title(service, council, operation, opened.body.title)
         return "something" if title is None else f"'{title}'"
 
     def describe_commented(target: bytes) -> str:
-        if target in discussion.proposal_of or target in council.talks.said:
+        if target in discussion.proposal_of or target in council.talks.operations:
             return get_title(target)
         if (suggestion := council.annotations.suggestion(target)) is not None:
             return f"a suggestion for {get_title(suggestion.on)}"
         if target in council.ballot_box.ballots:
             return describe_ballot(service, council, council.ballot_box.ballots[target])
-        if target in council.anchors.said:
+        if target in council.anchors.operations:
             return "a question of a common council"
         if target in council.motions:
             return f"this: {describe_motion_by_id(target)}"

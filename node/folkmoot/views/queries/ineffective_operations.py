@@ -49,12 +49,16 @@ def find_ignored_reason(council: Council, id: bytes) -> str | None:
 
     It stays in the log, since what its author signed offline may build on it.
     """
-    said = council.annotations.said.get(id)
-    if said is None or not isinstance(said.body, Undertake):
+    annotation = council.annotations.operations.get(id)
+    if annotation is None or not isinstance(annotation.body, Undertake):
         return hooks.find_ignored_reason.ask(council, id)
-    report = said.body
+    report = annotation.body
     people = get_assignment(council, report.on).people
-    if people and said.author not in people and (report.by or report.again or report.stands or report.text is not None):
+    if (
+        people
+        and annotation.author not in people
+        and (report.by or report.again or report.stands or report.text is not None)
+    ):
         return "only those who have taken this on can report on it."
     return None
 

@@ -245,11 +245,14 @@ def _find_by_title(
     all_titles = _TITLE_CACHE.setdefault(council, CachedValue()).of(
         (service.changed, len(council)), lambda: list(_list_titles(service, council))
     )
-    talks = [pair for pair in all_titles if pair[0] in council.talks.said and (kind is None or "talk.open" in kinds)]
+    talks = [
+        pair for pair in all_titles if pair[0] in council.talks.operations and (kind is None or "talk.open" in kinds)
+    ]
     titles = [
         (id, title)
         for id, title in all_titles
-        if id not in council.talks.said and (kind is None or (id in council.ballot_box.ballots) == (kind == "ballot"))
+        if id not in council.talks.operations
+        and (kind is None or (id in council.ballot_box.ballots) == (kind == "ballot"))
     ]
     matches = _match_titles(titles, query)
     if not matches and normalized_name(query) in LATEST_WORDS:
@@ -281,7 +284,7 @@ def _match_titles(titles: list[tuple[bytes, str]], query: str) -> set[bytes]:
 def _get_titled_kind(council: Council, id: bytes) -> str:
     if id in council.ballot_box.ballots:
         return "ballot.open"
-    if id in council.talks.said:
+    if id in council.talks.operations:
         return "talk.open"
     return "proposal.open"
 
@@ -292,12 +295,12 @@ def find_title(service: CouncilSource, council: Council, id: bytes) -> str | Non
     id: that of the ballot, the talk, the proposal, or one of its versions or suggestions. An anchor has the title
         of its subject, if members may read that.
     """
-    if (anchor := council.anchors.said.get(id)) is not None:
+    if (anchor := council.anchors.operations.get(id)) is not None:
         item = find_item_above(service, council, anchor.body.on)
         return None if item is None else find_title(service, item.council, item.id)
     if (ballot := council.ballot_box.ballots.get(id)) is not None:
         return find_ballot_title(service, council, ballot)
-    if (talk := council.talks.said.get(id)) is not None:
+    if (talk := council.talks.operations.get(id)) is not None:
         return load_title(service, council, id, talk.body.title)
     if (suggestion := council.annotations.suggestion(id)) is not None:
         id = suggestion.on
@@ -318,5 +321,5 @@ def _list_titles(service: CouncilSource, council: Council) -> Iterator[tuple[byt
             yield proposal.id, load_title(service, council, version.id, version.body.title) or ""
     for ballot in council.ballot_box.ballots.values():
         yield ballot.id, find_ballot_title(service, council, ballot) or ""
-    for talk in council.talks.said.values():
+    for talk in council.talks.operations.values():
         yield talk.id, load_title(service, council, talk.id, talk.body.title) or ""

@@ -172,7 +172,7 @@ def _describe(council: Council, event: DiscussionEvent, item: NewsAnswer, reader
     elif (
         item.kind == "answered"
         and event.id not in council.discussion.remarks
-        and event.id not in council.annotations.said
+        and event.id not in council.annotations.operations
     ):
         sentence = language.gettext("%(people)s cannot live with it", people=name)
     else:
@@ -187,10 +187,10 @@ def _rank(one: _Waiting) -> tuple[bool, int, bool, int]:
 def _get_path(council: Council, topic: bytes, event: DiscussionEvent) -> str:
     path = f"/c/{format_operation_id(council.id)}"
     id = format_operation_id(event.id)
-    if topic in council.anchors.said:
-        return f"{path}/question/{format_operation_id(council.anchors.said[topic].body.on)}#{id}"
+    if topic in council.anchors.operations:
+        return f"{path}/question/{format_operation_id(council.anchors.operations[topic].body.on)}#{id}"
     for letter, topics in (
-        ("t", council.talks.said),
+        ("t", council.talks.operations),
         ("p", council.discussion.proposals),
         ("b", council.ballot_box.ballots),
     ):

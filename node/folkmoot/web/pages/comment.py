@@ -87,7 +87,9 @@ def show_comment(visit: VisitDependency, word: FromPath[str]) -> Response[str]:
         ),
         unread=visit.hall.cookies.list_muted_suffixes(visit.browser),
         address=_get_comment_path(visit, id),
-        message=read_message(visit, id, is_secret=True) if id in remarks or id in visit.council.talks.said else None,
+        message=read_message(visit, id, is_secret=True)
+        if id in remarks or id in visit.council.talks.operations
+        else None,
     )
 
 
@@ -130,7 +132,7 @@ def show_paragraph(visit: VisitDependency, proposal: FromPath[str], text: FromQu
 
 def _get_comment(visit: Visit, id: bytes, *, is_of_feature: bool) -> _Comment:
     council = visit.council
-    if (argument := council.passes.said.get(id)) is not None and argument.body.seat is not None:
+    if (argument := council.passes.operations.get(id)) is not None and argument.body.seat is not None:
         name = visit.names.language.gettext("A member of %(name)s", name=visit.names.person(argument.author).name)
         author = PersonAnswer(name=name, person=None, membership=None, petname=None, own_name=None)
         text = attachment_text(visit.service, council, id, argument.body.text)
@@ -142,8 +144,8 @@ def _get_comment(visit: Visit, id: bytes, *, is_of_feature: bool) -> _Comment:
         or not (
             is_of_feature
             or id in council.discussion.remarks
-            or id in council.annotations.said
-            or id in council.talks.said
+            or id in council.annotations.operations
+            or id in council.talks.operations
         )
     ):
         raise AccessDenied
@@ -174,7 +176,7 @@ def _get_comment(visit: Visit, id: bytes, *, is_of_feature: bool) -> _Comment:
 def _format_namings(visit: Visit, id: bytes) -> str:
     """Return `operation/index` for each attachment that still has names of the files of a comment or talk."""
     council = visit.council
-    if id not in council.discussion.remarks and id not in council.talks.said:
+    if id not in council.discussion.remarks and id not in council.talks.operations:
         return ""
     return " ".join(
         f"{format_operation_id(one.id)}/{one.body.names}"
@@ -192,11 +194,11 @@ def _map_remaining_names(visit: Visit, id: bytes) -> dict[int, str]:
 
 def _get_comment_path(visit: Visit, id: bytes) -> str:
     """Return the path of a comment in its discussion, or that of the app or talk with this text."""
-    if (argument := visit.council.passes.said.get(id)) is not None:
+    if (argument := visit.council.passes.operations.get(id)) is not None:
         on = argument.body.on
         return visit.get_page_path(on) if on in visit.council else f"{visit.path}/question/{format_operation_id(on)}"
-    annotation = visit.council.annotations.said.get(id)
-    if id in visit.council.talks.said or (annotation is not None and isinstance(annotation.body, SayInApp)):
+    annotation = visit.council.annotations.operations.get(id)
+    if id in visit.council.talks.operations or (annotation is not None and isinstance(annotation.body, SayInApp)):
         return visit.get_page_path(id)
     return get_comment_path(visit, id)
 

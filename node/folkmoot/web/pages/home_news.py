@@ -69,7 +69,7 @@ class HomeNews(NamedTuple):
     """
 
     decided: list[DecisionRow]
-    said: list[TopicRow]
+    to_reader: list[TopicRow]
     talks: list[TopicRow]
     other: list[PastEvent]
     lines: int
@@ -134,12 +134,12 @@ def build_home_news(visit: Visit, cards: Sequence[HomeCard], lines: int) -> Home
     other = [one for one in events if get_news_time(one) > max(marked, opened.get(get_page_key(one.address), 0))]
     other += [PastEvent(row.time, row.title, row.words, row.address) for row in rows if _has_decided_nothing(row)]
     other.sort(key=lambda one: -one.time)
-    said = dict[str | None, TopicRow]()
+    to_reader = dict[str | None, TopicRow]()
     talks = list[TopicRow]()
     with service.faults.isolate("features", "the news of discussions"):
-        said |= islice(_list_said(visit, opened, first), lines + 1)
-        talks += islice(_list_talks(visit, opened, first, {*said, *(card.item for card in cards)}), lines + 1)
-    parts = decided, list(said.values()), talks, other
+        to_reader |= islice(_list_to_reader(visit, opened, first), lines + 1)
+        talks += islice(_list_talks(visit, opened, first, {*to_reader, *(card.item for card in cards)}), lines + 1)
+    parts = decided, list(to_reader.values()), talks, other
     is_cut = first > unread or len(decided) <= lines < len(rows)
     return HomeNews(*parts, lines, visit.position.row, is_cut) if any(parts) or is_cut else None
 
@@ -179,7 +179,7 @@ def _is_unread(visit: Visit, opened: Mapping[str, int], subject: bytes, id: byte
     return visit.service.get_rows(council.id)[council.dag.rows[id]] > row
 
 
-def _list_said(visit: Visit, opened: Mapping[str, int], first: int) -> Iterator[tuple[str | None, TopicRow]]:
+def _list_to_reader(visit: Visit, opened: Mapping[str, int], first: int) -> Iterator[tuple[str | None, TopicRow]]:
     """Yield the id and a row for each topic with something for the reader, from a position in the log on."""
     source = visit.service, visit.council, visit.names
     events = list_discussion_events(*source, visit.me, 0, personal=True, after=first - 1, keep_known=True)

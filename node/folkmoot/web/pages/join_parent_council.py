@@ -144,7 +144,7 @@ def show_parent_invitation(
         means=describe_joining(name, get_reader(visit).language),
         speaking=consent,
         **build_joining_fields(visit),
-        said=None if address is None else format_join_reason(address, message),
+        join_reason=None if address is None else format_join_reason(address, message),
     )
 
 

@@ -357,7 +357,7 @@ def _build_decided_row(visit: Visit, id: bytes, suggestions: int = 0) -> TopicRo
 def _list_talks(visit: Visit, last: Mapping[bytes, bytes]) -> Iterator[_Topic]:
     """Yield the talks, and the votes with messages since their result. An erased talk stays if it has comments."""
     council = visit.council
-    for talk in council.talks.said.values():
+    for talk in council.talks.operations.values():
         if council.discussion.thread.get(talk.id) or talk.body.title not in council.erased(talk.id):
             yield _Topic(talk.id, partial(_build_talk_row, visit, talk))
     for id in last.keys() & council.ballot_box.ballots.keys():

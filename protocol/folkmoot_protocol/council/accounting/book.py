@@ -352,7 +352,7 @@ class Book:
         }
         entries = defaultdict[bytes, set[bytes]](set)
         for entry, mark in marked:
-            if self.counts(entry) or self._operations[entry].author not in self.said(entry, no=True):
+            if self.counts(entry) or self._operations[entry].author not in self.list_responders(entry, no=True):
                 entries[mark].add(entry)
         return dict(entries)
 
@@ -381,7 +381,7 @@ class Book:
         """
         return sorted(self._show_all(self._entries[id] for id in self._ledger.waiting()), key=get_log_position)
 
-    def said(self, id: bytes, no: bool = False) -> set[Membership]:
+    def list_responders(self, id: bytes, no: bool = False) -> set[Membership]:
         """Return the members who have confirmed a record of hours or money (an entry), its author included.
 
         With `no`, return those who dispute it. A member may have done both. An author withdraws an entry by
@@ -450,7 +450,7 @@ class Book:
             accounts = self.may_say(who, entry.id)
             if entry.body.unit == MINUTES:
                 accounts = frozenset(account for account in accounts if account.sort == MEMBER_ACCOUNT)
-            if accounts and not self.said(entry.id, no=True) & {who, entry.author}:
+            if accounts and not self.list_responders(entry.id, no=True) & {who, entry.author}:
                 entries.append(entry)
         return entries
 
@@ -502,7 +502,7 @@ class Book:
         """
         if not self.counts(id) or not self._contents.is_unopposed(id, self._rights):
             return False
-        return not self.said(id).issuperset(list_debtors(self._entries[id].body))
+        return not self.list_responders(id).issuperset(list_debtors(self._entries[id].body))
 
     # --- treasurers -----------------------------------------------------------------------------
 

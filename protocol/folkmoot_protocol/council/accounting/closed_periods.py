@@ -210,14 +210,14 @@ class ClosedPeriods:
         """Return whether the closed periods include an entry, or its lines about places."""
         return id in self.counted or id in self.last.there
 
-    def follow(self, closes: Mapping[bytes, SignedEntry[Close]], said: BookContents) -> set[bytes]:
+    def follow(self, closes: Mapping[bytes, SignedEntry[Close]], contents: BookContents) -> set[bytes]:
         """Close the accounting periods that the council has decided to close since the last call.
 
         It decides this by adopting a text to which a `book.close` operation belongs. Return the ids of the entries
         whose status may change as a result.
 
         closes: all `book.close` operations, by id.
-        said: the entries and confirmations in the accounts.
+        contents: the entries and confirmations in the accounts.
         """
         affected = set[bytes]()
         for number in range(self._next_epoch, len(self._branch.links)):
@@ -231,7 +231,7 @@ class ClosedPeriods:
                     close.body.on == version and all(self._dag.builds_on(id, [close.id]) for id in deciding)
                     for version, deciding in adoptions
                 ):
-                    period = self.close(close, said, number)
+                    period = self.close(close, contents, number)
                     if period is not None:
                         self.closed.append(period)
                         self.counted |= period.entries
@@ -252,29 +252,29 @@ class ClosedPeriods:
             elif effect["kind"] == "in-force" and effect["version"] in self._referred:
                 yield effect["version"], self._referred.pop(effect["version"])
 
-    def close(self, close: SignedEntry[Close], said: BookContents, number: int) -> ClosedPeriod | None:
+    def close(self, close: SignedEntry[Close], contents: BookContents, number: int) -> ClosedPeriod | None:
         """Return the accounting period that the `book.close` operation `close` would close.
 
         None if the operation does not follow the last closed period, or if its digest of the balances is wrong.
 
-        said: the entries and confirmations in the accounts.
+        contents: the entries and confirmations in the accounts.
         number: the number of the epoch in which the period would be closed. The council closes it by adopting the text
             to which `close` is attached.
         """
         body = close.body
         if body.after != self.last.close:
             return None
-        period = self.sum_up(said, body.entries or (), close.id)
+        period = self.sum_up(contents, body.entries or (), close.id)
         if compute_balances_digest(period.balances) != body.balances:
             return None
         return ClosedPeriod(close.id, body.on, number, period.entries, period.balances, period.there)
 
-    def sum_up(self, said: BookContents, ruled: Iterable[bytes] = (), of: bytes | None = None) -> ClosedPeriod:
+    def sum_up(self, contents: BookContents, ruled: Iterable[bytes] = (), of: bytes | None = None) -> ClosedPeriod:
         """Compute the entries and final balances of the accounting period that would be closed next.
 
         Its entries are those that need no further confirmation and are in no closed period yet.
 
-        said: the entries and confirmations in the accounts.
+        contents: the entries and confirmations in the accounts.
         ruled: the ids of entries to include even if confirmations are missing.
         of: an operation from whose point of view to compute this, or None for everything that is known here. Only its
             causal past is included, and the rights to confirm entries are those of the epoch on which it builds.
@@ -287,20 +287,22 @@ class ClosedPeriods:
             balances[unit].update(amounts)
         counted = set[bytes]()
         partly_counted = set[bytes]()
-        standing = said.map_standing(said.twins, self.has_booked, is_in_past)
+        standing = contents.map_standing(contents.twins, self.has_booked, is_in_past)
         ruled = {standing.get(id, id) for id in ruled}
-        for id in said.entries.keys() - self.counted:
+        for id in contents.entries.keys() - self.counted:
             was_partly_counted = id in last.there
             # A closing need not build on the last one. If it dropped such an entry, the next would add its lines again.
             is_carried_over = was_partly_counted and self._rights.can_have_twins(id)
             if not (is_in_past(id) or is_carried_over) or standing.get(id, id) != id:
                 continue
-            status = said.compute_status(
+            status = contents.compute_status(
                 id, self._rights, epoch, is_in_past, ruled=id in ruled, placed=was_partly_counted, closed=self.counted
             )
             if was_partly_counted:
                 _add_balances(
-                    balances, compute_entry_status(id, said.entries[id].body, (), self._rights, epoch, there=True), -1
+                    balances,
+                    compute_entry_status(id, contents.entries[id].body, (), self._rights, epoch, there=True),
+                    -1,
                 )
             _add_balances(balances, status, 1)
             if not status.missing:
@@ -317,29 +319,31 @@ class ClosedPeriods:
             there=frozenset(partly_counted),
         )
 
-    def counted_before(self, of: bytes, said: BookContents) -> frozenset[bytes]:
+    def counted_before(self, of: bytes, contents: BookContents) -> frozenset[bytes]:
         """Return the ids of the accounting entries that were included in the balances when operation `of` was signed.
 
         These are the entries of the periods closed by then, and those for which its author knew of all necessary
         confirmations. The result never changes.
 
-        said: the entries and confirmations in the accounts.
+        contents: the entries and confirmations in the accounts.
         """
         if of not in self._counted_before:
-            self._counted_before[of] = self.select_counted(of, said, frozenset(said.entries).union(self.counted))
+            self._counted_before[of] = self.select_counted(
+                of, contents, frozenset(contents.entries).union(self.counted)
+            )
         return self._counted_before[of]
 
-    def select_counted(self, of: bytes, said: BookContents, among: frozenset[bytes]) -> frozenset[bytes]:
+    def select_counted(self, of: bytes, contents: BookContents, among: frozenset[bytes]) -> frozenset[bytes]:
         """Return the part of `counted_before` that is `among` these entries. It reads no others, and caches nothing."""
         epoch = self._dag.epoch[self._dag.rows[of]]
         is_in_past = self._build_ancestor_test(of, epoch)
         periods = [period.entries for period in self.closed if period.epoch <= epoch]
         counted = {id for entries in periods for id in entries & among}
-        standing = said.map_standing(among, counted.__contains__, is_in_past)
+        standing = contents.map_standing(among, counted.__contains__, is_in_past)
         closed = self.counted if len(periods) == len(self.closed) else frozenset[bytes]().union(*periods)
         for id in among - counted:
-            is_known = id in said.entries and is_in_past(id) and standing.get(id, id) == id
-            if is_known and not said.compute_status(id, self._rights, epoch, is_in_past, closed=closed).missing:
+            is_known = id in contents.entries and is_in_past(id) and standing.get(id, id) == id
+            if is_known and not contents.compute_status(id, self._rights, epoch, is_in_past, closed=closed).missing:
                 counted.add(id)
         return frozenset(counted)
 

@@ -21,20 +21,20 @@ _NO_ACCOUNTS: Final = frozenset[Account]()
 class Ledger:
     """The balances of one council's accounts, and which accounting entries count.
 
-    said: the entries and their confirmations.
-    closes: the `book.close` operations, which close periods. The caller may change this mapping and `said` later.
+    contents: the entries and their confirmations.
+    closes: the `book.close` operations, which close periods. The caller may change this mapping and `contents` later.
     tell: called with the ids of the entries whose status may have changed.
     """
 
     def __init__(
         self,
-        said: BookContents,
+        contents: BookContents,
         closes: Mapping[bytes, SignedEntry[Close]],
         rights: AccountingRights,
         periods: ClosedPeriods,
         tell: Callable[[Iterable[bytes]], None],
     ) -> None:
-        self._said = said
+        self._contents = contents
         self._closes = closes
         self._rights = rights
         self._periods = periods
@@ -58,7 +58,7 @@ class Ledger:
 
     def map_standing(self) -> Mapping[bytes, bytes]:
         """Map the id of each twin to the one under which they are all booked and shown."""
-        if self._said.twins or self._standing:
+        if self._contents.twins or self._standing:
             self._update()
         return self._standing
 
@@ -125,21 +125,21 @@ class Ledger:
     def _update(self) -> None:
         if self._epoch != self._rights.epoch:
             if self._rights.have_rules_changed(self._epoch):
-                self.touch(self._said.entries)
+                self.touch(self._contents.entries)
             self._epoch = self._rights.epoch
             self.touch(self._provisional)
             self._provisional.clear()
             # Members who have left cannot confirm anything any more, so others may do it for them.
             self.touch(id for id, status in self._unconfirmed.items() if any(map(self._has_owner_left, status.missing)))
-            self.touch(self._periods.follow(self._closes, self._said))
+            self.touch(self._periods.follow(self._closes, self._contents))
         if self._outdated:
-            if self._said.twins or self._standing:
+            if self._contents.twins or self._standing:
                 self._update_twins()
             outdated = self._outdated
             self._outdated = {}
             for id in outdated:
                 self._remove_entry(id)
-                entry = self._said.entries.get(id)
+                entry = self._contents.entries.get(id)
                 if entry is not None and self._standing.get(id, id) == id:
                     (self._add_pair_entry if is_between_members(entry.body) else self._add_entry)(entry)
 
@@ -147,11 +147,11 @@ class Ledger:
         """Choose again which of the outdated twins stand, and invalidate the others and all that refers to them."""
         for id in self._outdated:
             self._standing.pop(id, None)
-        standing = self._said.map_standing(self._outdated, self._periods.has_booked)
+        standing = self._contents.map_standing(self._outdated, self._periods.has_booked)
         self._standing |= standing
         self.touch(standing)
         for id in set(standing.values()):
-            self.touch(self._said.on(id))
+            self.touch(self._contents.on(id))
 
     def _has_owner_left(self, account: Account) -> bool:
         return account.sort == MEMBER_ACCOUNT and self._rights.away(account.name, None)
@@ -171,10 +171,10 @@ class Ledger:
         id = entry.id
         body = entry.body
         periods = self._periods
-        status = self._said.compute_status(
+        status = self._contents.compute_status(
             id, self._rights, ruled=id in periods.counted, placed=id in periods.last.there, closed=periods.counted
         )
-        charge = self._said.entries.get(body.on or b"")
+        charge = self._contents.entries.get(body.on or b"")
         # Whether a reversal counts also depends on the rights behind its charge, and behind other reversals of it.
         reverses = charge is not None and id not in periods.counted and is_reversal(body, charge.body)
         if reverses or not all(map(self._rights.taken, self._list_confirming_operations(id))):
@@ -190,8 +190,8 @@ class Ledger:
 
         These are confirmations, and tellers' statements that no one has objected.
         """
-        yield from (operation for operation, _ in self._said.yes(id))
-        yield from (statement.id for statement in self._said.responses(id).seen)
+        yield from (operation for operation, _ in self._contents.yes(id))
+        yield from (statement.id for statement in self._contents.responses(id).seen)
 
     def _add_pair_entry(self, entry: SignedEntry[Entry]) -> None:
         """Add an entry between two members to the balances.
@@ -209,10 +209,12 @@ class Ledger:
         else:
             account = Account.of(MEMBER_ACCOUNT, debtor)
             confirming = [
-                operation for operation, member in self._said.yes(id) if member == debtor and rights.holds(operation)
+                operation
+                for operation, member in self._contents.yes(id)
+                if member == debtor and rights.holds(operation)
             ]
             if not confirming and can_treasurer_confirm(account, body, rights, None):
-                confirmations = self._said.yes(id)
+                confirmations = self._contents.yes(id)
                 confirming = [
                     operation
                     for operation, member in confirmations
@@ -220,10 +222,10 @@ class Ledger:
                 ]
             is_final = id in self._periods.counted or any(map(rights.taken, confirming))
             if not (is_final or confirming):
-                if not self._said.is_unopposed(id, rights):
+                if not self._contents.is_unopposed(id, rights):
                     self._unconfirmed[id] = EntryStatus(body.unit, frozenset({account}), ())
                     return
-                is_final = all(rights.taken(statement.id) for statement in self._said.responses(id).seen)
+                is_final = all(rights.taken(statement.id) for statement in self._contents.responses(id).seen)
         if not is_final:
             self._provisional.add(id)
         self._counting[id] = body

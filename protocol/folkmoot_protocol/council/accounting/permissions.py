@@ -138,15 +138,15 @@ class AccountingRights:
         """Return whether an operation builds on any of `earlier`, directly or not."""
         return any(self._dag.builds_on(operation, [other]) for other in earlier)
 
-    def are_enough_tellers(self, said: Mapping[bytes, bytes]) -> bool:
+    def are_enough_tellers(self, operation_by_teller: Mapping[bytes, bytes]) -> bool:
         """Return whether a quorum of tellers signed these operations.
 
         All of the quorum have to be tellers of one epoch, and their operations have to build on that epoch or an
         earlier one.
 
-        said: the key of a teller -> the operation that it signed.
+        operation_by_teller: the key of a teller -> the operation that it signed.
         """
-        epochs = {teller: self.epoch_of(operation) for teller, operation in said.items()}
+        epochs = {teller: self.epoch_of(operation) for teller, operation in operation_by_teller.items()}
         return any(
             self._select_quorum_value(number, {key: at for key, at in epochs.items() if at <= number}) is not None
             for number in set(epochs.values())

@@ -44,7 +44,7 @@ class _Book(Protocol):
 
     def entry(self, id: bytes) -> SignedEntry[Entry] | None: ...
     def counts(self, id: bytes) -> bool: ...
-    def said(self, id: bytes, no: bool = False) -> set[Membership]: ...
+    def list_responders(self, id: bytes, no: bool = False) -> set[Membership]: ...
     def keepers(self) -> frozenset[Membership]: ...
     def bill_of(self, entry: SignedEntry[Entry]) -> SignedEntry[Bill] | None: ...
     def is_gift(self, entry: SignedEntry[Entry]) -> bool: ...
@@ -124,7 +124,7 @@ class RepeatedEntries:
         if book.counts(entry.id):
             return original
         is_authorized = not _is_about_fund(entry.body) or book.is_signed_by_treasurer(entry.id)
-        return original if is_authorized and not book.said(entry.id, no=True) else None
+        return original if is_authorized and not book.list_responders(entry.id, no=True) else None
 
     def _list_reversals(self, entry: SignedEntry[Entry]) -> Iterator[SignedEntry[Entry]]:
         return filter(self.find_undone, islice(self._book.list_reversals(entry), _MAX_COMPARED))
@@ -138,7 +138,7 @@ class RepeatedEntries:
 
     def _stands(self, entry: SignedEntry[Entry]) -> bool:
         """Return whether an entry is neither rejected nor undone. It stands again once its reversals are undone."""
-        if not self._book.counts(entry.id) and self._book.said(entry.id, no=True):
+        if not self._book.counts(entry.id) and self._book.list_responders(entry.id, no=True):
             return False
         return all(any(self._list_trusted_reversals(reversal)) for reversal in self._list_trusted_reversals(entry))
 

@@ -27,23 +27,23 @@ class Anchors(Subject[About]):
     record = Anchor
 
     def __init__(self) -> None:
-        self.said: dict[bytes, Anchor] = {}
+        self.operations: dict[bytes, Anchor] = {}
         self._by_subject: dict[About, set[bytes]] = {}
 
     def judge(self, body: About, deps: tuple[bytes, ...], author: Membership, owner: Membership | None) -> None:
         """Return None, since the subject is in another log and cannot be checked."""
 
-    def add(self, said: Anchor) -> None:
+    def add(self, anchor: Anchor) -> None:
         """Store an anchor."""
-        self.said[said.id] = said
-        self._by_subject.setdefault(said.body, set()).add(said.id)
+        self.operations[anchor.id] = anchor
+        self._by_subject.setdefault(anchor.body, set()).add(anchor.id)
 
     def discard(self, operation: bytes) -> None:
         """Forget the anchor with this id, if there is one."""
-        if (anchor := self.said.pop(operation, None)) is not None:
+        if (anchor := self.operations.pop(operation, None)) is not None:
             self._by_subject[anchor.body].remove(operation)
 
     def about(self, council: bytes, *on: bytes) -> list[bytes]:
         """Return the ids of the anchors for any of these operations of another council, in the order of the log."""
         found = {id for one in on for id in self._by_subject.get(About(council, one), ())}
-        return sorted(found, key=lambda id: (self.said[id].depth, id))
+        return sorted(found, key=lambda id: (self.operations[id].depth, id))

@@ -106,7 +106,7 @@ class Annotations(Subject[AnnotationBody]):
             one for one in (meetings, talks) if one is not None
         ]
         """The subjects whose texts members can hide, like comments. Others can be appended before the log is read."""
-        self.said: dict[bytes, Annotation] = {}
+        self.operations: dict[bytes, Annotation] = {}
         # Maps an operation to the annotations about it, as `(time, id)`.
         self._by_target: dict[bytes, list[tuple[int, bytes]]] = {}
         self.hides: dict[bytes, Annotation] = {}
@@ -183,14 +183,16 @@ class Annotations(Subject[AnnotationBody]):
         return None
 
     def _can_hide(self, operation: bytes) -> bool:
-        return operation in self._discussion.remarks or any(operation in one.said for one in (self, *self.hideable))
+        return operation in self._discussion.remarks or any(
+            operation in one.operations for one in (self, *self.hideable)
+        )
 
     def _judge_summary(self, body: Summarise, deps: tuple[bytes, ...]) -> Refusal | None:
         if body.on not in self._discussion.proposals:
             return Refusal("summary", "only proposals can have a summary.")
         if body.replaces is None:
             return None
-        earlier = self.said.get(body.replaces)
+        earlier = self.operations.get(body.replaces)
         if body.replaces not in deps or earlier is None or not isinstance(earlier.body, Summarise):
             return Refusal("summary-replaces", "it does not replace a summary among its deps.")
         return (
@@ -199,24 +201,24 @@ class Annotations(Subject[AnnotationBody]):
             else Refusal("summary-replaces", "it replaces the summary of another proposal.")
         )
 
-    def add(self, said: Annotation) -> None:
+    def add(self, annotation: Annotation) -> None:
         """Store an annotation (a signed remark about a text or ballot), and index it by the operation that it is about.
 
         `judge` must have found it valid.
         """
-        self.said[said.id] = said
-        insort(self._by_target.setdefault(said.body.on, []), (said.time, said.id))
-        if (counter := self._counters.get(type(said.body))) is not None:
-            counter[said.body.on] += 1
-        elif isinstance(said.body, Hide):
-            self.hides[said.id] = said
+        self.operations[annotation.id] = annotation
+        insort(self._by_target.setdefault(annotation.body.on, []), (annotation.time, annotation.id))
+        if (counter := self._counters.get(type(annotation.body))) is not None:
+            counter[annotation.body.on] += 1
+        elif isinstance(annotation.body, Hide):
+            self.hides[annotation.id] = annotation
 
     def discard(self, operation: bytes) -> None:
         """Forget the annotation (a signed remark about a text or ballot) with this id, if there is one.
 
         This undoes `add` when the log no longer keeps the operation.
         """
-        annotation = self.said.pop(operation, None)
+        annotation = self.operations.pop(operation, None)
         if annotation is not None:
             self._by_target[annotation.body.on].remove((annotation.time, operation))
             self.hides.pop(operation, None)
@@ -230,7 +232,7 @@ class Annotations(Subject[AnnotationBody]):
 
         on: the ids of the operations.
         """
-        annotations = [self.said[id] for target in set(on) for _, id in self._by_target.get(target, ())]
+        annotations = [self.operations[id] for target in set(on) for _, id in self._by_target.get(target, ())]
         return sorted(annotations, key=lambda annotation: (annotation.depth, annotation.id))
 
     def touched(self, *on: bytes) -> list[Annotation]:
@@ -264,7 +266,7 @@ class Annotations(Subject[AnnotationBody]):
 
     def suggestion(self, operation: bytes) -> Suggest | None:
         """Return the fields of the suggestion with this id, or None if the operation is no suggestion."""
-        annotation = self.said.get(operation)
+        annotation = self.operations.get(operation)
         return annotation.body if annotation is not None and isinstance(annotation.body, Suggest) else None
 
     def suggestions(self, *versions: bytes) -> list[tuple[Annotation, Suggest]]:
@@ -334,7 +336,7 @@ class Annotations(Subject[AnnotationBody]):
         after: only return entries that are later than this by their author's clock, ms.
         """
         index = self._by_target.get(app, [])
-        annotations = [self.said[id] for _, id in index[bisect_left(index, (after + 1,)) :]]
+        annotations = [self.operations[id] for _, id in index[bisect_left(index, (after + 1,)) :]]
         entries = [(annotation, annotation.body) for annotation in annotations if isinstance(annotation.body, SayInApp)]
         return sorted(entries, key=lambda entry: (entry[0].depth, entry[0].id))
 

@@ -39,7 +39,7 @@ class EditErasures:
 
         A suggestion keeps its note, which has only its author's own words.
         """
-        edit = self._annotations.said.get(operation)
+        edit = self._annotations.operations.get(operation)
         if edit is None or not isinstance(edit.body, EditComment | Suggest) or not self.has_erased_text(edit.body.on):
             return frozenset()
         title = edit.body.title if isinstance(edit.body, Suggest) else None

@@ -40,7 +40,7 @@ class NameErasures:
 
     def erased(self, operation: bytes) -> frozenset[int]:
         """Return the index of the names in a `talk.names` of an erased file, and none for any other operation."""
-        naming = self._annotations.said.get(operation)
+        naming = self._annotations.operations.get(operation)
         if naming is not None and isinstance(naming.body, NameFiles) and self._has_erased_file(naming.body.on):
             return frozenset({naming.body.names})
         return frozenset()
@@ -68,5 +68,5 @@ class NameErasures:
         decided = {index for target, index in self._branch.head.erased if target == operation}
         if (comment := self._discussion.remarks.get(operation)) is not None:
             return bool(decided - {comment.text})
-        talk = self._talks.said.get(operation)
+        talk = self._talks.operations.get(operation)
         return talk is not None and not decided.isdisjoint(talk.body.files or ())

@@ -65,7 +65,7 @@ class Passes:
         self._branch = branch
         self._charters = charters
         self._erased = erased
-        self.said: dict[bytes, Argument] = {}
+        self.operations: dict[bytes, Argument] = {}
         self._copies: dict[tuple[bytes | None, bytes], set[bytes]] = {}
         # The copies that were seen to lack their text, so that checking an argument need not read all of them.
         # They are listed by `_get_origin`.
@@ -99,7 +99,7 @@ class Passes:
         self._attachments[fact.id] = frozenset(range(len(contents)))
         if refusal is None:
             author = Membership(body.seat or self._discussion.remarks[body.source].author)
-            self.said[fact.id] = Argument(fact.id, depth, fact.time, author, body)
+            self.operations[fact.id] = Argument(fact.id, depth, fact.time, author, body)
             copies = self._copies.setdefault((body.seat, body.source), set())
             if body.seat is None:
                 copies.add(fact.id)
@@ -114,8 +114,8 @@ class Passes:
         for id, node in sorted(self._unabsorbed.items()):
             if is_absorbed(id):
                 del self._unabsorbed[id]
-            elif not _is_teller_node(self._branch.links[-1], self.said[id].author, node):
-                self._detach(self.said[id])
+            elif not _is_teller_node(self._branch.links[-1], self.operations[id].author, node):
+                self._detach(self.operations[id])
                 events += self.note_change(id)
         return events
 
@@ -134,13 +134,13 @@ class Passes:
 
     def discard(self, operation: bytes) -> None:
         """Forget the pass with this id, if there is one that has an effect."""
-        if (argument := self.said.pop(operation, None)) is not None:
+        if (argument := self.operations.pop(operation, None)) is not None:
             self._detach(argument)
             del self._attachments[operation]
 
     def copies(self, seat: bytes | None, source: bytes) -> list[Argument]:
         """Return the passes of one argument, in the order of the log. `seat` is None for a member's own."""
-        return sorted((self.said[id] for id in self._copies.get((seat, source), ())), key=_get_order)
+        return sorted((self.operations[id] for id in self._copies.get((seat, source), ())), key=_get_order)
 
     def is_ended(self, argument: Argument) -> bool:
         """Return whether one of an argument's passes has no text, or its text or its comment was erased."""
@@ -152,7 +152,7 @@ class Passes:
         return self._is_late(argument) or any(map(self._lacks_text, endings))
 
     def _lacks_text(self, operation: bytes) -> bool:
-        index = self.said[operation].body.text
+        index = self.operations[operation].body.text
         return index is None or index in self._erased(operation)
 
     def arguments(self) -> list[Argument]:
@@ -183,13 +183,13 @@ class Passes:
 
     def erased(self, operation: bytes) -> frozenset[int]:
         """Return all attachments of a pass that has ended or has no effect, and none of any other operation."""
-        if (argument := self.said.get(operation)) is not None and not self.is_ended(argument):
+        if (argument := self.operations.get(operation)) is not None and not self.is_ended(argument):
             return frozenset()
         return self._attachments.get(operation, frozenset())
 
     def note_change(self, operation: bytes) -> list[AttachmentsErased]:
         """Note that a pass arrived, or that part of any operation was erased. Return which passes' words to delete."""
-        argument = self.said.get(operation)
+        argument = self.operations.get(operation)
         affected = {operation, *self._copies.get((None, operation), ())}
         if argument is not None and not self._is_late(argument) and self._lacks_text(operation):
             council, source = self._get_origin(argument)

@@ -44,10 +44,10 @@ class Subject(ABC, Generic[B]):
         """
 
     @abstractmethod
-    def add(self, said: Any) -> None:
+    def add(self, operation: Any) -> None:
         """Update the state of this topic, such as the rota, with an operation that `judge` found valid.
 
-        said: the operation, as an instance of `record`.
+        operation: an instance of `record`.
         """
 
     @abstractmethod

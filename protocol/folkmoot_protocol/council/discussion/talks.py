@@ -27,7 +27,7 @@ class Talks(Subject[OpenTalk]):
     record = Talk
 
     def __init__(self) -> None:
-        self.said: dict[bytes, Talk] = {}
+        self.operations: dict[bytes, Talk] = {}
         """The talks by their ids, in the order in which they arrived here."""
         self.changes = 0
         """A counter of talks that were added or removed."""
@@ -35,11 +35,11 @@ class Talks(Subject[OpenTalk]):
     def judge(self, body: OpenTalk, deps: tuple[bytes, ...], author: Membership, owner: Membership | None) -> None:
         """Return None, since every member can begin a talk."""
 
-    def add(self, said: Talk) -> None:
+    def add(self, talk: Talk) -> None:
         """Store a talk."""
-        self.said[said.id] = said
+        self.operations[talk.id] = talk
         self.changes += 1
 
     def discard(self, operation: bytes) -> None:
         """Forget the talk with this id, if there is one."""
-        self.changes += self.said.pop(operation, None) is not None
+        self.changes += self.operations.pop(operation, None) is not None

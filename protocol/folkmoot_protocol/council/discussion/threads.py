@@ -23,7 +23,7 @@ class Threads(Subject[B], Generic[B, W, T]):
     """
 
     def __init__(self) -> None:
-        self.said: dict[bytes, W] = {}
+        self.operations: dict[bytes, W] = {}
         self.changes = 0
         """A counter of operations that were added or removed."""
         self._about: dict[bytes, set[bytes]] = {}  # a thread -> its operations
@@ -41,18 +41,18 @@ class Threads(Subject[B], Generic[B, W, T]):
         words: the operations, in the order of the log. The first began the thread, and all others refer to it.
         """
 
-    def add(self, said: W) -> None:
-        """Add an operation (`said`), such as an answer, to its thread. It must have been validated with `judge`."""
-        self.said[said.id] = said
-        self._about.setdefault(self._get_thread_id(said), set()).add(said.id)
-        self._note_change(said)
+    def add(self, operation: W) -> None:
+        """Add an operation, such as an answer, to its thread. It must have been validated with `judge`."""
+        self.operations[operation.id] = operation
+        self._about.setdefault(self._get_thread_id(operation), set()).add(operation.id)
+        self._note_change(operation)
 
     def discard(self, operation: bytes) -> None:
         """Remove an operation, such as an answer to a question, from its thread because the log has dropped it.
 
         operation: its id. An unknown id is ignored.
         """
-        removed = self.said.pop(operation, None)
+        removed = self.operations.pop(operation, None)
         if removed is not None:
             self._about[self._get_thread_id(removed)].discard(operation)
             self._note_change(removed)
@@ -64,13 +64,13 @@ class Threads(Subject[B], Generic[B, W, T]):
     def _list_results(self) -> list[T]:
         """Return one object for each thread, such as a question with its answers, in the order of the log."""
         roots = _sort_operations(
-            operation for operation in self.said.values() if self._get_thread_id(operation) == operation.id
+            operation for operation in self.operations.values() if self._get_thread_id(operation) == operation.id
         )
         return [self._get_result(operation.id) for operation in roots]
 
     def _list_operations(self, thread: bytes) -> list[W]:
         """Return the operations of a thread, in the order of the log."""
-        return _sort_operations(self.said[id] for id in self._about.get(thread, ()))
+        return _sort_operations(self.operations[id] for id in self._about.get(thread, ()))
 
     def _get_result(self, thread: bytes) -> T:
         result = self._made.get(thread)

@@ -109,15 +109,15 @@ class InstructionCompliance:
     """A comparison of a delegate's vote with the member council's instruction on how to vote, as known so far.
 
     point: the council's instruction and its present delegate.
-    said: the last vote from each device that voted for the council.
-    against: the votes in `said` that have no effect, because the council decided otherwise or recalled the delegate.
+    last_votes: the last vote from each device that voted for the council.
+    against: the `last_votes` that have no effect, because the council decided otherwise or recalled the delegate.
     verdict: `silent` if the delegate did not vote, `free` if there was no instruction, `as told` if the vote
         followed the instruction, otherwise `differs`. Everyone can see the verdict.
-    counted: the vote that follows from `point` and `said`, or None if the council abstains.
+    counted: the vote that follows from `point` and `last_votes`, or None if the council abstains.
     """
 
     point: Standpoint
-    said: tuple[CastVote, ...]
+    last_votes: tuple[CastVote, ...]
     against: tuple[CastVote, ...]
     verdict: Literal["free", "silent", "as told", "differs"]
     counted: CastVote | None = None

@@ -79,7 +79,7 @@ class Archives(Threads[ArchiveBody, ArchiveOperation, Archive]):
         """
         if isinstance(body, OpenArchive):
             return None
-        opening = self.said.get(body.on) if body.on in deps else None
+        opening = self.operations.get(body.on) if body.on in deps else None
         if opening is None or not isinstance(opening.body, OpenArchive):
             return Refusal("archive", "it does not refer to an archive among its deps.")
         if author != owner:
@@ -94,7 +94,7 @@ class Archives(Threads[ArchiveBody, ArchiveOperation, Archive]):
 
     def find(self, archive: bytes) -> Archive | None:
         """Return the archive (collection of imported texts) with this id, or None if there is none."""
-        opened = self.said.get(archive)
+        opened = self.operations.get(archive)
         return self._get_result(archive) if opened is not None and isinstance(opened.body, OpenArchive) else None
 
     def _get_thread_id(self, operation: ArchiveOperation) -> bytes:

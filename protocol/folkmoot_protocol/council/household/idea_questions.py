@@ -157,7 +157,7 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
                 )
             case TopicHide():
                 return self._judge_hide(body, deps)
-        question = self.said.get(body.ask) if body.ask in deps else None
+        question = self.operations.get(body.ask) if body.ask in deps else None
         if question is None or not isinstance(question.body, TopicAsk):
             return Refusal("ideas", "it does not refer to a question among its deps.")
         match body:
@@ -172,7 +172,7 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
         return None
 
     def _judge_hide(self, body: TopicHide, deps: tuple[bytes, ...]) -> Refusal | None:
-        idea = self.said.get(body.on) if body.on in deps else None
+        idea = self.operations.get(body.on) if body.on in deps else None
         if idea is None or not isinstance(idea.body, TopicIdea):
             return Refusal("ideas-hide", "it does not refer to an idea among its deps.")
         return Refusal("hide-reason", "give a reason for hiding this.") if body.hidden and body.reason is None else None
@@ -187,7 +187,7 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
         allowed_ids: other ids that are accepted too.
         """
         return ids == sorted(set(ids)) and all(
-            id in allowed_ids or (id in deps and id in self.said and _is_idea_for(self.said[id], question))
+            id in allowed_ids or (id in deps and id in self.operations and _is_idea_for(self.operations[id], question))
             for id in ids
         )
 
@@ -200,12 +200,12 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
 
     def question(self, id: bytes) -> IdeaQuestion | None:
         """Return the question with this id, with the ideas that members suggested for it and their ratings, or None."""
-        operation = self.said.get(id)
+        operation = self.operations.get(id)
         return None if operation is None or not isinstance(operation.body, TopicAsk) else self._get_result(id)
 
     def idea(self, id: bytes) -> Idea | None:
         """Return the idea (a member's suggested answer to an open question) with this id, or None if there is none."""
-        operation = self.said.get(id)
+        operation = self.operations.get(id)
         return (
             None
             if operation is None or not isinstance(operation.body, TopicIdea)
@@ -229,7 +229,7 @@ class IdeaQuestions(Threads[TopicBody, TopicOperation, IdeaQuestion]):
             case TopicAsk():
                 return operation.id
             case TopicHide(on=idea):
-                return self._get_thread_id(self.said[idea])
+                return self._get_thread_id(self.operations[idea])
         return operation.body.ask
 
     def _build_result(self, words: list[TopicOperation]) -> IdeaQuestion:

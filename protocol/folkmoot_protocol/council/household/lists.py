@@ -63,7 +63,7 @@ class Lists(Threads[ListBody, ListOperation, ListItem]):
         """
         if isinstance(body, ListAdd):
             return None
-        item = self.said.get(body.item) if body.item in deps else None
+        item = self.operations.get(body.item) if body.item in deps else None
         if item is None or not isinstance(item.body, ListAdd):
             return Refusal("list-item", "it does not refer to a list item among its deps.")
         return None

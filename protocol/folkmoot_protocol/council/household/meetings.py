@@ -43,9 +43,9 @@ class Meeting:
     """A meeting of the council's members: its time and place, who is coming, and its minutes.
 
     id, by, called: the operation that first announced it, its author, and when it was signed (ms).
-    said: the last `meet.call`, which announced, moved or cancelled the meeting.
+    last_call: the last `meet.call`, which announced, moved or cancelled the meeting.
     at: when the meeting begins, ms.
-    before: when it was to begin before `said` moved it.
+    before: when it was to begin before `last_call` moved it.
     off: whether it is cancelled.
     where: the attachment with its place, as (operation, index).
     notes: the sentences in its minutes, without those that were replaced.
@@ -59,7 +59,7 @@ class Meeting:
     id: bytes
     by: Membership
     called: int
-    said: MeetingOperation
+    last_call: MeetingOperation
     at: int
     before: int
     off: bool
@@ -108,7 +108,7 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
             return None
         if isinstance(body, Call) and body.on is None:
             return None if body.at is not None else Refusal("meeting-time", "a meeting needs a time.")
-        call = self.said.get(body.on or b"")
+        call = self.operations.get(body.on or b"")
         if call is None or not isinstance(call.body, Call) or call.body.on is not None:
             return Refusal("meeting", "there is no such meeting.")
         match body:
@@ -135,7 +135,7 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
         return None
 
     def _has_operation(self, body_type: type[Note | Hold], id: bytes, on: bytes | None) -> bool:
-        operation = self.said.get(id)
+        operation = self.operations.get(id)
         return operation is not None and isinstance(operation.body, body_type) and operation.body.on == on
 
     def all(self) -> list[Meeting]:
@@ -145,7 +145,7 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
     def _list_meetings(self) -> list[Meeting]:
         calls = [
             operation.id
-            for operation in self.said.values()
+            for operation in self.operations.values()
             if isinstance(operation.body, Call) and operation.body.on is None
         ]
         return sorted((self.meeting(id) for id in calls), key=lambda meeting: (meeting.at, meeting.id))
@@ -159,7 +159,7 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
         A meeting's id is that of the operation that first announced it. A suggested topic belongs to no meeting, so the
         result is then its own id.
         """
-        return self._get_thread_id(self.said[word]) or word
+        return self._get_thread_id(self.operations[word]) or word
 
     def meeting(self, id: bytes) -> Meeting:
         """Return a meeting by the id of the operation that first announced it."""
@@ -206,7 +206,7 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
             id=first.id,
             by=first.author,
             called=first.time,
-            said=call,
+            last_call=call,
             at=at,
             before=before or at,
             off=getattr(call.body, "at", None) is None,
@@ -226,7 +226,7 @@ class Meetings(Threads[MeetingBody, MeetingOperation, Meeting]):
     def noted(self) -> dict[bytes, set[bytes]]:
         """Map the id of each topic or proposal that minutes mention to the ids of the meetings that discussed it."""
         meetings = dict[bytes, set[bytes]]()
-        for operation in self.said.values():
+        for operation in self.operations.values():
             if isinstance(operation.body, Note) and operation.body.about is not None:
                 meetings.setdefault(operation.body.about, set()).add(operation.body.on)
         return meetings

@@ -97,7 +97,7 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
         """
         if isinstance(body, OpenOrder):
             return None
-        opening = self.said.get(body.order) if body.order in deps else None
+        opening = self.operations.get(body.order) if body.order in deps else None
         if opening is None or not isinstance(opening.body, OpenOrder):
             return Refusal("order", "it does not refer to an order among its deps.")
         if isinstance(body, Wants):
@@ -111,7 +111,7 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
         return None
 
     def _judge_sent(self, body: Send, deps: tuple[bytes, ...]) -> Refusal | None:
-        listed = [self.said.get(id) if id in deps else None for id in body.says]
+        listed = [self.operations.get(id) if id in deps else None for id in body.says]
         requests = [
             entry for entry in listed if entry and isinstance(entry.body, Wants) and entry.body.order == body.order
         ]
@@ -119,12 +119,12 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
             return Refusal("order-says", "it has to list one entry of each person for this order, all among its deps.")
         return None
 
-    def add(self, said: OrderOperation) -> None:
+    def add(self, operation: OrderOperation) -> None:
         """Apply an operation, such as a member's request for goods, to the group order that it opens or refers to.
 
-        said: the operation, which `judge` must have found valid.
+        operation: one that `judge` has found valid.
         """
-        super().add(said)
+        super().add(operation)
 
     def discard(self, operation: bytes) -> None:
         """Remove the operation with this id from its group order, because the council's log no longer keeps it."""
@@ -167,7 +167,9 @@ class Orders(Threads[OrderBody, OrderOperation, Order]):
         else:
             assert isinstance(send_operation.body, Send)
             wants = {
-                request.author: request for id in send_operation.body.says if (request := self.said.get(id)) is not None
+                request.author: request
+                for id in send_operation.body.says
+                if (request := self.operations.get(id)) is not None
             }
         late = {
             member: operation

@@ -63,9 +63,9 @@ class Postings(Subject[PostingBody]):
             return None
         return Refusal("posting", "it names an operation that is not among its deps.")
 
-    def add(self, said: Posting[Any]) -> None:
+    def add(self, posting: Posting[Any]) -> None:
         """Add a posting, such as an offer to lend a tool, to the council's state. `judge` must have accepted it."""
-        self._postings[said.id] = said
+        self._postings[posting.id] = posting
         self.changes += 1
 
     def discard(self, operation: bytes) -> None:

@@ -88,7 +88,7 @@ class QuickQuestions(Threads[QuickBody, QuickOperation, QuickQuestion]):
             if len(set(body.answers)) < len(body.answers) or (body.days and not body.answers):
                 return Refusal("quick-answers", "an answer is listed twice, or a question about days lists no days.")
             return None
-        question = self.said.get(body.ask) if body.ask in deps else None
+        question = self.operations.get(body.ask) if body.ask in deps else None
         if question is None or not isinstance(question.body, QuickAsk):
             return Refusal("quick", "it does not refer to a question among its deps.")
         if isinstance(body, QuickEnd):
@@ -114,7 +114,7 @@ class QuickQuestions(Threads[QuickBody, QuickOperation, QuickQuestion]):
 
     def question(self, id: bytes) -> QuickQuestion | None:
         """Return the quick question (informal poll) that the operation `id` asked, with its responses, or None."""
-        operation = self.said.get(id)
+        operation = self.operations.get(id)
         return None if operation is None or not isinstance(operation.body, QuickAsk) else self._get_result(id)
 
     def _get_thread_id(self, operation: QuickOperation) -> bytes:

@@ -95,7 +95,7 @@ class Rota(Subject[RotaBody]):
 
     def __init__(self, discussion: Discussion) -> None:
         self._discussion = discussion
-        self.said: dict[bytes, RotaOperation] = {}
+        self.operations: dict[bytes, RotaOperation] = {}
         self.changes = 0
         """A counter that grows with every change."""
         self.held: CachedValue[Any] = CachedValue()
@@ -122,11 +122,11 @@ class Rota(Subject[RotaBody]):
             case ShiftList():
                 return self._judge_list(body, deps, author, owner)
             case Swap(list=target_id, shift=shift):
-                target = self.said.get(target_id) if target_id in deps else None
+                target = self.operations.get(target_id) if target_id in deps else None
                 if target is None or not isinstance(target.body, ShiftList) or shift >= len(target.body.shifts):
                     return Refusal("rota-swap", "it does not offer a shift of a list among its deps.")
             case Take(swap=target_id):
-                target = self.said.get(target_id) if target_id in deps else None
+                target = self.operations.get(target_id) if target_id in deps else None
                 if target is None or not isinstance(target.body, Swap):
                     return Refusal("rota-take", "it does not accept an offer among its deps.")
         return None
@@ -147,14 +147,14 @@ class Rota(Subject[RotaBody]):
             return Refusal("rota-shift", "a shift refers to a day, a task or a person that is not in the list.")
         return None
 
-    def add(self, said: RotaOperation) -> None:
+    def add(self, operation: RotaOperation) -> None:
         """Record an operation that `judge` found valid."""
-        self.said[said.id] = said
+        self.operations[operation.id] = operation
         self._note_change()
 
     def discard(self, operation: bytes) -> None:
         """Forget an operation that the log has dropped. An unknown id is ignored."""
-        if self.said.pop(operation, None) is not None:
+        if self.operations.pop(operation, None) is not None:
             self._note_change()
 
     def _note_change(self) -> None:
@@ -164,10 +164,10 @@ class Rota(Subject[RotaBody]):
     def _list_operations(self) -> list[RotaOperation]:
         """Return all operations in the order of the log. After a change, this also rebuilds `_swaps`."""
         if self._ordered is None:
-            self._ordered = sorted(self.said.values(), key=lambda operation: (operation.depth, operation.id))
+            self._ordered = sorted(self.operations.values(), key=lambda operation: (operation.depth, operation.id))
             self._swaps = {}
             for operation in self._ordered:
-                swap = self.said.get(operation.body.swap) if isinstance(operation.body, Take) else operation
+                swap = self.operations.get(operation.body.swap) if isinstance(operation.body, Take) else operation
                 if swap is not None and isinstance(swap.body, Swap):
                     self._swaps.setdefault(swap.body.list, []).append(operation)
         return self._ordered
@@ -226,7 +226,7 @@ class Rota(Subject[RotaBody]):
         roll: the present members. They can only offer their own shifts, those of people who have left, and second
             places.
         """
-        plan = self.said[list_].body
+        plan = self.operations[list_].body
         assert isinstance(plan, ShiftList)
         first = parse_day(plan.day).toordinal()
         shifts = [

@@ -166,18 +166,18 @@ def prepare_rota_draft(
 
 
 def find_shift_list_issues(
-    council: Council, said: RotaOperation, body: ShiftList, promised: PromisedWork | None = None
+    council: Council, operation: RotaOperation, body: ShiftList, promised: PromisedWork | None = None
 ) -> ShiftListIssues:
     """Check a proposed or adopted shift list against the members' current availability and preferences.
 
     The result names shifts whose assignee is away, unable or booked twice, and says if the work is divided unfairly.
 
-    said, body: the operation with the list, and its body.
+    operation, body: the operation with the list, and its body.
     promised: the work that members promised for the days of the list, if they were asked.
     """
     first, _ = get_shift_list_period(body)
     people = [(Membership(member), part) for member, part in body.people]
-    crew = _Crew(council, first, body.tasks, people, said.id, promised)
+    crew = _Crew(council, first, body.tasks, people, operation.id, promised)
     open_shifts, groups = crew.works([(day, task) for day, task, *_ in body.shifts])
     counts = [defaultdict[int, int](int) for _ in groups]
     cannot = list[int]()
@@ -341,11 +341,11 @@ def _compute_past_surplus(council: Council, first: date, skipped_list: bytes) ->
     surplus: defaultdict[Membership, list[int]] = defaultdict(lambda: [0] * (ALL_KINDS_INDEX + 1))
     for active in list_active_shift_lists(council):
         start, end = get_shift_list_period(active.body)
-        if active.said.id == skipped_list or start >= first or end < first - _PAST_PERIOD:
+        if active.operation.id == skipped_list or start >= first or end < first - _PAST_PERIOD:
             continue
         past_shifts = [
             shift
-            for shift in council.rota.shifts(active.said.id, council.head.members)
+            for shift in council.rota.shifts(active.operation.id, council.head.members)
             if first - _PAST_PERIOD <= shift.day < first and active.holds(shift.day)
         ]
         for kind in range(ALL_KINDS_INDEX + 1):

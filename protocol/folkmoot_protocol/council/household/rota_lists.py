@@ -19,12 +19,12 @@ __all__ = ["ActiveShiftList", "get_shift_list_period", "list_active_shift_lists"
 class ActiveShiftList:
     """A list of who does which task when, in force because the council adopted the proposal that it came with.
 
-    said, body: the `rota.list` operation, and its fields.
+    operation, body: the `rota.list` operation, and its fields.
     epoch: the number of the epoch that adopted the proposal.
     first, last: the first and the last day that the list covers.
     """
 
-    said: RotaOperation
+    operation: RotaOperation
     body: ShiftList
     epoch: int
     first: date
@@ -71,7 +71,12 @@ def _find_active_shift_lists(council: Council) -> list[ActiveShiftList]:
             by_version[body.on] = ActiveShiftList(operation, body, text.epoch, *get_shift_list_period(body))
     ordered = sorted(
         by_version.values(),
-        key=lambda effect: (effect.epoch, _get_adoption_index(council, effect), effect.said.depth, effect.said.id),
+        key=lambda effect: (
+            effect.epoch,
+            _get_adoption_index(council, effect),
+            effect.operation.depth,
+            effect.operation.id,
+        ),
     )
     for number, item in enumerate(ordered):
         overlapping = (
@@ -106,7 +111,7 @@ def _collect_shifts(council: Council) -> list[Shift]:
     shifts = [
         replace(shift, who=None) if shift.is_second_place else shift
         for active in list_active_shift_lists(council)
-        for shift in council.rota.shifts(active.said.id, council.head.members)
+        for shift in council.rota.shifts(active.operation.id, council.head.members)
         if active.holds(shift.day)
     ]
     return sorted(shifts, key=lambda shift: (shift.day, shift.task, shift.of, shift.number))

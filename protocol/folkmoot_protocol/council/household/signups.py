@@ -156,19 +156,19 @@ class Signups(Threads[SignupBody, SignupOperation, SignupList]):
         waiting_by_list: dict[bytes, list[bytes]] = {}
         for id, tellers in self._unconfirmed.items():
             if teller not in tellers:
-                waiting_by_list.setdefault(self._get_thread_id(self.said[id]), []).append(id)
+                waiting_by_list.setdefault(self._get_thread_id(self.operations[id]), []).append(id)
         first = min(waiting_by_list, key=self._get_place, default=None)
         return None if first is None else (first, sorted(waiting_by_list[first], key=self._get_place))
 
     def _get_place(self, id: bytes) -> tuple[int, bytes]:
-        return self.said[id].depth, id
+        return self.operations[id].depth, id
 
     def _check_confirmations(self, id: bytes) -> None:
         self._unconfirmed.pop(id, None)
-        step = self.said.get(id)
+        step = self.operations.get(id)
         if step is not None and isinstance(step.body, SignupAnswer | SignupChange):
             ids = sorted(self._confirmations.get(id, set()) & self._about[step.body.on], key=self._get_place)
-            ranks, tellers = self._read_confirmations(self.said[confirmation] for confirmation in ids)
+            ranks, tellers = self._read_confirmations(self.operations[confirmation] for confirmation in ids)
             if id not in ranks:
                 self._unconfirmed[id] = tellers.get(id, set())
 
@@ -187,7 +187,7 @@ class Signups(Threads[SignupBody, SignupOperation, SignupList]):
             self._replaced = {key: number for key, number in replaced.items() if key not in current}
             self.changes += 1
             self._made.clear()
-            self._unchecked.update(self.said)
+            self._unchecked.update(self.operations)
 
     def judge(
         self, body: SignupBody, deps: tuple[bytes, ...], author: Membership, owner: Membership | None = None
@@ -199,7 +199,7 @@ class Signups(Threads[SignupBody, SignupOperation, SignupList]):
         """
         if isinstance(body, SignupOffer):
             return None if _is_day(body.day) else Refusal("signup-day", "that date does not exist.")
-        offer = self.said.get(body.on) if body.on in deps else None
+        offer = self.operations.get(body.on) if body.on in deps else None
         if offer is None or not isinstance(offer.body, SignupOffer):
             return Refusal("signup", "it does not refer to a sign-up list among its deps.")
         slots = len(offer.body.places)
@@ -222,7 +222,7 @@ class Signups(Threads[SignupBody, SignupOperation, SignupList]):
 
     def find(self, id: bytes) -> SignupList | None:
         """Return the sign-up list that an operation began or belongs to, or None."""
-        operation = self.said.get(id)
+        operation = self.operations.get(id)
         return None if operation is None else self._get_result(self._get_thread_id(operation))
 
     def _get_thread_id(self, operation: SignupOperation) -> bytes:

@@ -74,7 +74,7 @@ class Surveys(Threads[SurveyBody, SurveyOperation, Survey]):
             if len(set(body.statements)) < len(body.statements):
                 return Refusal("survey-statements", "it names a statement twice.")
             return None
-        survey = self.said.get(body.ask) if body.ask in deps else None
+        survey = self.operations.get(body.ask) if body.ask in deps else None
         if survey is None or not isinstance(survey.body, SurveyAsk):
             return Refusal("survey", "it does not refer to a survey among its deps.")
         if isinstance(body, SurveyEnd) and survey.author != author:
@@ -87,7 +87,7 @@ class Surveys(Threads[SurveyBody, SurveyOperation, Survey]):
 
     def survey(self, id: bytes) -> Survey | None:
         """Return a survey by its id, or None if there is none."""
-        operation = self.said.get(id)
+        operation = self.operations.get(id)
         return None if operation is None or not isinstance(operation.body, SurveyAsk) else self._get_result(id)
 
     def _get_thread_id(self, operation: SurveyOperation) -> bytes:

@@ -154,7 +154,7 @@ class AcceptanceTasks:
         q = agreed.agreement.context.q
         values = {
             message.value
-            for message in agreement.said.get(self.key, ())
+            for message in agreement.messages_by_teller.get(self.key, ())
             if message.sort == "prevote" and len(agreement.precommits.get(message.round, {}).get(NIL_VALUE, ())) < q
         }
         if agreement.polka is not None:

@@ -21,7 +21,7 @@ def wait_for_slow_proposal(progress: AgreementProgress, surroundings: TellerEnvi
 
     It is 0 in the teller's first round, and while it reaches a quorum.
     """
-    own = progress.agreement.said.get(progress.key)
+    own = progress.agreement.messages_by_teller.get(progress.key)
     if not own or surroundings.in_contact() >= progress.agreement.context.q - 1:
         return 0
     since = surroundings.received(own[-1].id)

@@ -89,7 +89,7 @@ def judge_endorsement(
 
 
 def find_due_endorsement(
-    terms: BallotTerms, record: dict[str, Any], said: Iterable[Standpoint]
+    terms: BallotTerms, record: dict[str, Any], standpoints: Iterable[Standpoint]
 ) -> EndorsementResult | EndorsementReply | None:
     """Return the outcome of a ballot that asked the member councils to endorse a text, or None if it has no result.
 
@@ -99,18 +99,18 @@ def find_due_endorsement(
 
     terms: the question of the ballot, and who was asked.
     record: the fields of the decision's record.
-    said: the member councils' positions.
+    standpoints: the member councils' positions.
     """
     if "result" not in record or terms.body.endorses is None:
         return None
     is_endorsed = is_result_adopted(record["result"]) and is_result_adopted(record["equal"])
     effect = None if terms.body.effect is None else read_effect(terms.body.effect)
-    said = list(said)
-    yes = frozenset(point.seat for point in said if point.says_yes)
-    leads = frozenset(point.seat for point in said if point.is_lead)
+    standpoints = list(standpoints)
+    yes = frozenset(point.seat for point in standpoints if point.says_yes)
+    leads = frozenset(point.seat for point in standpoints if point.is_lead)
     is_lead = is_endorsed and bool(yes & leads) and not meets_threshold(terms, yes - leads)
     if isinstance(effect, Instruct):
-        why = "" if is_endorsed else _find_refusal_reason(terms, said)
+        why = "" if is_endorsed else _find_refusal_reason(terms, standpoints)
         return EndorsementReply(effect.parent, effect.ballot, is_endorsed, why, is_lead, leads)
     asked = frozenset(terms.roll)
     return EndorsementResult(terms.body.endorses, terms.epoch, is_endorsed, yes, asked, is_lead=is_lead, leads=leads)

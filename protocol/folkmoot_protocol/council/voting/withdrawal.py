@@ -46,40 +46,40 @@ class Withdrawal:
     time: int = 0
 
 
-def find_withdrawer(said: Iterable[Withdrawal], people: int) -> Literal["opener", "council"] | None:
+def find_withdrawer(requests: Iterable[Withdrawal], people: int) -> Literal["opener", "council"] | None:
     """Return who has withdrawn a ballot, or None if too few members have asked to withdraw it.
 
     `opener`: the member who opened the ballot, before anyone else voted. `council`: more than half of its voters.
 
-    said: the requests to end the ballot without a result.
+    requests: the requests to end the ballot without a result.
     people: how many members may vote in it.
     """
-    said = list(said)
-    if any(request.first for request in said):
+    requests = list(requests)
+    if any(request.first for request in requests):
         return "opener"
-    return "council" if 2 * len({request.who for request in said}) > people else None
+    return "council" if 2 * len({request.who for request in requests}) > people else None
 
 
 def find_withdrawal_time(
-    said: Mapping[bytes, Withdrawal],
+    requests: Mapping[bytes, Withdrawal],
     votes: Iterable[bytes],
     roll: Mapping[Membership, object],
     received: Callable[[bytes], int | None],
 ) -> int | None:
     """Return when a teller learned that the ballot is withdrawn, in ms by its clock, or None if it is not.
 
-    said: the requests to withdraw it, by their ids.
+    requests: the requests to withdraw it, by their ids.
     votes: the ids of all votes but the opener's.
     roll: the members whom the ballot asks.
     received: returns when an operation arrived here.
     """
     first_vote = min((at for at in map(received, votes) if at is not None), default=None)
     requesters: set[Membership] = set()
-    for at, id in sorted((at, id) for id in said if (at := received(id)) is not None):
-        if said[id].who in roll:
-            requesters.add(said[id].who)
+    for at, id in sorted((at, id) for id in requests if (at := received(id)) is not None):
+        if requests[id].who in roll:
+            requesters.add(requests[id].who)
         # Once others have voted, the opener's request counts like anyone else's.
-        if (said[id].first and (first_vote is None or at <= first_vote)) or 2 * len(requesters) > len(roll):
+        if (requests[id].first and (first_vote is None or at <= first_vote)) or 2 * len(requesters) > len(roll):
             return at
     return None
 
@@ -87,17 +87,16 @@ def find_withdrawal_time(
 # --- secret ballots ---------------------------------------------------------------------------
 
 
-def is_withdrawn_in_time(said: Iterable[Withdrawal], roll: Mapping[Membership, object], deadline: int) -> bool:
+def is_withdrawn_in_time(requests: Iterable[Withdrawal], roll: Mapping[Membership, object], deadline: int) -> bool:
     """Return whether more than half of the voters signed a request to withdraw a secret ballot before its deadline.
 
     Only the time of signing matters, not that of arrival: tellers list late votes too, and no one knows a result yet. A
     request by the member who opened the ballot has no special weight, since no one can tell any more whether it came
     before the first vote.
 
-    said: the requests.
     roll: the members who may vote.
     """
-    timely = [Withdrawal(request.who, False) for request in said if request.time < deadline and request.who in roll]
+    timely = [Withdrawal(request.who, False) for request in requests if request.time < deadline and request.who in roll]
     return find_withdrawer(timely, len(roll)) is not None
 
 
@@ -110,7 +109,7 @@ def list_early_closers(instances: Iterable[CloseAttempt]) -> set[bytes]:
 
 
 def is_left_sealed(
-    said: Collection[Withdrawal],
+    requests: Collection[Withdrawal],
     roll: Mapping[Membership, object],
     instances: Sequence[CloseAttempt],
     f: int,
@@ -118,7 +117,7 @@ def is_left_sealed(
 ) -> bool:
     """Return whether honest tellers will refuse to decrypt the votes of a secret ballot because it was withdrawn.
 
-    said: the requests to withdraw it.
+    requests: the requests to withdraw it.
     roll: the members who may vote.
     instances: the attempts to close it.
     f: how many tellers may be dishonest.
@@ -126,9 +125,9 @@ def is_left_sealed(
         closed the ballot early.
     """
     early_closers = list_early_closers(instances)
-    if len(early_closers) > f or is_withdrawn_in_time(said, roll, instances[-1].deadline):
+    if len(early_closers) > f or is_withdrawn_in_time(requests, roll, instances[-1].deadline):
         return True
-    valid = [request for request in said if request.first or request.who in roll]
+    valid = [request for request in requests if request.first or request.who in roll]
     return find_withdrawer(valid, len(roll)) is not None and not any(
         early_closers.isdisjoint(quorum) for quorum in quorums
     )

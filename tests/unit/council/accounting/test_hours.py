@@ -44,7 +44,7 @@ def test_an_entry_counts_once_the_helped_person_confirms_it(world: World) -> Non
     assert [one.id for one in world.council.book.asked(membership(world, ADA))] == [shelves]
     confirm_entries(world, ADA, shelves, no=True)
     assert world.council.book.asked(membership(world, ADA)) == []
-    assert world.council.book.said(shelves, no=True) == {membership(world, ADA)}
+    assert world.council.book.list_responders(shelves, no=True) == {membership(world, ADA)}
     confirm_entries(world, CYD, shelves)
     assert get_balances(world) == {}
     confirm_entries(world, ADA, shelves)

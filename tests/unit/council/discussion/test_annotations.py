@@ -270,7 +270,7 @@ def test_dropped_annotations_return_when_an_operation_refers_to_them(world: Worl
     for annotation in (concurrent, late):
         comment(world, CYD, annotation)
         assert list_affected(world, yard) == [ben]
-    assert len(world.council.annotations.said) == 2
+    assert len(world.council.annotations.operations) == 2
     assert copy_council(world).digest() == world.council.digest()
 
 
@@ -287,15 +287,15 @@ def test_a_node_without_these_kinds_has_the_same_state_digest(monkeypatch: pytes
         return council
 
     newer = [build_council(*history) for history in histories]
-    assert {type(one.body) for council in newer for one in council.annotations.said.values()} == set(
+    assert {type(one.body) for council in newer for one in council.annotations.operations.values()} == set(
         ANNOTATION_KINDS.values()
     )
     for kind in (*ANNOTATION_KINDS, *TALK_KINDS):
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
     for council, history in zip(newer, histories, strict=True):
         older = build_council(*history)
-        assert not older.annotations.said
-        assert not older.talks.said
+        assert not older.annotations.operations
+        assert not older.talks.operations
         assert (older.digest(), older.head.digest) == (council.digest(), council.head.digest)
 
 
@@ -323,7 +323,7 @@ def test_the_last_like_of_each_present_member_counts(world: World) -> None:
 
 def test_talks_and_suggestions_can_be_hidden(world: World) -> None:
     slugs = world.say(BEN, "talk.open", {"title": 0}, texts=("Slugs",))
-    assert world.council.talks.said[slugs].author == membership(world, BEN)
+    assert world.council.talks.operations[slugs].author == membership(world, BEN)
     for target in (slugs, suggest(world, BEN, world.proposal(ADA))):
         annotate(world, CYD, "hide", target, hidden=True, reason=0, words="Rude.")
         assert world.council.annotations.folding(target, membership(world, BEN), world.council.head.members)[1]
@@ -337,8 +337,8 @@ def test_talk_and_suggestion_are_forgotten_when_the_log_no_longer_keeps_them(wor
     world.say(BEN, "talk.open", {"title": 0}, deps=before, texts=("Slugs",))
     world.say(BEN, "proposal.suggest", {"on": heating, "text": 0}, deps=(heating,), texts=("Two stoves.",))
     talks, annotations = world.council.talks, world.council.annotations
-    assert (len(talks.said), talks.changes, annotations.suggested) == (1, 1, {heating: 1})
+    assert (len(talks.operations), talks.changes, annotations.suggested) == (1, 1, {heating: 1})
     record = world.council.compose(basis)
     assert record is not None
     assert isinstance(world.insert(world.teller.seal(world.council, record)), InsertedOperation)
-    assert (talks.said, talks.changes, annotations.suggestions(heating)) == ({}, 2, [])
+    assert (talks.operations, talks.changes, annotations.suggestions(heating)) == ({}, 2, [])

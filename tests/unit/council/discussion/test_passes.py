@@ -46,7 +46,7 @@ def test_member_passes_on_only_her_own_comment_and_her_last_argument_stands():
     assert list_standing(world) == [first]
     comment, second = argue(world, ada, ABOUT, "The herons")
     assert (list_standing(world), world.council.erased(second)) == ([second], set())
-    assert world.council.passes.said[second].onward_source == comment
+    assert world.council.passes.operations[second].onward_source == comment
     erase_text(world, ada, comment)
     assert (list_standing(world), world.council.erased(second)) == ([], {0})
 
@@ -84,7 +84,9 @@ def test_seat_can_neither_end_nor_crowd_out_the_argument_of_another():
     flood = [repeat(valley, "barn 0", {**body, "seat": barn, "source": seed("n", n)}, "No") for n in range(22)]
     ours, ending = repeat(valley, "mill 0", body, "The weir"), repeat(valley, "barn 0", {**body, "seat": barn})
     assert list_standing(valley) == [*flood[:MAX_ARGUMENTS], ours]
-    assert valley.council.passes.said[ours].onward_source != valley.council.passes.said[ending].onward_source
+    assert (
+        valley.council.passes.operations[ours].onward_source != valley.council.passes.operations[ending].onward_source
+    )
 
 
 def test_anchors_and_passes_that_the_log_no_longer_keeps_are_forgotten():

@@ -222,7 +222,7 @@ def test_a_seat_that_left_gets_no_more_instructions() -> None:
 def get_verdict(sitting: FederationBallot) -> tuple[str, list[Any]]:
     """Return the verdict on whether the delegate voted as his council decided, and his choices that contradict it."""
     (report,) = sitting.parent.council.ballot_box.ballots[sitting.ballot].obedience().values()
-    assert {cast.id for cast in report.against} <= {cast.id for cast in report.said}
+    assert {cast.id for cast in report.against} <= {cast.id for cast in report.last_votes}
     return report.verdict, [cast.choice for cast in report.against]
 
 

@@ -66,4 +66,4 @@ def test_a_program_without_archives_has_the_same_state(monkeypatch: pytest.Monke
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
     older = copy_council(world)
     assert older.digest() == world.council.digest()
-    assert (list(older.items), older.archives.said) == (list(world.council.items), {})
+    assert (list(older.items), older.archives.operations) == (list(world.council.items), {})

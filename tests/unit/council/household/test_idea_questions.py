@@ -202,4 +202,4 @@ def test_a_program_without_these_kinds_has_the_same_state(world: World, monkeypa
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
     older = copy_council(world)
     assert older.digest() == world.council.digest()
-    assert (list(older.items), older.ideas.said) == (list(world.council.items), {})
+    assert (list(older.items), older.ideas.operations) == (list(world.council.items), {})

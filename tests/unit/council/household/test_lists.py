@@ -70,4 +70,4 @@ def test_a_program_without_lists_has_the_same_state(world: World, monkeypatch: p
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
     older = copy_council(world)
     assert older.digest() == world.council.digest()
-    assert (list(older.items), older.lists.said) == (list(world.council.items), {})
+    assert (list(older.items), older.lists.operations) == (list(world.council.items), {})

@@ -88,7 +88,11 @@ def test_any_member_moves_a_meeting_whose_caller_has_left(world: World) -> None:
     world.epoch()
     moved = write_meeting_op(world, BEN, "call", meeting, on=meeting, at=SEVEN + 2)
     assert get_broken_rule(world, moved) is None
-    assert (get_meeting(world).id, get_meeting(world).at, get_meeting(world).said.id) == (meeting, SEVEN + 2, moved)
+    assert (get_meeting(world).id, get_meeting(world).at, get_meeting(world).last_call.id) == (
+        meeting,
+        SEVEN + 2,
+        moved,
+    )
 
 
 def test_replies_count_only_for_the_meetings_current_time(world: World) -> None:

@@ -80,7 +80,7 @@ def test_a_request_that_does_not_count_is_listed_as_late(world: World, monkeypat
     order = open_order(world)
     first = write_order_op(world, ADA, "say", order, wants=[[0, 25, 25]])
     late = write_order_op(world, BEN, "say", order, wants=[[0, 5, 8]])
-    assert get_order(world).late == {membership(world, BEN): world.council.orders.said[late]}, "no more fit in"
+    assert get_order(world).late == {membership(world, BEN): world.council.orders.operations[late]}, "no more fit in"
     assert list(get_order(world).parts().gets) == [membership(world, ADA)]
     write_order_op(world, ADA, "say", order, wants=[])
     assert not get_order(world).late, "there is room again"
@@ -145,7 +145,7 @@ def test_dropped_operations_are_removed(world: World) -> None:
     leave(world, CYD)
     basis = tuple(world.council.heads())
     late = world.say(CYD, "order.say", {"order": order, "wants": [[1, 9, 9]]}, deps=before)
-    assert late in world.council.orders.said
+    assert late in world.council.orders.operations
     record = world.council.compose(basis)
     assert record is not None
     world.insert(world.teller.seal(world.council, record))
@@ -158,12 +158,12 @@ def test_a_program_without_this_kind_has_the_same_state(world: World, monkeypatc
     write_order_op(world, ADA, "longer", order, until=300)
     write_order_op(world, ADA, "sent", order, ben, says=[ben])
     write_order_op(world, ADA, "came", order, came=[])
-    assert {type(one.body) for one in world.council.orders.said.values()} == set(ORDER_KINDS.values())
+    assert {type(one.body) for one in world.council.orders.operations.values()} == set(ORDER_KINDS.values())
     for kind in ORDER_KINDS:
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
     older = copy_council(world)
     assert older.digest() == world.council.digest()
-    assert (list(older.items), older.orders.said) == (list(world.council.items), {})
+    assert (list(older.items), older.orders.operations) == (list(world.council.items), {})
 
 
 articles = st.lists(

@@ -130,7 +130,7 @@ def test_a_departed_members_late_operations_are_dropped(world: World) -> None:
     leave(world, CYD)
     basis = tuple(world.council.heads())
     late = world.say(CYD, "quick.say", {"ask": ask, "says": [[0, "yes"]]}, deps=before)
-    assert late in world.council.quick.said
+    assert late in world.council.quick.operations
     record = world.council.compose(basis)
     assert record is not None
     world.insert(world.teller.seal(world.council, record))
@@ -152,4 +152,4 @@ def test_a_program_without_this_kind_has_the_same_state(world: World, monkeypatc
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
     older = copy_council(world)
     assert older.digest() == world.council.digest()
-    assert (list(older.items), older.quick.said) == (list(world.council.items), {})
+    assert (list(older.items), older.quick.operations) == (list(world.council.items), {})

@@ -226,12 +226,12 @@ def test_a_program_without_this_kind_has_the_same_state(world: World, monkeypatc
     offer = write_rota_op(world, ADA, "swap", march, list=march, shift=0)
     write_rota_op(world, BEN, "take", offer, swap=offer)
     adopt(world, text, ADA, BEN, CYD)
-    assert {type(one.body) for one in world.council.rota.said.values()} == set(ROTA_KINDS.values())
+    assert {type(one.body) for one in world.council.rota.operations.values()} == set(ROTA_KINDS.values())
     for kind in ROTA_KINDS:
         monkeypatch.delitem(kinds.OPERATION_KINDS, kind)
     older = copy_council(world)
     assert older.digest() == world.council.digest()
-    assert (list(older.items), older.rota.said) == (list(world.council.items), {})
+    assert (list(older.items), older.rota.operations) == (list(world.council.items), {})
 
 
 @pytest.mark.parametrize(

@@ -180,7 +180,7 @@ def test_program_that_may_suggest_cannot_write_a_version(street: tuple[World, li
     )
     write("talk.like", {"on": suggestion, "likes": True}, suggestion)
     council, owner = world.council, membership(world, ben)
-    assert (council.annotations.said[suggestion].author, council.talks.said[talk].author) == (owner, owner)
+    assert (council.annotations.operations[suggestion].author, council.talks.operations[talk].author) == (owner, owner)
     assert council.annotations.likers(suggestion, council.head.members) == [owner]
     version = {"proposal": proposal, "replaces": proposal, "text": 0}
     assert broken_rule(world.insert(world.draft(BOT, "proposal.amend", version, (proposal,), contents=words)))

@@ -63,7 +63,7 @@ class Tiers:
     def read(self, tier):
         """Return the attachments of all passes that a tier's teller has stored in its own council."""
         service, id = self.services[tier], self.worlds[tier].council.id
-        envelopes = [service.find_envelope(id, one) for one in service.councils[id].passes.said]
+        envelopes = [service.find_envelope(id, one) for one in service.councils[id].passes.operations]
         return [content.data.decode() for one in envelopes for content in one.contents if content]
 
     def list_holders(self, words):
@@ -122,7 +122,7 @@ async def test_long_arguments_and_invented_subjects_stay_at_home(tiers):
     await tiers.carry()
     assert tiers.read(1) == ["é" * 2000]
     council = tiers.valley.world.council
-    (row,) = (council.dag.rows[id] for id in council.passes.said)
+    (row,) = (council.dag.rows[id] for id in council.passes.operations)
     quota = StorageQuota(council, lambda: [(row, 4000)], lambda: 4000)
     assert (
         quota.get_free_bytes(row)

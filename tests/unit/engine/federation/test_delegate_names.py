@@ -84,7 +84,7 @@ class Valley(DelegateFederation):
             for id in stored.dag.ids:
                 if id not in above.council:
                     above.insert(service.find_envelope(stored.id, id))
-            envelopes = [service.find_envelope(stored.id, id) for id in stored.passes.said]
+            envelopes = [service.find_envelope(stored.id, id) for id in stored.passes.operations]
             return [content.data.decode() for one in envelopes for content in one.contents if content]
 
     def show(self, who=None):
@@ -125,7 +125,7 @@ async def test_name_is_given_corrected_withdrawn_and_given_again(valley):
     valley.give(valley.dan, None)
     assert (await valley.carry(), valley.show()) == ([], LABEL)
     home = valley.oak.world.council
-    assert all(home.erased(id) for id in (*home.passes.said, *home.discussion.remarks))
+    assert all(home.erased(id) for id in (*home.passes.operations, *home.discussion.remarks))
     valley.late += HOUR_MS
     valley.give(valley.dan, "Daniel")
     assert (await valley.carry(), valley.show()) == (["Daniel"], f"Daniel ({LABEL})")

@@ -146,7 +146,7 @@ def test_the_flow_chart_shows_the_counted_votes() -> None:
 def test_each_project_has_a_line_in_the_chart() -> None:
     lines = list_project_lines(count_election(BUDGET, "equal-shares-cost/1", None))
     assert [(line.project, line.bought) for line in lines] == [(0, True), (1, True), (2, False), (3, False)]
-    assert [line.said for line in lines] == [
+    assert [line.explanation for line in lines] == [
         "2 paid, each at most 15",
         "2 paid, each at most 15; 1 gave all they had left",
         "2 wanted it and had 35 left",
@@ -163,7 +163,7 @@ def test_raised_shares_and_added_projects_are_explained() -> None:
         "equal-shares-cost-add1-utilitarian/1",
         None,
     )
-    assert [line.said for line in list_project_lines(count)] == [
+    assert [line.explanation for line in list_project_lines(count)] == [
         "1 paid, each at most 9",
         "added from what was left, which is then 9",
         "1 wanted it, but only 9 is left",

@@ -74,7 +74,7 @@ async def test_erased_edits_do_not_count(hall: CouncilOnNode) -> None:
     await hall.settle()
     answer = bench.list_comments()[0]
     assert (answer.text, answer.erased, answer.edited, bench.earlier(comment)) == (None, True, None, [])
-    assert larch in hall.council.annotations.said
+    assert larch in hall.council.annotations.operations
 
 
 async def test_contact_details_cannot_be_edited(hall: CouncilOnNode) -> None:

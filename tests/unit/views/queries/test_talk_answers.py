@@ -41,9 +41,9 @@ def test_talks_and_suggestions_have_titles(tmp_path: Path) -> None:
             describe_operation(service, council, id, "").partition(" ")[2] for id in (moles, on_talk, on_suggestion)
         ] == ["began a talk about 'Moles'", "commented on 'Moles'", "commented on a suggestion for 'Buy paint'"]
         assert {line.title: line.comments for line in list_talk_lines(service, council)} == {"Paint": 0, "Moles": 1}
-        answer = build_talk_answer(service, council, council.talks.said[moles])
+        answer = build_talk_answer(service, council, council.talks.operations[moles])
         assert (answer.text, [comment.text for comment in answer.comments]) == ("They are back.", ["Again?"])
-        assert [build_talk_answer(service, council, council.talks.said[id]).erased for id in (paint, gone)] == [
+        assert [build_talk_answer(service, council, council.talks.operations[id]).erased for id in (paint, gone)] == [
             False,
             True,
         ]

@@ -217,7 +217,7 @@ class Region:
         # A node without the region's log cannot tell to which proposal the ballot belongs.
         discuss(self.mill.world, self.mill.people[0], {**about, "on": ballot}, "Said at home.")
         copy = carry(self.valley, 0, about, argue(self.mill.world, self.mill.people[1], about, "Smoke.")[0], "Smoke.")
-        carry(self.top, 0, about, self.valley.world.council.passes.said[copy].onward_source, "Smoke.", "Mill")
+        carry(self.top, 0, about, self.valley.world.council.passes.operations[copy].onward_source, "Smoke.", "Mill")
 
 
 @pytest.fixture(scope="module")

@@ -183,7 +183,7 @@ def _build_minutes(
         seal=answer.seal,
         checked=checked,
         warnings=(*(f"Warning: {proof.words}." for proof in answer.equivocations), *filter(None, [answer.doubt])),
-        said=tuple(filter(None, notes)),
+        unsigned_notes=tuple(filter(None, notes)),
         changes=([answer.effect_title], *_list_changes(answer.effect_rows)) if answer.effect_title else (),
     )
 

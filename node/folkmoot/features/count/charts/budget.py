@@ -31,14 +31,14 @@ class ProjectLine:
     project: the project's index.
     bought: whether the project is funded.
     covered: the amount of its cost that its supporters could pay.
-    said: a few words on why it was funded or not.
+    explanation: a few words on why it was funded or not.
     """
 
     project: int
     cost: Fraction
     bought: bool
     covered: Fraction
-    said: str
+    explanation: str
 
 
 def list_project_lines(counted: CountedElection) -> list[ProjectLine]:
@@ -181,12 +181,17 @@ def _draw_row(
     label = f"{index + 1}. {name}" if line.bought else name
     if isinstance(id, str) and id != name:
         label = f"{label}  [{id}]"
-    reserved = estimate_width(line.said, 13) + estimate_width(cost, 15) + 52
+    reserved = estimate_width(line.explanation, 13) + estimate_width(cost, 15) + 52
     shown = shorten_to_width(label, 15, row_width - reserved)
     drawing.text(left, y + 18, shown, size=15, bold=line.bought, colour=TEXT_COLOUR)
     drawing.text(left + row_width, y + 18, cost, size=15, anchor="end", bold=line.bought)
     drawing.text(
-        left + row_width - estimate_width(cost, 15) - 16, y + 18, line.said, size=13, anchor="end", colour=HINT_COLOUR
+        left + row_width - estimate_width(cost, 15) - 16,
+        y + 18,
+        line.explanation,
+        size=13,
+        anchor="end",
+        colour=HINT_COLOUR,
     )
     width = max(float(line.cost) * scale, 2)
     drawing.rect(left, y + 27, width, _BAR_HEIGHT, mix_colour(colour, 1 if line.bought else 0.18), round=3)

@@ -115,7 +115,7 @@ def list_operation_files(service: CouncilSource, council: Council, id: bytes) ->
     record = (
         discussion.proposals[discussion.proposal_of[id]].versions[id]
         if id in discussion.proposal_of
-        else council.talks.said.get(id)
+        else council.talks.operations.get(id)
     )
     return [] if record is None else list_attached_files(service, council, id, record.body.files or ())
 

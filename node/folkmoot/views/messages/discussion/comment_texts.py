@@ -73,7 +73,7 @@ def hide_erased_quote(council: Council, operation: bytes, text: str) -> str:
     """
     if not text.startswith(">"):
         return text
-    edit = council.annotations.said.get(operation)
+    edit = council.annotations.operations.get(operation)
     remark = council.discussion.remarks.get(edit.body.on if edit and isinstance(edit.body, EditComment) else operation)
     if remark is None or remark.on not in council.discussion.proposal_of:
         return text

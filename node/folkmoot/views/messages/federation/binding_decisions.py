@@ -105,10 +105,10 @@ def describe_binding_outcome(answer: BindingAnswer, reader: Reader) -> str:
     if answer.passed is None:
         return describe_text_outcome(get_text_outcome(answer), council, reader)
     if answer.passed.agreed:
-        said = reader.language.gettext("%(council)s said yes.", council=council)
+        answer_sentence = reader.language.gettext("%(council)s said yes.", council=council)
     else:
-        said = reader.language.gettext(_SIDE_TEXTS["too few"], councils=council)
-    return f"{said} {_describe_wait(answer.passed, reader)}"
+        answer_sentence = reader.language.gettext(_SIDE_TEXTS["too few"], councils=council)
+    return f"{answer_sentence} {_describe_wait(answer.passed, reader)}"
 
 
 def _describe_wait(passed: PassedAnswer, reader: Reader) -> str:

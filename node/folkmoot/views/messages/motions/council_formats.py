@@ -196,7 +196,7 @@ class CouncilFormats(EffectFormats):
             title = read_relayed_words(self._service, ballot).title if is_relayed_text else None
             describe = describe_title_within if council.id == self.effect.get("parent") else describe_ballot_title
             return title or describe(self._service, council, ballot)
-        if (talk := council.talks.said.get(id)) is not None:
+        if (talk := council.talks.operations.get(id)) is not None:
             return load_title(self._service, council, id, talk.body.title)
         referral = find_referral(council, id)
         is_charter = referral is not None and referral.effect["kind"] == "charter"

@@ -105,7 +105,7 @@ def _follow_vote(facts: BallotFacts, id: bytes) -> ProgressAnswer:
     if (
         compliance
         and compliance.point.id in (counted or ())
-        and cast in compliance.said
+        and cast in compliance.last_votes
         and cast not in compliance.against
     ):
         if compliance.point.is_lead:

@@ -87,7 +87,7 @@ def find_informed_replies(council: Council, replies: Mapping[bytes, bytes]) -> s
 def get_comment_subject(council: Council, operation: bytes) -> bytes:
     """Return the proposal, ballot, motion or question that a discussion is about, given any comment in it."""
     discussion = council.discussion
-    annotations = council.annotations.said
+    annotations = council.annotations.operations
     while operation in discussion.remarks or operation in annotations:
         operation = (
             discussion.remarks[operation].on if operation in discussion.remarks else annotations[operation].body.on

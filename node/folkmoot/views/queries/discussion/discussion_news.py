@@ -135,7 +135,7 @@ class _EventFinder:
         council = self._council
         ids: list[bytes] = [suggestion.id for suggestion, _ in _list_suggestions(council)]
         ids += [statement.id for statement in _list_statements(council)]
-        ids += [*council.talks.said, *self._blocks]
+        ids += [*council.talks.operations, *self._blocks]
         return [*council.discussion.since(self._since), *(id for id in ids if council.time_of(id) > self._since)]
 
     def list_operations_after(self, position: int) -> list[bytes]:
@@ -144,8 +144,8 @@ class _EventFinder:
         later = council.dag.ids[position + 1 :]
         sources: tuple[Container[bytes], ...] = (
             council.discussion.remarks,
-            council.annotations.said,
-            council.talks.said,
+            council.annotations.operations,
+            council.talks.operations,
             self._blocks,
         )
         candidates = {id for source in sources for id in filter(source.__contains__, later)}
@@ -172,7 +172,7 @@ class _EventFinder:
 
     def _read_text(self, id: bytes) -> str | None:
         council = self._council
-        if id in council.discussion.remarks or id in council.talks.said or council.annotations.suggestion(id):
+        if id in council.discussion.remarks or id in council.talks.operations or council.annotations.suggestion(id):
             return read_announced_text(self._service, council, id)
         if is_hidden(council, id):
             return None
@@ -201,7 +201,7 @@ class _EventFinder:
     def _is_answered(self, target: bytes) -> bool:
         """Return whether a message on `target` answers something that the member wrote."""
         council = self._council
-        if target in council.anchors.said:
+        if target in council.anchors.operations:
             return False
         return self._me in (get_writer(council, target), get_writer(council, find_comment_target(council, target)))
 
@@ -209,7 +209,7 @@ class _EventFinder:
         """Return whether `id` is a comment on a topic as a whole, and not an objection."""
         council = self._council
         is_topic = (
-            target in council.talks.said
+            target in council.talks.operations
             or target in council.discussion.proposal_of
             or target in council.ballot_box.ballots
         )
@@ -254,14 +254,14 @@ def _find_target(council: Council, id: bytes) -> bytes | None:
     """Return what a message answers, or the id itself if it begins a talk. None for other operations."""
     if (message := council.discussion.remarks.get(id) or council.annotations.suggestion(id)) is not None:
         return message.on
-    if (annotation := council.annotations.said.get(id)) is not None and isinstance(annotation.body, Touch):
+    if (annotation := council.annotations.operations.get(id)) is not None and isinstance(annotation.body, Touch):
         return annotation.body.on if annotation in council.annotations.touched(annotation.body.on) else None
-    return id if id in council.talks.said else None
+    return id if id in council.talks.operations else None
 
 
 def _find_shared_draft(council: Council, id: bytes) -> bytes | None:
     """Return the proposal that this operation first called a draft, if it still is one."""
-    label = council.annotations.said.get(id)
+    label = council.annotations.operations.get(id)
     if label is None or not isinstance(label.body, MarkDraft) or council.erased(label.body.on):
         return None
     first = next(one for one in council.annotations.about(label.body.on) if isinstance(one.body, MarkDraft))
@@ -300,9 +300,10 @@ def list_written(council: Council, me: bytes, subject: bytes) -> list[bytes]:
 
 
 def _list_statements(council: Council) -> list[Annotation]:
-    said = council.annotations.said
+    annotations = council.annotations.operations
     return _CACHES.setdefault(council, _Cache()).statements.of(
-        (council.head, len(said)), lambda: [one for one in said.values() if isinstance(one.body, Touch | MarkDraft)]
+        (council.head, len(annotations)),
+        lambda: [one for one in annotations.values() if isinstance(one.body, Touch | MarkDraft)],
     )
 
 

@@ -94,10 +94,10 @@ def find_discussion(council: Council, operation: bytes) -> bytes:
         chain.append(operation)
         operation = roots.get(operation) or remarks[operation].on
     roots.update(dict.fromkeys(chain, operation))
-    annotation = council.annotations.said.get(operation)
+    annotation = council.annotations.operations.get(operation)
     if annotation is not None:
         operation = annotation.body.on
-    if operation in council.anchors.said:
+    if operation in council.anchors.operations:
         return list_roots(council, operation)[0]
     if (question := hooks.find_question.ask(council, operation)) is not None:
         return question
@@ -110,7 +110,7 @@ def list_roots(council: Council, subject: bytes) -> list[bytes]:
 
     For an anchor, these are all anchors of its subject.
     """
-    if (anchor := council.anchors.said.get(subject)) is not None:
+    if (anchor := council.anchors.operations.get(subject)) is not None:
         return council.anchors.about(anchor.body.council, anchor.body.on)
     proposal = council.discussion.proposals.get(subject)
     if proposal is None:
@@ -129,7 +129,7 @@ def list_contributions(council: Council, subject: bytes) -> list[bytes]:
 
 def get_writer(council: Council, operation: bytes) -> bytes | None:
     """Return the membership of an operation's author. None for the founding one, which stands for the whole council."""
-    record = council.discussion.remarks.get(operation) or council.annotations.said.get(operation)
+    record = council.discussion.remarks.get(operation) or council.annotations.operations.get(operation)
     if record is not None:
         return record.author
     return None if operation == council.id else council.membership_of(operation)
@@ -158,7 +158,7 @@ def read_announced_text(service: CouncilSource, council: Council, id: bytes) -> 
     if council.annotations.about(id) and is_hidden(council, id):
         return None
     erased = council.erased(id)
-    if (talk := council.talks.said.get(id)) is not None:
+    if (talk := council.talks.operations.get(id)) is not None:
         texts = title_text(service, council, id, talk.body.title), attachment_text(service, council, id, talk.body.text)
         return None if talk.body.title in erased else "\n".join(filter(None, texts))
     if (suggestion := council.annotations.suggestion(id)) is not None:

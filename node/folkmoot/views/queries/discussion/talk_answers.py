@@ -20,7 +20,7 @@ def list_talk_lines(service: CouncilSource, council: Council, most: int | None =
     most: the maximum number to return.
     """
     names = PeopleNames(service, council)
-    talks = [talk for talk in council.talks.said.values() if talk.body.title not in council.erased(talk.id)]
+    talks = [talk for talk in council.talks.operations.values() if talk.body.title not in council.erased(talk.id)]
     return [
         TalkLine(
             talk=format_operation_id(talk.id),

@@ -33,6 +33,6 @@ def _index_by_talk(council: Council) -> dict[bytes, list[bytes]]:
     index = dict[bytes, list[bytes]]()
     for id in council.discussion.proposals:
         for row in dag.deps(dag.rows[id]):
-            if dag.ids[row] in council.talks.said:
+            if dag.ids[row] in council.talks.operations:
                 index.setdefault(dag.ids[row], []).append(id)
     return {talk: sorted(ids, key=lambda id: (council.time_of(id), id)) for talk, ids in index.items()}

@@ -455,7 +455,7 @@ async def _build_answer(service: CouncilSource, home: Council, id: bytes) -> Ask
     question = None if ballot is None else build_shown_question(names, ballot)
     route = None if ballot is None else find_list_route(service, home, ballot)
     instruction = own_instruction(home, council.id, item.id) if route is None else own_instruction(home, *route.key)
-    aliases = {home.anchors.said[id].body.on for id in tiers[0].list_anchors()} - {about.on}
+    aliases = {home.anchors.operations[id].body.on for id in tiers[0].list_anchors()} - {about.on}
     return AskedItem(
         **{name: value for name, value in asdict(line).items() if name not in ("passed", "takes_lists")},
         **build_relay_notes(service, ballot)._asdict(),

@@ -138,7 +138,7 @@ def _build_vote(council: Council, votes: _BallotVotes, seat: Membership) -> Dele
     device = _find_device(council, votes, seat)
     counted = _find_counted_vote(votes, seat, device)
     # Prefer a vote that was on time to a later one that was not.
-    on_time = [*(() if compliance is None else compliance.said), *(() if counted is None else (counted,))]
+    on_time = [*(() if compliance is None else compliance.last_votes), *(() if counted is None else (counted,))]
     own = _find_latest(cast for cast in on_time if cast.device == device)
     if own is None:
         own = _find_latest(cast for cast in casts if cast.device == device)

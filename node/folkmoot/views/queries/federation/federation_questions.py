@@ -158,7 +158,7 @@ def list_open_texts(
     proposed = list_proposed_up(service, council)
     if any(id not in service.councils for id in council.head.parents):
         # A suggestion names a version above, which cannot be recognised without that council's log.
-        anchored = {one.body.on for one in council.anchors.said.values()}
+        anchored = {one.body.on for one in council.anchors.operations.values()}
         proposed |= {council.discussion.proposal_of[id] for id in anchored if id in council.discussion.proposal_of}
     passing = {id for id in proposed if is_draft(council, id)}
     for proposal in (one for one in council.discussion.proposals.values() if one.id not in passing):

@@ -49,7 +49,9 @@ class SubjectReader:
 
     def list_anchors(self) -> list[bytes]:
         """List the anchors, in the order of the log."""
-        found = (one for one in self.council.anchors.said.values() if self._is_subject(one.body.council, one.body.on))
+        found = (
+            one for one in self.council.anchors.operations.values() if self._is_subject(one.body.council, one.body.on)
+        )
         return [one.id for one in sorted(found, key=lambda one: (one.depth, one.id))]
 
     def list_passes(self) -> list[Argument]:
@@ -162,7 +164,7 @@ def describe_changed_lines(before: str, after: str, title: str | None, language:
 
 def list_received_arguments(service: CouncilSource, council: Council, id: bytes) -> list[CommuneArguments]:
     """List what the communes' members have told a council about its ballot, proposal or version `id`."""
-    if not council.passes.said:
+    if not council.passes.operations:
         return []
     reader = SubjectReader(service, council, find_subject(service.councils, council.id, id))
     return [group for group in reader.group_arguments(reader.list_passes()) if group.arguments]

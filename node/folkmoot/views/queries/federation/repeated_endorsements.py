@@ -39,8 +39,8 @@ def list_answers(service: CouncilSource, council: Council, ballot: Ballot) -> tu
     earlier = dict[str, str]()
     if previous is not None and cause is not None:
         earlier = dict.fromkeys(_list_silent_approvers(council, previous), "yes")
-        said = list_endorsers(service, council, previous)
-        earlier |= {one.council: one.state for one in said if one.state in ("yes", "no", "abstain")}
+        earlier_endorsers = list_endorsers(service, council, previous)
+        earlier |= {one.council: one.state for one in earlier_endorsers if one.state in ("yes", "no", "abstain")}
     elif same and not ballot.certified and (approvers := _list_silent_approvers(council, ballot)):
         cause = "split"
         earlier = dict.fromkeys(approvers, "yes")

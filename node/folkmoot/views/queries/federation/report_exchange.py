@@ -78,7 +78,7 @@ class ReportExchange:
             *(
                 part
                 for one in self._view.councils.values()
-                for part in (one.head, one.ballot_box.results, len(one.passes.said))
+                for part in (one.head, one.ballot_box.results, len(one.passes.operations))
             ),
             *(held.report for held in list_held_reports(self._view, council)),
         ]

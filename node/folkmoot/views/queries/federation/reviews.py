@@ -29,13 +29,13 @@ class _ReviewedCouncil:
 
     heard: id of a text -> the part of its review that has reached the log of `council`, which is the part that has an
         effect.
-    said: id of a text -> its full review according to the reviewer's own log; empty if this node lacks that log.
+    full_reviews: id of a text -> its review according to the reviewer's own log; empty if this node lacks that log.
     """
 
     council: Council
     reviewer: bytes
     heard: dict[bytes, TextReview]
-    said: dict[bytes, TextReview]
+    full_reviews: dict[bytes, TextReview]
     answers: dict[bytes, tuple[str, int]]
     """Id of a question -> its answer, and the number of the council's signed state in which it was given."""
 
@@ -107,7 +107,7 @@ def _list_subjects(reviewed: _ReviewedCouncil) -> list[bytes]:
     adopted = sorted(head.adopted.values(), key=lambda text: (-text.epoch, text.version))
     amendment = [] if head.amendment is None else [head.amendment.charter.digest()]
     known = {*amendment, head.charter.digest(), *reviewed.council.discussion.proposal_of}
-    questioned = [subject for subject in (*reviewed.heard, *reviewed.said) if subject in known]
+    questioned = [subject for subject in (*reviewed.heard, *reviewed.full_reviews) if subject in known]
     return list(dict.fromkeys([*amendment, *(text.version for text in adopted), *questioned]))
 
 
@@ -161,7 +161,7 @@ def _build_questions(reviewed: _ReviewedCouncil, subject: bytes, limit: int) -> 
     limit: how many questions the charter allows; further ones are void.
     """
     received = reviewed.heard.get(subject, TextReview()).questions
-    in_transit = [text for text in reviewed.said.get(subject, TextReview()).questions if text not in received]
+    in_transit = [text for text in reviewed.full_reviews.get(subject, TextReview()).questions if text not in received]
     for index, text in enumerate([*received, *in_transit]):
         question_id = compute_question_id(subject, text)
         answer, epoch = reviewed.answers.get(question_id, (None, None))
@@ -191,7 +191,7 @@ def _find_second_reading(
     subject: the id of the text.
     """
     council = reviewed.council
-    reason = reviewed.heard.get(subject, TextReview()).stay or reviewed.said.get(subject, TextReview()).stay
+    reason = reviewed.heard.get(subject, TextReview()).stay or reviewed.full_reviews.get(subject, TextReview()).stay
     epoch = council.head.stayed.get(subject)
     if epoch is None and (not reason or state == "in force"):
         return None

@@ -53,7 +53,7 @@ class FormerVote(NamedTuple):
     """
 
     name: str
-    said: str
+    choice: str
     is_overruled: bool
     is_cancelled: bool
 

@@ -238,8 +238,8 @@ class TierQuestion:
     def list_insisting(self, commune: Council) -> frozenset[bytes]:
         """Return the members who have said how to vote in each contrary or reopened ballot."""
         due = [*self.list_contrary(commune), *self.list_reopened(commune)]
-        said = (list_supporters(commune, one.ballot.id) for one in due)
-        return frozenset[bytes](commune.head.members).intersection(*said)
+        supporters = (list_supporters(commune, one.ballot.id) for one in due)
+        return frozenset[bytes](commune.head.members).intersection(*supporters)
 
 
 def list_supporters(council: Council, ballot: bytes) -> frozenset[bytes]:

@@ -38,7 +38,7 @@ def _find_using_version(service: CouncilSource, home: Council, text: UpwardPropo
     rivals = QuestionOutcomes(service, council).statuses.list_open(proposal)[:_MAX_RIVALS]
     versions = [find_current_text(council, proposal).version, find_base_version(council, proposal)]
     for version in (*versions, *(one.version for one in rivals)):
-        is_used = find_taking_version(service, council, council.annotations.said[id], body, version)
+        is_used = find_taking_version(service, council, council.annotations.operations[id], body, version)
         if is_used and find_version_above(service, home, version.id):
             return version.id
     return None

@@ -214,7 +214,7 @@ def _map_requests(service: CouncilSource, home: Council) -> dict[About, _Request
 
     A member replaces her own, but never someone else's, by naming another version or another tier on the same way.
     """
-    anchors = [one for one in home.anchors.said.values() if one.body.on in home.discussion.proposal_of]
+    anchors = [one for one in home.anchors.operations.values() if one.body.on in home.discussion.proposal_of]
     ways = {end: _find_way(service, home, end) for end in {one.body.council for one in anchors}}
     latest = {
         (one.author, way.parent, home.discussion.proposal_of[one.body.on]): (one.body, way._replace(anchor=one))
@@ -248,7 +248,7 @@ def _follow_onward(
     middle = service.councils[request.parent]
     if copy.passed is None or (way := _find_way(service, middle, about.council)) is None:
         return None
-    anchor = middle.anchors.said[middle.anchors.about(about.council, copy.passed)[-1]]
+    anchor = middle.anchors.operations[middle.anchors.about(about.council, copy.passed)[-1]]
     onward = _Request(way.parent, anchor, get_earliest(request.left_at, way.left_at))
     return _build_answer(service, middle, About(about.council, copy.passed), onward, below)
 

@@ -21,7 +21,7 @@ def map_amended_versions(service: CouncilSource, home: Council) -> dict[bytes, b
     """
     discussion = home.discussion
     amended = dict[bytes, bytes]()
-    for anchor in sorted(home.anchors.said.values(), key=lambda one: (one.depth, one.id)):
+    for anchor in sorted(home.anchors.operations.values(), key=lambda one: (one.depth, one.id)):
         proposal = discussion.proposal_of.get(anchor.body.on)
         is_own = proposal is not None and discussion.proposals[proposal].author == anchor.author
         if proposal is not None and is_own and find_amended_council(service, home, anchor.body.council):
@@ -36,7 +36,7 @@ def read_reason(service: CouncilSource, council: Council, version: bytes) -> str
     """
     discussion = council.discussion
     proposal = discussion.proposals[discussion.proposal_of[version]]
-    requests = (one for one in council.anchors.said.values() if one.body.on in proposal.versions)
+    requests = (one for one in council.anchors.operations.values() if one.body.on in proposal.versions)
     asked_at = min((one.depth for one in requests if one.author == proposal.author), default=0)
     comments = ((discussion.remarks[id], id) for id in discussion.thread.get(version, ()))
     earlier = [(one.depth, id) for one, id in comments if one.author == proposal.author and one.depth < asked_at]

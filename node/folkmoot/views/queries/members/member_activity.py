@@ -60,7 +60,7 @@ def _iterate_contributions(service: CouncilSource, council: Council, membership:
         for ballot in ballots.values()
         if ballot.opener == membership and find_standing(service, council, ballot).phase != "failed"
     }
-    times |= {one.id: one.time for one in council.talks.said.values() if one.author == membership}
+    times |= {one.id: one.time for one in council.talks.operations.values() if one.author == membership}
     changes = dict(_list_changes(council, membership))
     times |= changes
     started = sorted(((time, id) for id, time in times.items()), reverse=True)
@@ -76,7 +76,7 @@ def _iterate_contributions(service: CouncilSource, council: Council, membership:
             yield Contribution("asked", id, time, find_title(service, council, id))
         elif id in changes:
             yield Contribution("suggested", id, time, find_title(service, council, id))
-        elif id in council.talks.said:
+        elif id in council.talks.operations:
             if not is_hidden(council, id) and (title := find_title(service, council, id)):
                 yield Contribution("began", id, time, title)
         elif not is_withdrawn_question(council, subject := get_comment_subject(council, id)) and (

@@ -254,7 +254,7 @@ def _build_answer(
     keys = KeyCheck()
     depth = 0
     roll = council.head.members
-    lost, said = ([], {}) if successor is None else find_loss(successor.number)
+    lost, lost_by_member = ([], {}) if successor is None else find_loss(successor.number)
     if successor is not None:
         tellers = [format_node_key(teller.node) for teller in successor.state.tellers]
         keys = check_keys(service, council, [(teller.key, teller.node) for teller in successor.state.tellers])
@@ -294,7 +294,7 @@ def _build_answer(
         depth=depth,
         state=offer_state,
         lost=lost,
-        said=said,
+        said=lost_by_member,
         key_warnings=list(keys.warnings),
         key_refusal=keys.refusal,
     )

@@ -172,10 +172,10 @@ def _find_epoch_delay(council: Council, now: int, lost: Set[bytes]) -> _Delay | 
     else:
         counts = () if council.head.forming else map(council.count, council.pending().motions.values())
         causes = [tuple(count.assents) for count in counts if count.met and not count.idle]
-    times = list(filter(None, map(unabsorbed.said_at, causes)))
+    times = list(filter(None, map(unabsorbed.find_last_signing_time, causes)))
     is_overdue = could_be_overdue and any(time <= now - _PATIENCE_MS for time in times)
     if not (is_overdue or (lost and times)):
         return None
     begun = council.ballot_box.epochs.get(link.digest)
-    done = set() if begun is None else set(begun.agreement.said)
+    done = set() if begun is None else set(begun.agreement.messages_by_teller)
     return _Delay(_DECISION if is_overdue else _AGREED, link.tellers, done, is_overdue)

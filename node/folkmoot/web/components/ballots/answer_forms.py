@@ -101,7 +101,7 @@ def _build_ballot_form(visit: Visit, ballot: Ballot) -> AnswerForm | None:
     context = {
         "it": details,
         "voices": list_voices(visit, ballot.id),
-        "said": None if own_cast is None else format_choice(details.question, own_cast.choice, reader.language),
+        "own_answer": None if own_cast is None else format_choice(details.question, own_cast.choice, reader.language),
         "answers": _list_answers(details, reader.language),
     }
     return AnswerForm("answer_ballot.html", context, details.title, details.deadline)

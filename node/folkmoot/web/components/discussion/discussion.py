@@ -131,7 +131,9 @@ def list_message_ids(council: Council, *subjects: bytes) -> list[bytes]:
         }
         ids.update(id for id, body in last.values() if body.touched and body.text is not None)
         ids.update(
-            id for id in roots if id in council.talks.said or (id != subject and id in council.discussion.proposal_of)
+            id
+            for id in roots
+            if id in council.talks.operations or (id != subject and id in council.discussion.proposal_of)
         )
         ids.update(list_contributions(council, subject))
     return sorted(ids, key=council.dag.rows.__getitem__)

@@ -122,7 +122,7 @@ def build_erasure(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, 
         for is_own in (True, False)
     )
     suggestions = sum(
-        one.text not in council.erased(said.id) for said, one in council.annotations.suggestions(version.id)
+        one.text not in council.erased(annotation.id) for annotation, one in council.annotations.suggestions(version.id)
     )
     return Erasure(" ".join(map(str, sorted(indexes))), suggestions, own, others, len(erasable) < len(later))
 

@@ -72,7 +72,9 @@ def list_notices(visit: Visit, statuses: ProposalStatuses, proposal: Proposal, s
         name = visit.names.person(proposal.author).name
         notices.append(Notice(language.gettext("%(name)s has left. Anyone can propose a changed text.", name=name)))
     dag = visit.council.dag
-    for talk in (dag.ids[row] for row in dag.deps(dag.rows[proposal.id]) if dag.ids[row] in visit.council.talks.said):
+    for talk in (
+        dag.ids[row] for row in dag.deps(dag.rows[proposal.id]) if dag.ids[row] in visit.council.talks.operations
+    ):
         if any(made is proposal for made in list_talk_proposals(visit.service, visit.council, talk)):
             notices.append(
                 Notice(

@@ -36,7 +36,7 @@ class TalkText(NamedTuple):
 
 def get_talk(visit: Visit, id: str) -> Talk:
     """Return the talk with this id. Raises `AccessDenied` if there is none."""
-    talk = visit.council.talks.said.get(parse_operation_id(id))
+    talk = visit.council.talks.operations.get(parse_operation_id(id))
     if talk is None:
         raise AccessDenied
     return talk

@@ -58,8 +58,8 @@ def map_last_messages(visit: Visit, first: int) -> dict[bytes, bytes]:
     council = visit.council
     last = dict[bytes, bytes]()
     remarks = council.discussion.remarks
-    talks = council.talks.said
-    annotations = council.annotations.said
+    talks = council.talks.operations
+    annotations = council.annotations.operations
     versions = council.discussion.proposal_of
     find_subject = cache(partial(find_discussion, council))
     for id in reversed(council.dag.ids[first:]):
@@ -112,5 +112,5 @@ def shorten_words(visit: Visit, text: str) -> str:
 
 def find_shown_title(visit: Visit, topic: bytes) -> str | None:
     """Return the title of a proposal, vote or talk. That of a hidden, muted or erased talk only names its author."""
-    talk = visit.council.talks.said.get(topic)
+    talk = visit.council.talks.operations.get(topic)
     return find_title(visit.service, visit.council, topic) if talk is None else build_talk_heading(visit, talk).title

@@ -56,7 +56,7 @@ def read_visible(visit: Visit, id: bytes) -> str | None:
     council = visit.council
     if find_muted(visit, [get_writer(council, id)]):
         return None
-    if id in council.discussion.remarks or id in council.talks.said or council.annotations.suggestion(id):
+    if id in council.discussion.remarks or id in council.talks.operations or council.annotations.suggestion(id):
         return read_announced_text(visit.service, council, id)
     return None if is_hidden(council, id) else ""
 
@@ -71,7 +71,7 @@ def read_new(visit: Visit, subject: bytes, *, with_first: bool = False) -> dict[
     if visit.is_for_download or first == len(council.dag.ids):
         return {}
     ids = list_contributions(council, subject)
-    if with_first and (subject in council.talks.said or is_draft(council, subject)):
+    if with_first and (subject in council.talks.operations or is_draft(council, subject)):
         ids = [subject, *ids]
     new = (id for id in ids if council.dag.rows[id] >= first and get_writer(council, id) != visit.me)
     return {id: text for id in new if (text := read_visible(visit, id)) is not None}

@@ -55,15 +55,15 @@ def list_voices(visit: Visit, id: bytes, ballot: Ballot | bytes | None = None, a
     messages = [one for one in list_contributions(council, find_discussion(council, subject)) if one in remarks]
     found = dict[bytes, Voice]()
 
-    def add(member: bytes, kind: Kind, said: bytes, words: str | None) -> None:
-        words = "" if is_hidden(council, said) or find_muted(visit, [member]) else words
+    def add(member: bytes, kind: Kind, operation: bytes, words: str | None) -> None:
+        words = "" if is_hidden(council, operation) or find_muted(visit, [member]) else words
         reason = parse_objection(words)
         words = (words or "") if reason is None else reason
         if (words or kind != "message") and member in council.head.members:
-            name = format_operation_id(said)
+            name = format_operation_id(operation)
             separator = "&" if "?" in page else "?"
             around = f"{separator}around={name}" if len(messages) > MAX_COMMENTS else ""
-            other = None if vote and said in vote.casts else _find_vote_page(visit, said)
+            other = None if vote and operation in vote.casts else _find_vote_page(visit, operation)
             voice = Voice(visit.names.person(member), kind, words, f"{other or page + around}#{name}")
             first = found.setdefault(member, voice)
             found[member] = first if first.words or not words else voice._replace(kind=first.kind)
@@ -144,13 +144,18 @@ def _list_objections(
         for block in list_blocks(council, id, kinds) if "earlier" in kinds.values() else ():
             yield block.member, "earlier", block.cast, read_vote_reason(service, council, block.cast)
         agree = {member for member, _, basis in list_assents(council, proposal) if basis == (id, "agreed")}
-        for member, said in list_objections(service, council, kinds).items():
+        for member, operation in list_objections(service, council, kinds).items():
             if member not in agree:
-                yield member, kinds[council.discussion.remarks[said].on], said, comment_text(service, council, said)
+                yield (
+                    member,
+                    kinds[council.discussion.remarks[operation].on],
+                    operation,
+                    comment_text(service, council, operation),
+                )
         statements = statements if ballot else list_affected_by_proposal(service, council, visit.names, proposal)
     for one in statements:
         touch = parse_operation_id(one.touch)
-        yield council.annotations.said[touch].author, "affected", touch, one.text
+        yield council.annotations.operations[touch].author, "affected", touch, one.text
 
 
 def _map_related(visit: Visit, id: bytes) -> dict[bytes, Kind]:

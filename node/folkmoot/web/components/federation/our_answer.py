@@ -170,8 +170,8 @@ def build_quick_answer(
     own = [one.effect.split[0][2] for one in proposed if _stands(one, visit.me)]
     decided = own_instruction(home, ballot.council, ballot.id)
     if decided is not None and not proposed:
-        said = list_requested_instructions(visit.service, home, ballot.id, visit.me)
-        own = [one.words for one in said if one.decided and one.own == "yes" and one.words in decided.choices]
+        instructions = list_requested_instructions(visit.service, home, ballot.id, visit.me)
+        own = [one.words for one in instructions if one.decided and one.own == "yes" and one.words in decided.choices]
     ours = next((one for one in endorsement.councils if one.council == format_operation_id(home.id)), None)
     running = [] if decided else answer_ballots.list_answer_ballots(visit.service, home, ballot)
     deciding = answer_ballots.find_deciding_ballot(visit.service, home, ballot, running)

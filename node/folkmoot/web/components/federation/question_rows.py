@@ -307,7 +307,7 @@ def build_question_row(
     if question.vote is not None and (seat := find_own_seat(visit, question.vote, child)) is not None:
         vote = build_seat_vote(service, parent, question.vote, seat)
         if former := list_predecessor_votes(service, parent, question.vote, seat):
-            translated = [one._replace(said=translate_choice(one.said, language)) for one in former]
+            translated = [one._replace(choice=translate_choice(one.choice, language)) for one in former]
             row = row._replace(former=translated)
         if (totals := build_answer_totals(service, child, question.vote)) and totals.summary:
             row = row._replace(we_said=language.gettext("advice"), totals=totals)
@@ -404,7 +404,7 @@ def _add_tier_answers(visit: Visit, tier: TierQuestion, row: QuestionRow, *, is_
         if (instruction := own_instruction(home, middle.id, one.ballot.id)) is not None:
             told.append((words, "yes" in instruction.choices))
         for cast in list_predecessor_votes(service, middle, one.ballot, seat):
-            former.append(cast._replace(said=describe([(words, cast.said == "yes")])))
+            former.append(cast._replace(choice=describe([(words, cast.choice == "yes")])))
     we_said = language.gettext("not yet") if is_open else language.gettext("nothing")
     if (totals := build_answer_totals(service, home, tier.above)) and totals.summary:
         we_said = language.gettext("advice")

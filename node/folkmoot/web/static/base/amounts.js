@@ -21,7 +21,7 @@ function validate({ value, dataset: { unclear, less, steps, over } }, { worth, m
 
 // Return the amounts entered for each thing, and show errors beside the fields. An empty field repeats the amount
 // before it.
-export function said(form) {
+export function readAmounts(form) {
   return [...form.querySelectorAll(".amounts")].map((box) => {
     const [worth, most] = [Number(box.dataset.worth), Number(box.dataset.largest)];
     let previous = 0;
@@ -37,10 +37,10 @@ export function said(form) {
 }
 
 // Return the grades of the vote: what each amount adds to the one before.
-export const marks = (form) => said(form).flatMap(({ worth, amounts }) => amounts.map((amount, index) => (amount - (amounts[index - 1] ?? 0)) / worth));
+export const marks = (form) => readAmounts(form).flatMap(({ worth, amounts }) => amounts.map((amount, index) => (amount - (amounts[index - 1] ?? 0)) / worth));
 
 export function inWords(form, template) {
-  const things = said(form);
+  const things = readAmounts(form);
   if (!things.every(({ given }) => given) || form.querySelector(".amounts :invalid")) return "";
   return things.map(({ amounts, name }) => {
     const labels = [...new Set(amounts)].map((amount) => amount.toLocaleString(document.documentElement.lang));

@@ -13,7 +13,7 @@ const withoutSalt = (part) => [new Uint8Array(), part];
 
 // Return the signed envelope of an operation. `author` is a key. The body refers to texts, files and parts by index, in
 // this order. A text that repeats one of another operation is given as its [salt, bytes].
-/** @type {(said: Omit<Said, "texts"> & { texts?: readonly (string | Content)[] }) => Promise<Envelope>} */
+/** @type {(fields: Omit<Said, "texts"> & { texts?: readonly (string | Content)[] }) => Promise<Envelope>} */
 export async function envelope({ council, author, depth, deps, kind, body, texts = [], files = [], parts = [], time = Date.now() }) {
   const contents = [...[...texts, ...files].map(withSalt), ...parts.map(withoutSalt)];
   const described = await Promise.all(contents.map(async ([salt, data]) => [salt.length ? 0 : 1, await hash(join(salt, data)), data.length]));

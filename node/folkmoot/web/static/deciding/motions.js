@@ -82,7 +82,7 @@ export async function reach({ say }, { on, before, index }, formData, form) {
 // Record an absence. If it has a last day, also sign the return for the next morning, depending only on the absence;
 // the hall publishes it at that time. Days are in the hall's time zone, since a traveller's may differ.
 // groups: the ids of the member's other councils in which the absence is recorded too.
-export async function away({ council, device, said }, { groups }, formData) {
+export async function away({ council, device, publish }, { groups }, formData) {
   const day = formData.get("until");
   const returnTime = day ? Date.parse(`${day}T06:00Z`) + 86400000 - document.getElementById("hours").dataset.east * 60000 : 0;
   if (day && returnTime <= (await place(council)).now) throw new Error("past");
@@ -92,7 +92,7 @@ export async function away({ council, device, said }, { groups }, formData) {
     const { bytes } = await prepared(device, councilId, "member.return", {}, position);
     await call(`/c/${councilId}/returning`, bytes, "application/cbor");
   }
-  await scheduleReturn(council, await said("member.absent", {}));
+  await scheduleReturn(council, await publish("member.absent", {}));
   for (const group of splitIds(groups)) {
     const at = await place(group);
     await scheduleReturn(group, { id: await sayAt(device, group, "member.absent", {}, at), depth: at.depth });

@@ -62,8 +62,8 @@ if (await hasSessionEnded().catch(reportError)) {
   await new Promise(() => {});  // this page stays locked until the next one replaces it
 }
 // The context of an action: who signs, where, and the function that publishes an operation.
-const { said, say, done } = voice(device, council);
-const context = { path, council, device, said, say };
+const { publish, say, done } = voice(device, council);
+const context = { path, council, device, publish, say };
 const findTask = async (script, name) => acts[name] ?? (await importPart(script).catch(() => Promise.reject(new Away())))[name];
 const sender = { context, owner, findTask, showWaiting };
 const draftsRestored = owner && drafts.begin(owner, listQueued(owner).catch(() => [])).catch(() => {});  // a phone may refuse to store anything
@@ -124,13 +124,13 @@ document.addEventListener("submit", async (event) => {
       if (!hasActs(form)) throw new Away();
       const outcome = (await press(sender, form, (pressed) => withReceipt(() => acts[form.dataset.act](pressed, form.dataset, new FormData(form), form, button)))) ?? {};
       done();
-      if (!outcome.stay) await drafts.said(owner, form);
+      if (!outcome.stay) await drafts.deleteDraft(owner, form);
       if (!outcome.go) await showResult(form, outcome);
       return outcome;
     } catch (error) {
       if (error instanceof Queued) {
         done();
-        await drafts.said(owner, form);
+        await drafts.deleteDraft(owner, form);
         return { kept: true };
       }
       statusLine.textContent = inWords(form, error);

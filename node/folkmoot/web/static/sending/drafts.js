@@ -75,7 +75,7 @@ export const listDraftTexts = async (owner) =>
   (await listDrafts(owner, `${PREFIX}${hex(owner.publicKey)} `)).map(([, draft]) => listChanged(draft).find(([, value]) => value.trim())?.[1]).filter(Boolean);
 
 // Delete the draft that is in a form.
-export function said(owner, form) {
+export function deleteDraft(owner, form) {
   const place = fields(form).length && placeOf(owner, written(form)), key = openKeys.get(place);
   openKeys.delete(place);
   return key ? saveDraft(key, null) : queue;
@@ -96,7 +96,7 @@ export function saveForm(form) {
   const draft = author && written(form);
   if (!draft) return;
   const place = placeOf(author, draft);
-  if (!listChanged(draft).some(([, value]) => value.trim())) return said(author, form);
+  if (!listChanged(draft).some(([, value]) => value.trim())) return deleteDraft(author, form);
   if (!openKeys.has(place)) openKeys.set(place, createKey(place));
   return saveDraft(openKeys.get(place), draft);
 }
@@ -176,7 +176,7 @@ export async function restore(form, isRelated = () => form.dataset.on) {
     const isOwn = hasSameStart(form, draft), isUntouched = !listChanged(written(form)).length;
     const isTwin = findFields(form, draft).every(({ field, value }) => field?.value === value);  // browsers fill fields in too
     if (isOwn && (isTwin || (isUntouched && !isOutdated(form, draft)))) {
-      said(author, form);
+      deleteDraft(author, form);
       fill(form, key, draft);
     } else if (isOwn || draft.start === undefined || isRelated(draft.start)) {
       offer(form, key, draft, () => {

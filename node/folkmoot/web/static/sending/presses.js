@@ -66,7 +66,7 @@ export async function press(sender, form, act) {
         // Neither the draft nor the browser's history may offer these words again.
         isStored = true;
         if (!item.isMessage) followed.add(name);
-        drafts.said(owner, form);
+        drafts.deleteDraft(owner, form);
         addEventListener("pagehide", emptyForm);
         endWarning?.();
         timer = setTimeout(onSlow, SLOW_MS);

@@ -163,7 +163,7 @@ export function voice(device, council) {
     signed.push({ at, made: operation, sum: await checksum(at) });
     return { id: await handIn(council, operation), depth: at.depth };
   }
-  return { said: publish, say: async (...args) => (await publish(...args)).id, done: () => (signed = []) };
+  return { publish, say: async (...args) => (await publish(...args)).id, done: () => (signed = []) };
 }
 
 // Return several operations of a member, each depending on the one before, signed but not sent.
