@@ -32,6 +32,7 @@ from folkmoot.engine.home.config import Config, Settings, load_config
 from folkmoot.engine.home.keystore import Keystore, NodeKeys, Secrets
 from folkmoot.engine.p2p.retry_interval import RetryIntervals
 from folkmoot.errors import Refused
+from folkmoot.runtime.demo.loopback_nodes import LOOPBACK, QUICK, give_keys
 from folkmoot.runtime.demo.shared_clock import Clock
 from folkmoot.runtime.demo.tier_founding import DEFAULT_MEMBERS, LAST_WORD, TierFounding, Tiers, list_communes
 from folkmoot.runtime.demo.village import PASSPHRASE, DemoNetwork
@@ -57,8 +58,6 @@ else:
 
 
 __all__ = [
-    "LOOPBACK",
-    "QUICK",
     "Clock",
     "Hall",
     "Node",
@@ -67,7 +66,6 @@ __all__ = [
     "address",
     "connected",
     "federation",
-    "give_keys",
     "hall_at",
     "node_at",
     "nodes_in",
@@ -76,22 +74,6 @@ __all__ = [
 ]
 
 _PATIENCE: Final = 60.0  # seconds
-LOOPBACK: Final = Settings(listen=("/ip4/127.0.0.1/tcp/0",), mdns=False, api_port=0, hall_port=0)
-QUICK: Final = RetryIntervals(
-    every=2.0, courtesy=0.2, again=0.2, ask=0.1, ask_most=0.5, carry=0.05, recall=0.0, recall_most=0.0
-)
-"""The times after which the nodes contact others again, which are shorter than those of real nodes."""
-
-
-def give_keys(config: Config, keys: NodeKeys) -> None:
-    """Give a test node a chosen identity: store its secret `keys` in its data folder, unless that has keys already."""
-    from folkmoot.engine.storage.store import Store
-
-    if not config.node_key_path.exists():
-        config.prepare()
-        Store(config.database_path).close()  # Keys without a database would look like a lost database.
-        seeds = iter((keys.host_seed, keys.teller_seed))
-        NodeKeys.load_or_create(config.node_key_path, entropy=lambda _: next(seeds))
 
 
 @asynccontextmanager

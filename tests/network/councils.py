@@ -11,9 +11,10 @@ import trio
 from folkmoot.engine.councils.submission_result import Accepted, AlreadyStored
 from folkmoot.engine.home.keystore import NodeKeys
 from folkmoot.engine.p2p.retry_interval import RetryIntervals
+from folkmoot.runtime.demo.loopback_nodes import QUICK
 from folkmoot.runtime.run import Node
 from folkmoot.support.peer_addresses import parse_address
-from folkmoot.testing import QUICK, address, node_at, settled
+from folkmoot.testing import address, node_at, settled
 from folkmoot_protocol.council.council import Council
 from folkmoot_protocol.log.operation import Content, Draft, select_inline_contents
 from tests.support.councils.small_councils import Person, Teller, World, attachment, seed, wire

@@ -15,8 +15,9 @@ from folkmoot.engine.p2p.sync_responder import SyncResponder
 from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL, SyncReport
 from folkmoot.engine.storage.store import Store
 from folkmoot.engine.transport import HostSettings, Stream, StreamReset
+from folkmoot.runtime.demo.loopback_nodes import QUICK
 from folkmoot.runtime.run import Node
-from folkmoot.testing import QUICK, settled
+from folkmoot.testing import settled
 from folkmoot_protocol.log.operation import Content
 from tests.support.councils.small_councils import Person, World, attachment, wire
 

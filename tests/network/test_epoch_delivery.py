@@ -12,8 +12,9 @@ import pytest
 import trio
 
 from folkmoot.engine.serialization.key_offers import CouncilAddress
+from folkmoot.runtime.demo.loopback_nodes import QUICK
 from folkmoot.runtime.run import Node, read_clock
-from folkmoot.testing import QUICK, connected, settled
+from folkmoot.testing import connected, settled
 from folkmoot_protocol.council.federation.carried_epochs import MAX_CARRIED
 from folkmoot_protocol.council.federation.epochs_to_carry import count_missing_epochs
 from tests.support.councils.small_councils import Person, Teller, World

@@ -21,6 +21,7 @@ from folkmoot.engine.transport.errors import HostError, Unreachable, WrongPeer
 from folkmoot.engine.transport.gateway_dial import request_node
 from folkmoot.engine.transport.public_dial import Connect
 from folkmoot.errors import Refused
+from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
 from folkmoot.runtime.gateway.byte_relay import PHONE_PROTOCOL
 from folkmoot.runtime.gateway.client import GatewayClient
 from folkmoot.runtime.gateway.gate_request import ask_gateway
@@ -28,7 +29,7 @@ from folkmoot.runtime.gateway.invitation import parse_invitation
 from folkmoot.runtime.maintenance.gate_doctor import examine_gate_connection
 from folkmoot.support.isolated_tasks import FaultCounter
 from folkmoot.support.peer_addresses import peer_id_text
-from folkmoot.testing import LOOPBACK, node_at
+from folkmoot.testing import node_at
 from folkmoot.views.schemas.gate import LookAnswer
 from folkmoot.web.server.address import load_certificate
 from folkmoot_protocol.codec import encode

@@ -15,9 +15,10 @@ from folkmoot.engine.p2p.gossip import Gossip
 from folkmoot.engine.p2p.neighbours import NEIGHBOURS
 from folkmoot.engine.p2p.retry_interval import RetryIntervals
 from folkmoot.engine.p2p.sync_messages import NewOperations
+from folkmoot.runtime.demo.loopback_nodes import QUICK
 from folkmoot.runtime.demo.village import free_ports
 from folkmoot.runtime.run import Node, read_clock
-from folkmoot.testing import QUICK, node_at
+from folkmoot.testing import node_at
 from folkmoot_protocol.council.charter import FIRST_RULES
 
 from .councils import GUARD, submit, wait_until_in_sync

@@ -11,8 +11,9 @@ import trio
 from folkmoot.engine.p2p.sync_messages import EpochsRequest, Hello, decode_frame, encode_frame
 from folkmoot.engine.p2p.sync_session import CLOSED_REFUSAL, SYNC_PROTOCOL
 from folkmoot.engine.transport import HostError, Stream
+from folkmoot.runtime.demo.loopback_nodes import QUICK
 from folkmoot.runtime.run import Node
-from folkmoot.testing import QUICK, connected
+from folkmoot.testing import connected
 from tests.support.councils.small_councils import Teller, World
 
 from .councils import GUARD, all_envelopes, connect_pairs, run_node_of, submit, wait_until_in_sync

@@ -10,8 +10,9 @@ from pathlib import Path
 import pytest
 import trio
 
+from folkmoot.runtime.demo.loopback_nodes import QUICK
 from folkmoot.runtime.run import Node
-from folkmoot.testing import QUICK, address, settled
+from folkmoot.testing import address, settled
 from folkmoot.views.queries.councils import list_rival_epochs
 from folkmoot_protocol.council.epoch.record import ComposedEpoch
 from folkmoot_protocol.council.epoch.signatures import sign_replacement

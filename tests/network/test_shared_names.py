@@ -12,6 +12,7 @@ from folkmoot.engine.storage.store import Store
 from folkmoot.engine.transport import HostSettings
 from folkmoot.engine.transport.errors import StreamReset
 from folkmoot.errors import Refused
+from folkmoot.runtime.demo.loopback_nodes import LOOPBACK, QUICK, give_keys
 from folkmoot.runtime.gateway.byte_relay import PHONE_PROTOCOL, TICKET_BYTES
 from folkmoot.runtime.gateway.circles import derive_circle
 from folkmoot.runtime.gateway.client import GatewayClient
@@ -21,7 +22,6 @@ from folkmoot.runtime.gateway.lease import NameLease
 from folkmoot.runtime.gateway.name_offers import MEET_PROTOCOL, Offer, encode_offers
 from folkmoot.runtime.run import open_node, read_clock
 from folkmoot.support.peer_addresses import parse_address, peer_id_text
-from folkmoot.testing import LOOPBACK, QUICK, give_keys
 from folkmoot_protocol.codec import encode
 from tests.support.councils.small_councils import World
 

@@ -10,8 +10,8 @@ from msgspec.structs import replace
 from folkmoot.cli.terminal.formatting import now_ms
 from folkmoot.engine.home.config import Config
 from folkmoot.engine.serialization.bundles import format_slip
+from folkmoot.runtime.demo.loopback_nodes import give_keys
 from folkmoot.runtime.run import lock_home
-from folkmoot.testing import give_keys
 from folkmoot.views.schemas import Outcome
 from folkmoot.views.schemas.maintenance import BundleTaken
 from folkmoot_protocol.codec import encode

@@ -27,8 +27,8 @@ from folkmoot.engine.home.start_record import ShutdownKind, ShutdownRecord
 from folkmoot.engine.storage.store import Store
 from folkmoot.errors import Refused
 from folkmoot.runtime import run
+from folkmoot.runtime.demo.loopback_nodes import give_keys
 from folkmoot.runtime.startup.home_lock import lock_home
-from folkmoot.testing import give_keys
 from tests.support.councils.small_councils import World
 from tests.support.harness.child_processes import run_child
 from tests.support.nodes.homes import Home, run_in_thread

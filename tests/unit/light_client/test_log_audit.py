@@ -114,7 +114,7 @@ def test_examples_in_the_library_readme_work(
     certificate = json.loads((FOLDER / "certificates.json").read_text())["certificates"][0]
     Path("vote.cbor").write_bytes(bytes.fromhex(certificate["file"]))
     for example in (Path(folkmoot_protocol.__file__).parent / "README.md").read_text().split("```python\n")[2:]:
-        exec(example.split("```")[0].replace("folkmoot_protocol", "protocol"), {})
+        exec(example.split("```")[0], {})
     log, findings = capsys.readouterr().out.splitlines()
     assert log.startswith("1 2 [] ('Which operations have an effect")
     assert findings.startswith("None ('3 of the 4 counting computers signed this result.'")

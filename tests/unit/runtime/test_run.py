@@ -17,12 +17,13 @@ from folkmoot.client import process_of
 from folkmoot.engine.home.config import Config, Settings
 from folkmoot.engine.serialization.log_export import check_log
 from folkmoot.errors import Refused, StoreFailed
+from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
 from folkmoot.runtime.demo.village import free_ports
 from folkmoot.runtime.maintenance.repair import repair_database
 from folkmoot.runtime.run import Node, lock_home, open_node, serve
 from folkmoot.support.build import get_version
 from folkmoot.support.isolated_tasks import flatten_exceptions
-from folkmoot.testing import LOOPBACK, node_at
+from folkmoot.testing import node_at
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import World
 

@@ -3,8 +3,8 @@
 import pytest
 
 from folkmoot.engine.home.keystore import NodeKeys
+from folkmoot.runtime.demo.loopback_nodes import give_keys
 from folkmoot.runtime.maintenance.doctor import examine_home
-from folkmoot.testing import give_keys
 from folkmoot.views.schemas import Outcome
 from tests.support.councils.small_councils import Teller, World, seed
 from tests.support.nodes.homes import Home, run_in_thread

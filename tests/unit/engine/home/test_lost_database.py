@@ -18,12 +18,13 @@ from folkmoot.engine.home.config import Config
 from folkmoot.engine.home.start_record import find_node_key, is_database_restored, record_start
 from folkmoot.engine.storage.store import Store
 from folkmoot.errors import Refused
+from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
 from folkmoot.runtime.maintenance.backup import create_backup, restore_backup
 from folkmoot.runtime.maintenance.repair import repair_database
 from folkmoot.runtime.run import lock_home
 from folkmoot.support.peer_addresses import parse_address
 from folkmoot.support.system import read_wall_clock
-from folkmoot.testing import LOOPBACK, address, connected, node_at, settled
+from folkmoot.testing import address, connected, node_at, settled
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import Person, Teller, World, wire
 from tests.support.nodes.homes import Home

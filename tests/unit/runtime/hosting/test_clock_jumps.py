@@ -10,13 +10,14 @@ import trio
 
 from folkmoot.engine.home.config import Config
 from folkmoot.engine.tellers.clock import Clock
+from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
 from folkmoot.runtime.hosting.host import prepare_hosting
 from folkmoot.runtime.hosting.messages import MAX_MESSAGE_BYTES, StartRoom, create_socket_pair
 from folkmoot.runtime.hosting.room_process import _confirm_home
 from folkmoot.runtime.hosting.rooms import Rooms
 from folkmoot.runtime.run import Node
 from folkmoot.support.isolated_tasks import IsolatedNursery
-from folkmoot.testing import LOOPBACK, node_at
+from folkmoot.testing import node_at
 from tests.support.nodes.hosted_rooms import MILL
 
 NOON = 1_800_014_400_000

@@ -8,10 +8,11 @@ import pytest
 from folkmoot.engine.councils.operation_observers import StoredOperation
 from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice, hash_council
 from folkmoot.engine.tellers.clock import Clock
+from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
 from folkmoot.runtime.hosting.messages import StartRoom
 from folkmoot.runtime.hosting.room_registry import RegisteredRoom
 from folkmoot.runtime.hosting.room_tasks import UNUSED_SECONDS, RoomTasks
-from folkmoot.testing import LOOPBACK, node_at
+from folkmoot.testing import node_at
 from folkmoot_protocol.time_units import DAY_MS
 from tests.support.councils.small_councils import World, wire
 from tests.support.nodes.hosted_rooms import ADA, MILL

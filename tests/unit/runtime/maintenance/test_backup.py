@@ -24,12 +24,13 @@ from folkmoot.engine.home.keystore import Keystore, NodeKeys
 from folkmoot.engine.storage.database import copy_database
 from folkmoot.engine.storage.store import Store
 from folkmoot.errors import Refused
+from folkmoot.runtime.demo.loopback_nodes import LOOPBACK, give_keys
 from folkmoot.runtime.gateway.name_registry import NameRegistry
 from folkmoot.runtime.maintenance.backup import create_backup, restore_backup
 from folkmoot.runtime.run import lock_home
 from folkmoot.support import private_files
 from folkmoot.support.private_files import open_temporary_folder
-from folkmoot.testing import LOOPBACK, give_keys, node_at
+from folkmoot.testing import node_at
 from folkmoot_protocol.ids import format_operation_id
 from tests.network.councils import keys_of
 from tests.support.councils.small_councils import Person, World, wire

@@ -21,11 +21,12 @@ from folkmoot.engine.home.keystore import NodeKeys
 from folkmoot.engine.storage.metadata import PendingJoin
 from folkmoot.engine.storage.store import Store
 from folkmoot.errors import Refused
+from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
 from folkmoot.runtime.maintenance.backup import create_backup, restore_backup
 from folkmoot.runtime.maintenance.repair import repair_database
 from folkmoot.runtime.run import Node, lock_home, read_clock
 from folkmoot.support.peer_addresses import parse_address
-from folkmoot.testing import LOOPBACK, address, connected, node_at, settled
+from folkmoot.testing import address, connected, node_at, settled
 from folkmoot.web.startup_page import describe_fault
 from folkmoot_protocol.council import charter as charters
 from folkmoot_protocol.log.bundle import BundleHeader, pack_envelope, pack_header

@@ -14,8 +14,8 @@ from urllib.parse import urlsplit
 import pytest
 from msgspec.structs import replace
 
+from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
 from folkmoot.runtime.demo.village import free_ports
-from folkmoot.testing import LOOPBACK
 from folkmoot.views.schemas.hall import HallAnswer
 from folkmoot.web.app import build_litestar_app
 from folkmoot.web.auth.local_pass import LocalPass
