@@ -7,7 +7,7 @@ WORKDIR /src
 # The same libraries as in the Debian package, each checked against its hash.
 COPY scripts/package/libraries.txt ./
 RUN python -m venv /opt/folkmoot && /opt/folkmoot/bin/pip install --no-cache-dir --no-deps --require-hashes -r libraries.txt
-COPY pyproject.toml CHANGELOG.md HACKING.md README.md SECURITY.md LICENSE cli.py ./
+COPY pyproject.toml CHANGELOG.md HACKING.md README.md SECURITY.md LICENSE ./
 COPY node ./node
 COPY protocol ./protocol
 COPY scripts/build_hook.py ./scripts/

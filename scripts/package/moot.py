@@ -6,9 +6,9 @@ import sys
 KNOWN = ()  # filled in when the package is made
 
 if sys.version_info[:2] in KNOWN:
-    from folkmoot import command_line as cli
+    from folkmoot.command_line import main
 
-    cli.main()
+    main()
 else:
     # The package has no compiled libraries for this Python, so only a page that explains the problem can be shown.
     sys.path.append("/usr/lib/folkmoot/any")

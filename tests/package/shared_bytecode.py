@@ -9,7 +9,8 @@ from importlib.util import MAGIC_NUMBER, cache_from_source
 from pathlib import Path
 
 INSTALLED = Path("/usr/lib/folkmoot/any")
-ORIGINS = (Path(__file__).parents[2], Path(sysconfig.get_path("purelib")))
+ROOT = Path(__file__).parents[2]
+ORIGINS = (ROOT / "node", ROOT / "protocol", Path(sysconfig.get_path("purelib")))
 
 
 def build_header(source: Path) -> bytes:

@@ -35,6 +35,8 @@ SERVER_PACKAGES = ("dbus", "openssl", "procps", "systemd-sysv")
 """The Debian packages that the test of hosted councils needs on a server, in addition to a minimal system."""
 _CA_BUNDLE = Path("/etc/ssl/certs/ca-certificates.crt")
 _LOCAL_UNIT = "/etc/systemd/system/folkmoot.service"
+_HALL_UNIT = "/etc/systemd/system/folkmoot-hall.service"
+_RENEWAL = "[Service]\nExecStart=/usr/lib/folkmoot/bin/python3 -P -m {}\n"
 _BYTECODE = "/root/bytecode.tar"
 _SYSTEMCTL = """#!/bin/sh
 echo "$*" >> /run/told
@@ -220,7 +222,9 @@ def test_council_survives_upgrade_purge_and_restore_from_backup(
         decide_at_a_terminal(machine)
         with run_node(machine):
             run_in_browser(machine, "take", story, "/home/ana/folkmoot.backup")
+            machine.run("tee", _HALL_UNIT, input=_RENEWAL.format("node.gateway.renewal_info"))
             install_again(machine, build_newer_package(package, tmp_path))
+            assert machine.run("cat", _HALL_UNIT) == _RENEWAL.format("folkmoot._renewal_info")
             assert "Mill Street" in moot(machine, "council", "list")
 
         machine.run("dpkg", "--remove", "folkmoot")

@@ -62,14 +62,24 @@ class _Resource(msgspec.Struct):
 
 
 class _Response(NamedTuple):
-    """An authority's response to a request that it has accepted.
+    """An authority's response to a request.
 
     pause: the seconds that its `Retry-After` asks for, or 0.
+    time: the authority's time (s since 1970), or this computer's if it gave none.
+    error_status: the HTTP status if it is an error, otherwise 0.
     """
 
     body: bytes
     location: str
     pause: float
+    nonce: str
+    time: float
+    error_status: int
+
+    def raise_if_refused(self) -> None:
+        """Raise `AuthorityRefusal` if this is an error."""
+        if self.error_status:
+            raise AuthorityRefusal(_parse_problem(self.body), status=self.error_status, pause=self.pause)
 
     def read_resource(self) -> _Resource:
         """Return the object in the body. Raise `Refused` if it is invalid."""
@@ -231,22 +241,44 @@ class AcmeClient:
         return json.dumps({"protected": header, "payload": body, "signature": signature}).encode()
 
     def _send(self, method: str, url: str, data: bytes | None = None) -> _Response:
-        if not url.startswith(("https://", "http://")):
-            raise Refused("certificate", _INVALID_ANSWER)
-        headers = {"User-Agent": "folkmoot"}
-        if data is not None:
-            headers["Content-Type"] = "application/jose+json"
-        try:
-            with _open(urllib.request.Request(url, data, headers, method=method)) as response:
-                body = response.read()
-        except (OSError, http.client.HTTPException, ValueError) as error:
-            raise Refused("certificate", f"the authority cannot be reached ({error})") from error
-        self._nonce = response.headers.get("Replay-Nonce", "")
-        self.time = parse_http_date(response.headers.get("Date", "")) or time.time()
-        pause = parse_retry_after(response.headers.get("Retry-After", ""), self.time)
-        if isinstance(response, urllib.error.HTTPError):
-            raise AuthorityRefusal(_parse_problem(body), status=response.code, pause=pause)
-        return _Response(body, response.headers.get("Location", ""), pause)
+        response = _request(method, url, data)
+        self._nonce = response.nonce
+        self.time = response.time
+        response.raise_if_refused()
+        return response
+
+
+def fetch_object(url: str) -> tuple[dict[str, Any], float]:
+    """Fetch a JSON object from an authority without an account. Raise `Refused` as `AcmeClient` does.
+
+    Return the object, which is empty if the body is something else, and the seconds that `Retry-After` asks for, or 0.
+    """
+    response = _request("GET", url)
+    response.raise_if_refused()
+    return _parse_object(response.body), response.pause
+
+
+def _request(method: str, url: str, data: bytes | None = None) -> _Response:
+    """Send a request to an authority. Raise `Refused` if no response arrives."""
+    if not url.startswith(("https://", "http://")):
+        raise Refused("certificate", _INVALID_ANSWER)
+    headers = {"User-Agent": "folkmoot"}
+    if data is not None:
+        headers["Content-Type"] = "application/jose+json"
+    try:
+        with _open(urllib.request.Request(url, data, headers, method=method)) as response:
+            body = response.read()
+    except (OSError, http.client.HTTPException, ValueError) as error:
+        raise Refused("certificate", f"the authority cannot be reached ({error})") from error
+    now = parse_http_date(response.headers.get("Date", "")) or time.time()
+    return _Response(
+        body=body,
+        location=response.headers.get("Location", ""),
+        pause=parse_retry_after(response.headers.get("Retry-After", ""), now),
+        nonce=response.headers.get("Replay-Nonce", ""),
+        time=now,
+        error_status=response.code if isinstance(response, urllib.error.HTTPError) else 0,
+    )
 
 
 def _open(request: urllib.request.Request) -> http.client.HTTPResponse | urllib.error.HTTPError:

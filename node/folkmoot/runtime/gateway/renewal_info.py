@@ -5,24 +5,19 @@ certificate, and no one is notified by mail. This module is slow to import and i
 """
 
 import base64
-import json
 import logging
-import sys
 import time
-import urllib.error
-import urllib.request
 from datetime import datetime
-from http.client import HTTPException
 from pathlib import Path
 from random import uniform
-from typing import Any, Final
+from typing import Final
 
 import msgspec
 from cryptography import x509
 
+from folkmoot.errors import Refused
+from folkmoot.runtime.gateway.acme_client import AuthorityRefusal, fetch_object
 from folkmoot.support import private_files
-from folkmoot.support.http_times import parse_retry_after
-from folkmoot.support.tls import create_verifying_context
 from folkmoot_protocol.time_units import DAY_SECONDS, HOUR_SECONDS
 
 log: Final = logging.getLogger("folkmoot.gate")
@@ -30,7 +25,6 @@ _RENEWAL_FILE: Final = "renewal.json"
 _MIN_PAUSE_SECONDS: Final = 60.0
 _DEFAULT_PAUSE_SECONDS: Final = 6.0 * HOUR_SECONDS
 """The time between two requests after an error, or if the authority names none (RFC 9773, 4.3.3)."""
-_TIMEOUT_SECONDS: Final = 30.0
 
 
 class _RenewalInfo(msgspec.Struct):
@@ -78,9 +72,9 @@ def update_renewal_time(folder: Path, directory: str, now: float | None = None) 
             return
         info.at = previous.at
     try:
-        url = _fetch_json(directory)[0].get("renewalInfo")
+        url = fetch_object(directory)[0].get("renewalInfo")
         if isinstance(url, str):
-            answer, retry_after = _fetch_json(f"{url.rstrip('/')}/{certificate_id}")
+            answer, pause = fetch_object(f"{url.rstrip('/')}/{certificate_id}")
             start, end = (
                 datetime.fromisoformat(answer["suggestedWindow"][key]).timestamp() for key in ("start", "end")
             )
@@ -88,19 +82,17 @@ def update_renewal_time(folder: Path, directory: str, now: float | None = None) 
                 raise ValueError("the authority sent an empty window")
             if not start <= info.at <= end:
                 info.at = uniform(start, end)  # This spreads the halls' renewals over the window.
-            info.pause = _choose_pause(retry_after, now)
-    except (OSError, HTTPException, ValueError, KeyError, TypeError) as error:
+            info.pause = _choose_pause(pause)
+    except (Refused, ValueError, KeyError, TypeError) as error:
         log.info("The authority could not be asked whether its certificate is still valid: %s", error)
-        if isinstance(error, urllib.error.HTTPError):
-            info.pause = _choose_pause(error.headers.get("Retry-After", ""), now)
-            error.close()
+        if isinstance(error, AuthorityRefusal):
+            info.pause = _choose_pause(error.pause)
     private_files.write(folder / _RENEWAL_FILE, msgspec.json.encode(info))
 
 
-def _choose_pause(retry_after: str, now: float) -> float:
-    """Return the seconds until the next request, given the header `Retry-After` of the last response."""
-    seconds = parse_retry_after(retry_after, now) or _DEFAULT_PAUSE_SECONDS
-    return min(max(seconds, _MIN_PAUSE_SECONDS), DAY_SECONDS)
+def _choose_pause(requested: float) -> float:
+    """Return the seconds until the next request, given those that the last response asked for, or 0."""
+    return min(max(requested or _DEFAULT_PAUSE_SECONDS, _MIN_PAUSE_SECONDS), DAY_SECONDS)
 
 
 def _load_renewal_info(folder: Path) -> _RenewalInfo | None:
@@ -128,16 +120,6 @@ def get_certificate_id(certificate: x509.Certificate) -> str:
     )
 
 
-def _fetch_json(url: str) -> tuple[dict[str, Any], str]:
-    """Return the JSON object at `url`, and the header `Retry-After` of the response."""
-    request = urllib.request.Request(url, headers={"User-Agent": "folkmoot"})
-    with urllib.request.urlopen(request, timeout=_TIMEOUT_SECONDS, context=create_verifying_context()) as response:
-        value = json.loads(response.read())
-    if not isinstance(value, dict):
-        raise ValueError("the authority sent an invalid answer")
-    return value, response.headers.get("Retry-After", "")
-
-
 def is_renewal_requested(folder: Path, directory: str) -> bool:
     """Return whether the authority wants the certificate in `folder` to be renewed now. False if there is none.
 
@@ -154,12 +136,3 @@ def load_certificate(folder: Path) -> x509.Certificate | None:
         return x509.load_pem_x509_certificate((folder / "certificate.pem").read_bytes())
     except (OSError, ValueError):
         return None
-
-
-def main() -> None:
-    """Exit with 0 if the authority wants an early renewal. The arguments are the folder and the directory's URL."""
-    sys.exit(0 if is_renewal_requested(Path(sys.argv[1]), sys.argv[2]) else 1)
-
-
-if __name__ == "__main__":  # The systemd units that versions 0.2.0 to 0.6.0 installed run this module.
-    main()

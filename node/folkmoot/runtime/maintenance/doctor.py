@@ -40,6 +40,7 @@ from folkmoot.runtime.maintenance.doctor_findings import (
 )
 from folkmoot.runtime.maintenance.gate_doctor import examine_gate, examine_gate_connection
 from folkmoot.runtime.maintenance.hall_doctor import examine_hall_address
+from folkmoot.runtime.maintenance.old_units import examine_units
 from folkmoot.runtime.maintenance.plugin_doctor import examine_plugins
 from folkmoot.runtime.maintenance.repair import DAMAGED_FILES
 from folkmoot.runtime.maintenance.systemd import find_shared_unit, format_start_command
@@ -75,6 +76,7 @@ def examine_home(home: Path | None = None) -> Iterator[Finding]:
         yield build_problem_finding("settings", refused.message)
         return
     yield build_ok_finding("settings", f"Folkmoot keeps its data in {config.home}.")
+    yield from examine_units()
     if not config.home.exists():
         yield build_note_finding("home", "That folder is still empty.", "To start: moot key new NAME")
         return

@@ -324,7 +324,9 @@ def write_unit_file(path: Path, text: str) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
     temporary = path.with_name(f".{path.name}.new")  # systemd ignores hidden files.
     try:
-        with temporary.open("w") as file:
+        with temporary.open("w", errors="surrogateescape") as file:
+            if path.exists():
+                shutil.copymode(path, temporary)  # An administrator may have closed it, and added a secret.
             file.write(text)
             file.flush()
             sync_file(file.fileno())
