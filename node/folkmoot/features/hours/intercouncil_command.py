@@ -38,7 +38,7 @@ def pick_account(signer: Signer, query: str) -> AccountRef:
 
     query: the name as typed.
     """
-    siblings = [sibling for parent in _list_parent_hours(signer) for sibling in parent.annotations]
+    siblings = [sibling for parent in _list_parent_hours(signer) for sibling in parent.beside]
     matches = match_whole_names(siblings, query, lambda sibling: [sibling.name])
     if not matches:
         try:
@@ -83,7 +83,7 @@ def others(caller: CommandContext) -> None:
 
 def _print_parent_hours(parent: AboveHours, reader: Reader) -> None:
     print_lines(clean_text(f"{parent.parent_name}: {words.describe_balance(parent, reader)}"))
-    pairs = [(entry, sibling) for sibling in parent.annotations for entry in sibling.asked]
+    pairs = [(entry, sibling) for sibling in parent.beside for entry in sibling.asked]
     if pairs:
         print_lines(clean_text(words.describe_questions(parent, reader)))
         for entry, sibling in pairs:
@@ -91,7 +91,7 @@ def _print_parent_hours(parent: AboveHours, reader: Reader) -> None:
             print_lines(
                 make_pasteable(f"    moot hours yes {short_id(entry.entry)}      moot hours no {short_id(entry.entry)}")
             )
-    pairs = [(entry, sibling) for sibling in parent.annotations for entry in sibling.lacks]
+    pairs = [(entry, sibling) for sibling in parent.beside for entry in sibling.lacks]
     if pairs:
         print_lines(clean_text(words.describe_missing_in_parent(parent, reader)))
         for entry, sibling in pairs:
@@ -99,13 +99,13 @@ def _print_parent_hours(parent: AboveHours, reader: Reader) -> None:
         print_lines(
             "  moot hours carry" if parent.mine else clean_text(f"  {words.describe_delegates(parent, reader)}")
         )
-    pairs = [(entry, sibling) for sibling in parent.annotations for entry in sibling.ours]
+    pairs = [(entry, sibling) for sibling in parent.beside for entry in sibling.ours]
     if pairs:
         print_lines(clean_text(words.describe_missing_in_child(parent, reader)))
         for entry, sibling in pairs:
             print_lines(clean_text(f"  {words.describe_help(entry, sibling, reader)}"))
             print_lines(f"    moot hours whose {short_id(entry.entry)} MEMBER")
-    if not any(sibling.asked or sibling.lacks or sibling.ours for sibling in parent.annotations):
+    if not any(sibling.asked or sibling.lacks or sibling.ours for sibling in parent.beside):
         print_lines(clean_text(words.describe_differences(parent, reader)))
 
 
@@ -143,7 +143,7 @@ def carry(caller: CommandContext) -> None:
     entries = []
     lines = []
     for parent in parents:
-        missing = [(entry, sibling) for sibling in parent.annotations for entry in sibling.lacks]
+        missing = [(entry, sibling) for sibling in parent.beside for entry in sibling.lacks]
         if missing and parent.mine:
             parent_signer = unlock_signer(caller, parent.parent)
             reader = terminal_reader(signer.me.membership)
@@ -152,7 +152,7 @@ def carry(caller: CommandContext) -> None:
                     _sign_matching_entry(parent_signer, entry, ("member", sibling.seat), ("member", parent.seat))
                 )
                 lines.append(f"{parent.parent_name}: {words.describe_help(entry, sibling, reader)}")
-    if not entries and any(sibling.lacks for parent in parents for sibling in parent.annotations):
+    if not entries and any(sibling.lacks for parent in parents for sibling in parent.beside):
         raise Refused(
             "hours-delegate", "Only your council's delegate there can record that. To see who it is: moot hours others"
         )
@@ -190,7 +190,7 @@ def whose(caller: CommandContext, entry: str, member: str) -> None:
     missing = [
         (source, sibling)
         for parent in _list_parent_hours(signer)
-        for sibling in parent.annotations
+        for sibling in parent.beside
         for source in sibling.ours
     ]
     matches = [(source, sibling) for source, sibling in missing if source.entry.startswith(entry)]

@@ -94,7 +94,7 @@ def show_hours(
             :_MAX_LATEST
         ],
         others=[person for person in visit.people if person.membership != reader.me],
-        beside=[sibling for parent in beyond(visit.service, visit.council, visit.me) for sibling in parent.annotations],
+        beside=[sibling for parent in beyond(visit.service, visit.council, visit.me) for sibling in parent.beside],
         lengths=[(length, format_duration(length, reader.language)) for length in lengths],
         gifts=[(minutes, format_duration(minutes, reader.language)) for minutes in _list_gift_lengths(hours.balance)],
         today=current_day.isoformat(),

@@ -103,7 +103,7 @@ def _list_missing_entries(snapshot: CouncilSnapshot, delegate: bytes) -> Iterato
     if not any(list_delegate_seats(snapshot.service, snapshot.council, delegate)):
         return
     for parent in list_parent_hours(snapshot.service, snapshot.council, Membership(delegate)):
-        missing = [entry for sibling in parent.annotations for entry in (*sibling.lacks, *sibling.ours)]
+        missing = [entry for sibling in parent.beside for entry in (*sibling.lacks, *sibling.ours)]
         if parent.mine and missing:
             last = max(missing, key=lambda entry: (entry.day, entry.entry))
             request = ActionRequest("carry", [delegate], day_start(last.day, snapshot.zone), words=parent.parent_name)
