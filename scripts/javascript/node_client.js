@@ -72,15 +72,13 @@ async function readAccess(home) {
   const read = (name) => readFile(join(home, name), "utf8");
   const running = await read("run.json");
   const { port, start } = JSON.parse(running);
-  if (start !== undefined) {
-    const text = await read("run-secrets.json").catch((error) => (error.code === "ENOENT" ? null : Promise.reject(error)));
-    if (text !== null) {
-      const secrets = JSON.parse(text);
-      if (secrets.start !== start) throw notRunning(home);
-      return { port, token: secrets.token, proof: secrets.proof };
-    }
-    if ((await read("run.json")) !== running) throw notRunning(home);
+  const text = await read("run-secrets.json").catch((error) => (error.code === "ENOENT" ? null : Promise.reject(error)));
+  if (text !== null) {
+    const secrets = JSON.parse(text);
+    if (secrets.start !== start) throw notRunning(home);
+    return { port, token: secrets.token, proof: secrets.proof };
   }
+  if ((await read("run.json")) !== running) throw notRunning(home);
   return { port, token: (await read("api.token")).trim(), proof: null };
 }
 

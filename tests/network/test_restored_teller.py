@@ -52,7 +52,7 @@ def disguise_as_disk_image(folder: Path) -> None:
     """
     note, database = folder / "left", folder / "folkmoot.db"
     stat = database.stat()
-    note.write_bytes(b"%s %d %d" % (note.read_bytes().split()[0], stat.st_ino, stat.st_ctime_ns))
+    note.write_bytes(b"%d %d" % (stat.st_ino, stat.st_ctime_ns))
 
 
 async def copy_teller_then_sign(folder: Path, world: World) -> None:

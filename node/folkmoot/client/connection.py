@@ -153,10 +153,12 @@ def stop(config: Config) -> None:
 
     Raise `Refused` if none is running, or not on this computer, or if it does not end.
     """
-    # A node of an earlier version reports its process only in this answer, which has other fields too.
-    process = process_of(config) or int(Client(config).get("/v1/node", dict[str, Any])["pid"])
+    process = process_of(config)
+    if process is None:
+        # This raises unless the folder has copies of the files of a node that runs elsewhere.
+        Client(config).get("/v1/node", object)
     # A node in a container has another process id, which belongs to a different process here.
-    if not request_stop(process, config.lock_path):
+    if process is None or not request_stop(process, config.lock_path):
         raise Refused(
             "node-elsewhere",
             f"The node of {config.home} runs in a container or on another computer. Stop it there, for example with: podman stop folkmoot",

@@ -254,7 +254,7 @@ class Program(Planning, Commissioning, Deciding, Reader):
         return id
 
     def _list_questions(self) -> list[Question]:
-        return self.get("/questions", list[Question], membership=self.me.membership)
+        return self.client.get(f"/v1/councils/{self.council}/questions", list[Question], membership=self.me.membership)
 
     def comment(self, on: str, text: str, *, once: str | None = None) -> str:
         """Comment on a proposal, a version, a vote or a comment, and return the new comment's id.

@@ -88,7 +88,7 @@ class Reader:
         with end_when_closed(), closing(self.client.follow(self.council, None, alive=True)) as changes:
             for _ in changes:
                 while True:
-                    page = self.get("/decisions", DecisionPage, cursor=cursor)
+                    page = self.client.get(f"/v1/councils/{self.council}/decisions", DecisionPage, cursor=cursor)
                     for decision in page.decisions:
                         self.client.check_running()
                         yield decision

@@ -3,7 +3,6 @@
 from collections.abc import Callable, Mapping
 from typing import Any, Final
 
-from folkmoot.client.connection import UnknownPath
 from folkmoot.client.signer import MemberSigner
 from folkmoot.errors import Refused
 from folkmoot.views.schemas.ballots import BallotAnswer
@@ -21,10 +20,7 @@ def fetch_terms(signer: MemberSigner, id: str) -> TermsAnswer:
 
 def fetch_own_key(signer: MemberSigner, version: str) -> str | None:
     """Return the key of what is attached to a version. None unless the node says that the signer attached all."""
-    try:
-        terms = fetch_terms(signer, version)
-    except UnknownPath:  # The text is signed by now, so a node that was not restarted must not fail the command.
-        return None
+    terms = fetch_terms(signer, version)
     return terms.attached if terms.authors == [signer.me.membership] else None
 
 

@@ -6,9 +6,8 @@ import pytest
 
 from folkmoot import Person
 from folkmoot.errors import Refused
-from tests.support.harness.releases import RELEASE_0_6
 from tests.support.harness.typist import type_line
-from tests.support.nodes.homes import PASSPHRASE, Home, run_previous_release
+from tests.support.nodes.homes import PASSPHRASE
 from tests.support.nodes.shared_computer import found_mill
 from tests.support.nodes.two_computers import WAIT, start_two_computers, wait_until
 
@@ -105,24 +104,6 @@ def test_a_closing_that_is_attached_during_a_vote_holds_up_no_script(hall):
         cleo.sign("book.close", on=text, balances=bytes([2]) * 32)
         assert ben.get(f"/terms/{text}")["attached"] not in ("", key)
         assert ben.vote(ballot, "yes", attached=key) in list_signed(ben)
-
-
-@pytest.mark.long
-def test_a_person_agrees_and_votes_before_the_node_is_restarted(tmp_path):
-    with run_previous_release(tmp_path / "home", RELEASE_0_6) as old:
-        old.person("ana")
-        size = ("--template", "working-group", "--min", "1", "--reason", "few")
-        old.found("ana", "--name", "Mill", *size, "--notice", "0", "--discussion", "0")
-        home = Home(old.path)
-        ana = open_program(home, "ana")
-        bench = ana.propose("A bench", "Of larch.")
-        ballot = ana.open_ballot("A shed?", lasts="1d", adopts=ana.propose("A shed", "Of oak."))
-        before = list_signed(ana)
-        refused = home.moot("assent", bench, passphrase=PASSPHRASE)
-        assert ("Restart it" in refused.err, list_signed(ana)) == (True, before)
-        for line in (f"moot vote {ballot} yes", f"moot assent {bench}", "moot propose 'A well' --text Deep. --move"):
-            typed = type_line(home, "ana", line, sign=True)
-            assert typed.end == "done", str(typed)
 
 
 @pytest.mark.long

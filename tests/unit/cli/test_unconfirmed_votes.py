@@ -70,7 +70,8 @@ def test_a_silent_node_is_stopped_with_a_note(tmp_path, monkeypatch):
     laptop.person("ben")
     with socket.create_server(("127.0.0.1", 0)) as silent:
         assert laptop.moot("node", "start").code == 0
-        laptop.config.run_path.write_text(json.dumps({"port": silent.getsockname()[1]}))
+        running = json.loads(laptop.config.run_path.read_text())
+        laptop.config.run_path.write_text(json.dumps(running | {"port": silent.getsockname()[1]}))
         stopped = laptop.moot("node", "stop")
     assert stopped.code == 0
     assert stopped.err.startswith("Could not check whether the counting computers have your votes.")

@@ -118,15 +118,6 @@ def test_an_outdated_copy_of_the_secrets_is_named(config, ask):
 
 
 @both_clients
-def test_secrets_of_a_killed_node_do_not_hide_an_older_release(config, ask):
-    with listen(200) as (port, tokens):
-        write_run_files(config, port, RunSecrets.create())
-        config.run_path.write_text(json.dumps({"pid": os.getpid(), "port": port}))
-        assert ask(config) == "believed"
-    assert tokens == {read_token(config.token_path)}
-
-
-@both_clients
 def test_a_restart_ends_the_secrets_but_no_client_or_copy(config, tmp_path, ask):
     copy = Home(tmp_path / "copy").config
     with run_in_thread(config.home):

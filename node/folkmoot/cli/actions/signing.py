@@ -77,13 +77,7 @@ def connect_to_node(caller: CommandContext) -> Client:
 
 def _has_only_log(config: Config) -> bool:
     """Return whether a data folder has a database, but no running node."""
-    if process_of(config) is not None or not config.database_path.exists():
-        return False
-    try:
-        Client(config).get("/v1/node", object)  # A node of an earlier version leaves its lock file empty.
-    except Refused as refused:
-        return refused.rule in ("no-node", "run-file", "answer")
-    return False
+    return process_of(config) is None and config.database_path.exists()
 
 
 def _open_log(ctx: click.Context, config: Config) -> Client:

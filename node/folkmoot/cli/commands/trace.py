@@ -28,7 +28,6 @@ from folkmoot.cli.terminal.page_terms import use_page_terms
 from folkmoot.cli.terminal.selection import pick_council, pick_single
 from folkmoot.cli.terminal.text_options import read_file
 from folkmoot.errors import Refused
-from folkmoot.support.name_matching import find_by_title
 from folkmoot.support.system.shell import quote_argument
 from folkmoot.views.schemas.traces import AboveLine
 
@@ -167,9 +166,7 @@ def _ask(caller: CommandContext, decision: str, council: str | None, person: str
     client = connect_to_node(caller)
     council_id = None if council is None else pick_council(client, council).council
     lines = client.get("/v1/traces", list[AboveLine], what=decision)
-    # Until its restart after an update, a node may ignore `what` and list all decisions.
-    matches = find_by_title(lines, decision, lambda line: [line.title], lambda line: [line.ballot])
-    matches = prefer_approval(client, decision, matches, lambda line: line.ballot)
+    matches = prefer_approval(client, decision, lines, lambda line: line.ballot)
     candidates = [line for line in matches if council_id in (None, line.council)]
     if len(candidates) != 1:
         try:

@@ -53,7 +53,7 @@ def remove_run_files(config: Config) -> None:
 
 
 def read_run_files(config: Config) -> tuple[int, RunSecrets | None]:
-    """Return the API's port and this start's secrets. A folder with copies, or with an older node, has no secrets.
+    """Return the API's port and this start's secrets. A folder with copies has no secrets.
 
     Raise `FileNotFoundError` if the node has stopped, and `Refused` if the secrets cannot be used. A damaged `run.json`
     raises `OSError`, `ValueError`, `KeyError` or `TypeError`.
@@ -61,8 +61,6 @@ def read_run_files(config: Config) -> tuple[int, RunSecrets | None]:
     text = config.run_path.read_bytes()
     running = json.loads(text)
     port = int(running["port"])
-    if "start" not in running:  # The node is 0.4.0 or older. Any secrets were left by a newer one that was killed.
-        return port, None
     try:
         run_secrets = msgspec.json.decode(private_files.read(config.run_secrets_path), type=RunSecrets)
     except FileNotFoundError:

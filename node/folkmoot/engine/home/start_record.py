@@ -65,8 +65,8 @@ class ShutdownRecord:
             fields = self._path.read_bytes().split() if self._path.is_file() else []
         except PermissionError as error:
             raise private_files.build_access_error(self._path) from error
-        self._starts = int(fields[0]) if len(fields) == 3 and fields[0].isdigit() else 0
-        if not fields or fields[1:] == self._get_file_identity():
+        # Releases up to 0.7.0 stored a number of starts before these two fields.
+        if not fields or fields[-2:] == self._get_file_identity():
             self._found = ShutdownKind.ENDED
         else:
             self._found = ShutdownKind.CUT_OFF if fields == [_RUNNING] else ShutdownKind.COPIED
@@ -82,8 +82,6 @@ class ShutdownRecord:
         """
         if is_database_restored(config, store):
             return ShutdownKind.COPIED
-        if self._found is ShutdownKind.COPIED and _count_starts(config, store)[0] > self._starts:
-            return ShutdownKind.CUT_OFF  # An older version has run since, and those record no shutdown.
         return self._found
 
     def mark_handled(self) -> None:
@@ -104,9 +102,7 @@ class ShutdownRecord:
             return
         try:
             private_files.give_to_owner(self._config.database_path)  # This changes its ctime, so it comes first.
-            # Older versions also count their starts, so this number reveals if one runs before the next start.
-            starts = b"%d" % _read_start_count(self._config)
-            private_files.write(self._path, b" ".join([starts, *self._get_file_identity()]))
+            private_files.write(self._path, b" ".join(self._get_file_identity()))
         except (OSError, Refused) as error:
             # The file was removed, or the disk is full. The next start will then find no normal shutdown.
             log.warning("The state of the database at shutdown could not be saved: %s", error)

@@ -39,11 +39,11 @@ from folkmoot.runtime.maintenance.backup_answers import pack_answers
 from folkmoot.runtime.maintenance.backup_archive import (
     ALLOWED_NAME,
     DATABASE_FILE,
+    FORMAT_VERSION,
     GATE_FILES,
     NODE_KEY_FILE,
     SETTINGS_FILE,
     Manifest,
-    choose_format_version,
     hash_file,
     make_unwritable_refusal,
     open_archive,
@@ -158,7 +158,7 @@ def _write_backup(config: Config, file: Path, now: int, secret: Secret | None, s
                 flaws.append(changed)
             pack_answers(config.home, copy)
             digests[DATABASE_FILE] = hash_file(copy)
-        manifest = Manifest("folkmoot backup", choose_format_version(digests), now, digests)
+        manifest = Manifest("folkmoot backup", FORMAT_VERSION, now, digests)
         try:
             losses = list_losses(file, secret, manifest, small_files, copy) if is_replacing else ()
         except OSError as error:

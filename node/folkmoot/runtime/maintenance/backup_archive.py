@@ -27,6 +27,8 @@ from folkmoot.support import private_files
 from folkmoot.support.system import move_into_place, sync_file
 
 MANIFEST: Final = "backup.json"
+FORMAT_VERSION: Final = 3
+"""The version of new backups. Earlier versions differ only in having fewer kinds of files."""
 _MAX_MANIFEST_BYTES: Final = 1 << 24  # Enough for 60,000 receipts.
 _MAX_SMALL_FILE_BYTES: Final = 1 << 20  # Applies to every file except the database and receipts.
 DATABASE_FILE: Final = "folkmoot.db"
@@ -173,7 +175,7 @@ def read_manifest(entry: tarfile.TarInfo | None, tar: tarfile.TarFile, file: Pat
         raw = msgspec.json.decode(data)
         if type(raw) is not dict or raw.get("format") != "folkmoot backup":
             raise _make_not_backup_refusal(file)
-        if raw.get("version") != choose_format_version(raw.get("files")):
+        if raw.get("version") not in range(1, FORMAT_VERSION + 1):
             raise Refused(
                 "backup-version", f"{file} was made by a newer version of Folkmoot. Install that version to restore it."
             )
@@ -193,23 +195,6 @@ def read_small_file(tar: tarfile.TarFile, name: str) -> bytes:
             assert content is not None  # The entry is a regular file.
             return content.read()
     return b""
-
-
-def choose_format_version(files: object) -> int:
-    """Return the lowest version of the backup format that can contain these files.
-
-    Older programs would report a gateway's files or copies of receipts as damage. A higher version makes them ask for
-    an update instead.
-
-    files: a dict whose keys are the file names. Anything else gives version 1.
-    """
-    if not isinstance(files, dict):
-        return 1
-    if any(map(is_receipt, files)):
-        return 3
-    if any(name in files for name in GATE_FILES):
-        return 2
-    return 1
 
 
 def _make_not_backup_refusal(file: Path) -> Refused:

@@ -91,13 +91,10 @@ def test_failed_start_is_not_mistaken_for_a_copy(config: Config) -> None:
     assert simulate_run(config) is ShutdownKind.ENDED
 
 
-def test_run_of_an_older_version_counts_as_cut_off(config: Config) -> None:
-    """The earlier program counts its starts, but does not record that it ended normally."""
-    store = Store(config.database_path)
-    record_start(config, store, b"n" * 32)
-    store.close()
-    os.utime(config.database_path)
-    assert simulate_run(config) is ShutdownKind.CUT_OFF
+def test_the_record_of_an_earlier_release_is_read(config: Config) -> None:
+    """It begins with the number of starts."""
+    record = config.home / "left"
+    record.write_bytes(b"2 " + record.read_bytes())
     assert simulate_run(config) is ShutdownKind.ENDED
 
 

@@ -152,8 +152,6 @@ def test_copies_of_receipts_are_restored(tmp_path: Path) -> None:
         private_files.write(home.path / name, b"%PDF-" + bytes(2_000_000))
     (home.path / folder / ".folkmoot-part-1").write_bytes(b"half of one")
     assert "2 receipts" in home.moot("backup", str(file)).out
-    with tarfile.open(file) as tar:
-        assert json.loads(tar.extractfile("backup.json").read())["version"] == 3
     back = Home(tmp_path / "back")
     assert back.moot("restore", str(file)).code == 0
     assert sorted(path.relative_to(back.path) for path in (back.path / folder).iterdir()) == names
@@ -325,7 +323,7 @@ def change_manifest(**changes: object) -> Callable[[str, bytes], tuple[str, byte
         (lambda name, data: (name, b"{" if name == "backup.json" else data), "backup-damaged"),
         (lambda name, data: (name, b"[" * 9000 if name == "backup.json" else data), "backup-damaged"),
         (change_manifest(format="another"), "backup"),
-        (change_manifest(version=2), "backup-version"),
+        (change_manifest(version=4), "backup-version"),
         (change_manifest(files={"../../etc/passwd": "00"}), "backup-damaged"),
         (change_manifest(files={"people/../../x.key": "00"}), "backup-damaged"),
         (change_manifest(more=1), "backup-damaged"),
@@ -341,6 +339,17 @@ def test_an_invalid_backup_restores_nothing(
         restore_backup(target, file)
     assert refused.value.rule == rule
     assert [path.name for path in target.home.iterdir()] == ["lock"]
+
+
+@pytest.mark.parametrize("version", [1, 2])
+def test_a_backup_of_an_earlier_format_is_restored(tmp_path: Path, version: int) -> None:
+    file = make_backup(tmp_path)
+    with tarfile.open(file) as tar:
+        assert json.loads(tar.extractfile("backup.json").read())["version"] == 3
+    rewrite_backup(file, change_manifest(version=version))
+    target = Config(tmp_path / "target")
+    restore_backup(target, file)
+    assert list(target.keys_dir.glob("*.key"))
 
 
 def test_symlink_in_a_backup_is_refused(tmp_path: Path) -> None:

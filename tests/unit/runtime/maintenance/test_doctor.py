@@ -111,7 +111,8 @@ def test_stopped_node_is_reported(tmp_path: Path) -> None:
 
 def test_unresponsive_node_is_reported(here: RunningNode) -> None:
     """The file in which the node records how it can be reached contains a wrong port."""
-    here.home.config.run_path.write_text(json.dumps({"pid": 1, "port": 1}))
+    path = here.home.config.run_path
+    path.write_text(json.dumps(json.loads(path.read_text()) | {"port": 1}))
     assert "does not respond" in run_checks(here.home)["node"][0][1]
 
 
