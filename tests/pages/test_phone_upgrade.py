@@ -38,7 +38,7 @@ WITHOUT_VOTE_RETRIES = "389b21de"
 @default_rules(PREVIOUS_RELEASE_RULES)
 def test_key_draft_and_queued_votes_and_comment_outlast_an_upgrade(browser, tmp_path, real_time_moot, release):
     program = get_previous_release() if release == PREVIOUS_RELEASE else extract_release(release, tmp_path / "program")
-    with run_hall(tmp_path / "home", program=str(program)) as hall, Phones(browser, hall.url, copies=0) as phones:
+    with run_hall(tmp_path / "home", program=program) as hall, Phones(browser, hall.url, copies=0) as phones:
         vote, proposal = hall.asks("Do we heat with wood?"), hall.proposes(CLEO, "A bell", "For the door.")
         ben = phones.new(service_workers="allow")
         static = re.search(r"/static/[0-9a-f]{12}", ben.request.get(f"{hall.url}/off").text())[0]

@@ -72,7 +72,7 @@ class Command:
 def start_preloaded_moot(folder: Path, program: Path | None = None) -> Iterator[PreloadedMoot]:
     """Start the preloaded `moot` process, and on exit stop it with every command and node that it started.
 
-    program: the folder of an earlier release, with its own `tests.warm_moot`; None for this one.
+    program: the PYTHONPATH of that process; None to inherit it.
     """
     clock = Clock(folder / "clock")
     # Without site-packages (-IS), Python starts in 10 ms.

@@ -2,7 +2,6 @@
 
 import json
 import os
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -18,16 +17,29 @@ from .history import History, invent_history
 from .years import import_again
 
 VERSION_0_4_0 = "d522c3468"
+_SHARED_FILES = (
+    "tests/simulation/co_op_years/**/*.py",
+    "tests/support/accounts/**/*.py",
+    "tests/support/harness/releases.py",
+)
+"""Today's files that play the years with an earlier program too."""
+
+
+def _copy_with_old_names(source: Path, target: Path) -> None:
+    """Copy a module, and name the program's packages in it as releases up to 0.7.0 do."""
+    text = source.read_text().replace("folkmoot_protocol", "protocol").replace("folkmoot.", "node.")
+    target.parent.mkdir(parents=True, exist_ok=True)
+    target.write_text(text)
 
 
 def run_release(commit: str, arguments: Sequence[str]) -> int:
     """Run this package's command on a commit's program, and return its exit code."""
     with tempfile.TemporaryDirectory() as folder:
         program = extract_release(commit, Path(folder), "tests", "scripts", "bench")
-        for package in ("tests/simulation/co_op_years", "tests/support/accounts"):
-            shutil.copytree(ROOT / package, program / package, dirs_exist_ok=True)
-        shutil.copy(ROOT / "tests/support/harness/releases.py", program / "tests/support/harness")
-        # -P keeps this checkout off the path.
+        for pattern in _SHARED_FILES:
+            for file in ROOT.glob(pattern):
+                _copy_with_old_names(file, program / file.relative_to(ROOT))
+        # -P keeps this checkout behind the release on the path.
         command = [sys.executable, "-P", "-m", __package__, *arguments]
         return subprocess.run(command, env=os.environ | {"PYTHONPATH": folder}, check=False).returncode
 

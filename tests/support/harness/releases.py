@@ -1,6 +1,8 @@
 """Extract earlier versions of the program from this repository's history, for tests."""
 
+import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -13,7 +15,7 @@ PREVIOUS_RELEASE = "cde513ae9"
 PREVIOUS_RELEASE_RULES = "folkmoot/9"
 """The rules that it gives to new councils."""
 RELEASE_0_6 = "625948792"
-"""The commit of the last release that can found a council under retired rules. Tests of stored data use it too."""
+"""The commit of 0.6.0, which only writes stored data for tests."""
 
 
 def extract_release(commit: str, folder: Path, *more: str) -> Path:
@@ -28,7 +30,18 @@ def extract_release(commit: str, folder: Path, *more: str) -> Path:
         pytest.skip(f"the history of this checkout does not reach back to {commit}")
     folder.mkdir(parents=True, exist_ok=True)
     subprocess.run(["tar", "-x", "-C", folder], input=packed.stdout, check=True)
+    # As in an installation. These hide today's packages, which the environment has under the same names.
+    if (public_names := folder / "node" / "top-level").exists():
+        shutil.copytree(public_names, folder, dirs_exist_ok=True)
     return folder
+
+
+def build_release_command(program: Path) -> list[str]:
+    """Return the command that runs `moot` of the release in this folder.
+
+    It names the file, since `-m cli` would fall back on this checkout's.
+    """
+    return ["env", f"PYTHONPATH={program}", sys.executable, "-P", str(program / "cli.py")]
 
 
 def get_previous_release(commit: str = PREVIOUS_RELEASE) -> Path:

@@ -24,6 +24,7 @@ from folkmoot.runtime.demo.loopback_nodes import give_keys
 from folkmoot_protocol.ids import OperationId, format_operation_id, parse_operation_id
 from folkmoot_protocol.log.operation import Draft
 from tests.support.councils.small_councils import Person, attachment
+from tests.support.harness.releases import build_release_command
 
 if TYPE_CHECKING:
     from tests.soak.network_links import SimulatedNetwork
@@ -61,6 +62,7 @@ class NodeProcess:
         self.home = home
         self.home.mkdir(mode=0o700, parents=True)
         self.program: Path | str = ROOT
+        """The folder of this or an earlier release, or a string with the PYTHONPATH for this one."""
         self._clock = home / "clock"
         if ahead is not None:
             self.leap(ahead)
@@ -90,10 +92,14 @@ class NodeProcess:
         part.write_text(f"{ahead:+d}s\n")
         part.replace(self._clock)
 
+    def _build_moot_command(self) -> list[str]:
+        if isinstance(self.program, Path) and self.program != ROOT:
+            return build_release_command(self.program)
+        return [sys.executable, "-m", "cli"] if self.warm is None else [self.warm.moot]
+
     def begin(self) -> None:
         """Start the node's process; `ready` waits until it answers."""
-        program = [sys.executable, "-m", "cli"] if self.warm is None else [str(self.warm.folder / "moot")]
-        command = [*program, "node", "run"]
+        command = [*self._build_moot_command(), "node", "run"]
         if self._clock.exists():
             command = [
                 "env",
