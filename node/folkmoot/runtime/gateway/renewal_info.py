@@ -4,7 +4,6 @@ That can be earlier than usual, if it revokes certificates after a mistake of it
 certificate, and no one is notified by mail. This module is slow to import and its calls block, so use it in a thread.
 """
 
-import base64
 import logging
 import time
 from datetime import datetime
@@ -18,6 +17,7 @@ from cryptography import x509
 from folkmoot.errors import Refused
 from folkmoot.runtime.gateway.acme_client import AuthorityRefusal, fetch_object
 from folkmoot.support import private_files
+from folkmoot.support.base64url import encode_base64url
 from folkmoot_protocol.time_units import DAY_SECONDS, HOUR_SECONDS
 
 log: Final = logging.getLogger("folkmoot.gate")
@@ -114,10 +114,7 @@ def get_certificate_id(certificate: x509.Certificate) -> str:
     if not key_id or certificate.issuer == certificate.subject:
         return ""
     serial = certificate.serial_number
-    return ".".join(
-        base64.urlsafe_b64encode(part).rstrip(b"=").decode()
-        for part in (key_id, serial.to_bytes(serial.bit_length() // 8 + 1))
-    )
+    return ".".join(encode_base64url(part) for part in (key_id, serial.to_bytes(serial.bit_length() // 8 + 1)))
 
 
 def is_renewal_requested(folder: Path, directory: str) -> bool:
