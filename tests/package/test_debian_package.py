@@ -223,7 +223,9 @@ def test_council_survives_upgrade_purge_and_restore_from_backup(
         with run_node(machine):
             run_in_browser(machine, "take", story, "/home/ana/folkmoot.backup")
             machine.run("tee", _HALL_UNIT, input=_RENEWAL.format("node.gateway.renewal_info"))
+            machine.run("mkdir", "-p", "/usr/lib/folkmoot/any/node/__pycache__")
             install_again(machine, build_newer_package(package, tmp_path))
+            machine.run("test", "!", "-e", "/usr/lib/folkmoot/any/node")
             assert machine.run("cat", _HALL_UNIT) == _RENEWAL.format("folkmoot._renewal_info")
             assert "Mill Street" in moot(machine, "council", "list")
 

@@ -7,7 +7,7 @@ from typing import Final
 _START: Final = (
     r"""(\(?['`"]?)(?:moot |sudo |su -c |(?:export |\$env:)?MOOT_[A-Z_]+=|(?:system|journal|login|timedate|launch)ctl """
     r"|ch(?:mod|own) |(?:apt|pip|uv tool) install |(?:podman|docker) logs |ssh-(?:add|keygen) |make demo\b"
-    r"|useradd |install -d |find '?/)"
+    r"|useradd |install -d |find '?/|\S+/python\S* -P )"
 )
 _ARGUMENT: Final = r"""(?:(?<!\w)'[^']*'|"[^"]*"|\\.|[^ ])+"""
 _CLAUSE_END: Final = r"(?:[^.]\.|[,;)])$"

@@ -119,6 +119,7 @@ def test_a_command_is_never_cut_or_broken(command: str) -> None:
         shlex.join(["moot", "assent", "Ana's bench. Or, a chair (oak)", "--yes"]) + ".",
         "moot committee form NAME MEMBER... --remit TEXT.",
         "timedatectl set-ntp true.",
+        "/usr/lib/folkmoot/bin/python3 -P -m folkmoot doctor && systemctl daemon-reload.",
         "https://example.org/a-b/新的桥?c=d",
     ],
 )
