@@ -22,7 +22,7 @@ from folkmoot.engine.home.config import load_config
 from folkmoot.engine.home.keystore import NodeKeys
 from folkmoot.engine.storage.store import Store, StoreBatch
 from folkmoot.features.accounts.common_fund import TILL, make_entry_lines
-from folkmoot.runtime.demo.loopback_nodes import give_keys
+from folkmoot.loopback_nodes import give_keys
 from folkmoot_protocol.council.accounting.accounts import COMMON_ACCOUNT, MEMBER_ACCOUNT, PLACE_ACCOUNT
 from folkmoot_protocol.council.accounting.closed_periods import compute_balances_digest
 from folkmoot_protocol.council.charter import NEWEST_RULES, SECRET_RULES, create_charter

@@ -32,7 +32,7 @@ from folkmoot.engine.home.config import Config, Settings, load_config
 from folkmoot.engine.home.keystore import Keystore, NodeKeys, Secrets
 from folkmoot.engine.p2p.retry_interval import RetryIntervals
 from folkmoot.errors import Refused
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK, QUICK, give_keys
+from folkmoot.loopback_nodes import LOOPBACK, QUICK, give_keys
 from folkmoot.runtime.demo.shared_clock import Clock
 from folkmoot.runtime.demo.tier_founding import DEFAULT_MEMBERS, LAST_WORD, TierFounding, Tiers, list_communes
 from folkmoot.runtime.demo.village import PASSPHRASE, DemoNetwork

@@ -17,7 +17,7 @@ from trio.testing import wait_all_tasks_blocked
 from folkmoot.engine.home.config import Config
 from folkmoot.engine.transport.events import Discovered
 from folkmoot.engine.transport.mdns import _tell, _texts
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK, QUICK, give_keys
+from folkmoot.loopback_nodes import LOOPBACK, QUICK, give_keys
 from folkmoot.runtime.run import Node, serve
 from folkmoot.testing import node_at
 from folkmoot_protocol.codec import encode

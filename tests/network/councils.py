@@ -11,7 +11,7 @@ import trio
 from folkmoot.engine.councils.submission_result import Accepted, AlreadyStored
 from folkmoot.engine.home.keystore import NodeKeys
 from folkmoot.engine.p2p.retry_interval import RetryIntervals
-from folkmoot.runtime.demo.loopback_nodes import QUICK
+from folkmoot.loopback_nodes import QUICK
 from folkmoot.runtime.run import Node
 from folkmoot.support.peer_addresses import parse_address
 from folkmoot.testing import address, node_at, settled

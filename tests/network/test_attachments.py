@@ -15,7 +15,7 @@ from folkmoot.engine.p2p.sync_responder import SyncResponder
 from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL, SyncReport
 from folkmoot.engine.storage.store import Store
 from folkmoot.engine.transport import HostSettings, Stream, StreamReset
-from folkmoot.runtime.demo.loopback_nodes import QUICK
+from folkmoot.loopback_nodes import QUICK
 from folkmoot.runtime.run import Node
 from folkmoot.testing import settled
 from folkmoot_protocol.log.operation import Content

@@ -19,7 +19,7 @@ from folkmoot.cli.terminal.formatting import now_ms
 from folkmoot.client.waiting import require, retry
 from folkmoot.engine.home.config import Config
 from folkmoot.engine.home.keystore import NodeKeys
-from folkmoot.runtime.demo.loopback_nodes import give_keys
+from folkmoot.loopback_nodes import give_keys
 from folkmoot.runtime.demo.village import Home, free_ports
 from folkmoot.views.schemas import (
     Accepted,

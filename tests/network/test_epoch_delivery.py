@@ -12,7 +12,7 @@ import pytest
 import trio
 
 from folkmoot.engine.serialization.key_offers import CouncilAddress
-from folkmoot.runtime.demo.loopback_nodes import QUICK
+from folkmoot.loopback_nodes import QUICK
 from folkmoot.runtime.run import Node, read_clock
 from folkmoot.testing import connected, settled
 from folkmoot_protocol.council.federation.carried_epochs import MAX_CARRIED

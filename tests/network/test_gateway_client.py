@@ -21,7 +21,7 @@ from folkmoot.engine.transport.errors import HostError, Unreachable, WrongPeer
 from folkmoot.engine.transport.gateway_dial import request_node
 from folkmoot.engine.transport.public_dial import Connect
 from folkmoot.errors import Refused
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
+from folkmoot.loopback_nodes import LOOPBACK
 from folkmoot.runtime.gateway.byte_relay import PHONE_PROTOCOL
 from folkmoot.runtime.gateway.client import GatewayClient
 from folkmoot.runtime.gateway.gate_request import ask_gateway

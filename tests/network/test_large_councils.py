@@ -15,7 +15,7 @@ from folkmoot.engine.p2p.gossip import Gossip
 from folkmoot.engine.p2p.neighbours import NEIGHBOURS
 from folkmoot.engine.p2p.retry_interval import RetryIntervals
 from folkmoot.engine.p2p.sync_messages import NewOperations
-from folkmoot.runtime.demo.loopback_nodes import QUICK
+from folkmoot.loopback_nodes import QUICK
 from folkmoot.runtime.demo.village import free_ports
 from folkmoot.runtime.run import Node, read_clock
 from folkmoot.testing import node_at

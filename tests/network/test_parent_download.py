@@ -11,7 +11,7 @@ import trio
 from folkmoot.engine.p2p.sync_messages import EpochsRequest, Hello, decode_frame, encode_frame
 from folkmoot.engine.p2p.sync_session import CLOSED_REFUSAL, SYNC_PROTOCOL
 from folkmoot.engine.transport import HostError, Stream
-from folkmoot.runtime.demo.loopback_nodes import QUICK
+from folkmoot.loopback_nodes import QUICK
 from folkmoot.runtime.run import Node
 from folkmoot.testing import connected
 from tests.support.councils.small_councils import Teller, World

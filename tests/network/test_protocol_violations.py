@@ -27,7 +27,7 @@ from folkmoot.engine.p2p.sync_messages import (
 )
 from folkmoot.engine.p2p.sync_session import CLOSED_REFUSAL, SYNC_PROTOCOL
 from folkmoot.engine.transport import HostSettings, Stream, StreamError, StreamReset, open_host
-from folkmoot.runtime.demo.loopback_nodes import QUICK
+from folkmoot.loopback_nodes import QUICK
 from folkmoot.testing import connected, settled
 from folkmoot_protocol.codec import encode
 from folkmoot_protocol.errors import Malformed

@@ -9,7 +9,7 @@ import trio
 
 from folkmoot.engine.home.config import Config
 from folkmoot.engine.serialization.key_offers import CouncilAddress
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK, QUICK, give_keys
+from folkmoot.loopback_nodes import LOOPBACK, QUICK, give_keys
 from folkmoot.runtime.run import serve
 from folkmoot.views.queries.federation.seat_repair import build_repair
 from folkmoot.views.queries.federation.seats import build_seats

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import trio
 
-from folkmoot.runtime.demo.loopback_nodes import QUICK
+from folkmoot.loopback_nodes import QUICK
 from folkmoot.runtime.run import Node
 from folkmoot.testing import address, settled
 from folkmoot.views.queries.councils import list_rival_epochs

@@ -50,11 +50,15 @@ def run_host(host: HostHome, user: int) -> Iterator[subprocess.Popen[str]]:
             sys.executable if is_own_python_readable else SYSTEM_PYTHON,
             "-P",
             "-m",
-            "cli",
+            "folkmoot",
             "node",
             "run",
         ],
-        env={"MOOT_HOME": str(host.path), "PYTHONPATH": f"{ROOT}:{libraries}", "PATH": os.environ["PATH"]},
+        env={
+            "MOOT_HOME": str(host.path),
+            "PYTHONPATH": f"{ROOT}/node:{ROOT}/protocol:{libraries}",
+            "PATH": os.environ["PATH"],
+        },
         stdout=subprocess.PIPE,
         text=True,
     )

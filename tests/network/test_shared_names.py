@@ -12,7 +12,7 @@ from folkmoot.engine.storage.store import Store
 from folkmoot.engine.transport import HostSettings
 from folkmoot.engine.transport.errors import StreamReset
 from folkmoot.errors import Refused
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK, QUICK, give_keys
+from folkmoot.loopback_nodes import LOOPBACK, QUICK, give_keys
 from folkmoot.runtime.gateway.byte_relay import PHONE_PROTOCOL, TICKET_BYTES
 from folkmoot.runtime.gateway.circles import derive_circle
 from folkmoot.runtime.gateway.client import GatewayClient

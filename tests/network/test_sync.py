@@ -21,7 +21,7 @@ from folkmoot.engine.p2p.sync_responder import SyncResponder
 from folkmoot.engine.p2p.sync_session import SYNC_PROTOCOL
 from folkmoot.engine.storage.store import Store
 from folkmoot.engine.transport import HostSettings, Stream, open_host
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK, QUICK
+from folkmoot.loopback_nodes import LOOPBACK, QUICK
 from folkmoot.runtime.run import Node
 from folkmoot.testing import connected, node_at, settled
 from folkmoot_protocol.council.charter import KNOWN_RULES, Charter

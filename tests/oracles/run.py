@@ -28,7 +28,7 @@ ROOT = Path(__file__).resolve().parents[2]
 HOME = ROOT / ".venv-oracles"
 PACKAGES = ("pref_voting==1.18.2", "abcvoting==2.19.2", "pabutools==1.2.3")
 
-sys.path.insert(0, str(ROOT))
+sys.path[:0] = [str(ROOT), str(ROOT / "protocol")]
 
 from folkmoot_protocol.counting.approval import approval, score  # noqa: E402  # the line above finds it
 from folkmoot_protocol.counting.elections import (  # noqa: E402

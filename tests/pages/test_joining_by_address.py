@@ -12,7 +12,7 @@ from playwright.sync_api import Browser, Page, expect
 from folkmoot.client import Client
 from folkmoot.engine.home.config import Config
 from folkmoot.engine.home.recovery_words import seed_to_words, words_to_seed
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
+from folkmoot.loopback_nodes import LOOPBACK
 from folkmoot.views.schemas import CouncilLine
 from tests.pages.halls import Phones
 from tests.pages.laptops import open_laptop

@@ -10,7 +10,7 @@ import pytest
 
 from folkmoot.client import Client
 from folkmoot.engine.home.config import Config
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
+from folkmoot.loopback_nodes import LOOPBACK
 from folkmoot.views.schemas import CouncilLine, JoinAnswer, MemberAnswer, NodeAnswer
 from folkmoot.views.schemas.maintenance import HeadsAnswer
 from tests.support.harness.clocks import Clock

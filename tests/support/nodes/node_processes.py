@@ -20,7 +20,7 @@ from folkmoot.engine.councils.submission_result import Accepted
 from folkmoot.engine.home.config import load_config
 from folkmoot.engine.home.keystore import NodeKeys
 from folkmoot.engine.storage.store import Store
-from folkmoot.runtime.demo.loopback_nodes import give_keys
+from folkmoot.loopback_nodes import give_keys
 from folkmoot_protocol.ids import OperationId, format_operation_id, parse_operation_id
 from folkmoot_protocol.log.operation import Draft
 from tests.support.councils.small_councils import Person, attachment

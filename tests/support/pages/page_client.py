@@ -15,7 +15,7 @@ from folkmoot.engine.context import NodeContext
 from folkmoot.engine.councils.teller_key_answers import TellerKeyAnswers
 from folkmoot.engine.home.config import Settings
 from folkmoot.engine.home.keystore import NodeKeys
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
+from folkmoot.loopback_nodes import LOOPBACK
 from folkmoot.runtime.run import Node
 from folkmoot.testing import node_at
 from folkmoot.web.app import build_application

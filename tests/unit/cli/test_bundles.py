@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from folkmoot.cli.terminal.formatting import now_ms
 from folkmoot.engine.home.config import Config
 from folkmoot.engine.serialization.bundles import format_slip
-from folkmoot.runtime.demo.loopback_nodes import give_keys
+from folkmoot.loopback_nodes import give_keys
 from folkmoot.runtime.run import lock_home
 from folkmoot.views.schemas import Outcome
 from folkmoot.views.schemas.maintenance import BundleTaken

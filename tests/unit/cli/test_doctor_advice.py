@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from folkmoot.engine.home.config import Config
-from folkmoot.runtime.demo.loopback_nodes import give_keys
+from folkmoot.loopback_nodes import give_keys
 from folkmoot.views.schemas import CouncilLine, Outcome, ProposalAnswer, ProposalLine
 from folkmoot.views.schemas.maintenance import BundleTaken
 from folkmoot_protocol.codec import encode

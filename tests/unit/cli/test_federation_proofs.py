@@ -12,7 +12,7 @@ from folkmoot.engine.councils.council_service import CouncilService
 from folkmoot.engine.home.keystore import Keystore, NodeKeys
 from folkmoot.engine.storage.store import Store
 from folkmoot.formats.documents.certificate_file import to_json
-from folkmoot.runtime.demo.loopback_nodes import give_keys
+from folkmoot.loopback_nodes import give_keys
 from folkmoot_protocol.council.federation.trace_legs import build_first_leg
 from folkmoot_protocol.council.voting.certificate import build_certificate, read_certificate
 from folkmoot_protocol.ids import format_operation_id

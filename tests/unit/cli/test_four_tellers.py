@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from folkmoot.runtime.demo.loopback_nodes import QUICK
+from folkmoot.loopback_nodes import QUICK
 from folkmoot.views.schemas.ballot_drafts import SHORT_NOTICE
 from folkmoot_protocol.ids import format_node_key
 from tests.support.harness.clocks import Clock

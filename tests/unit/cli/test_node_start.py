@@ -26,8 +26,8 @@ from folkmoot.engine.home.start_progress import StartProgress, write_start_progr
 from folkmoot.engine.home.start_record import ShutdownKind, ShutdownRecord
 from folkmoot.engine.storage.store import Store
 from folkmoot.errors import Refused
+from folkmoot.loopback_nodes import give_keys
 from folkmoot.runtime import run
-from folkmoot.runtime.demo.loopback_nodes import give_keys
 from folkmoot.runtime.startup.home_lock import lock_home
 from tests.support.councils.small_councils import World
 from tests.support.harness.child_processes import run_child

@@ -12,7 +12,7 @@ from folkmoot.cli.actions.own_copy import list_claims
 from folkmoot.engine.councils.council_service import CouncilService
 from folkmoot.engine.home.keystore import Keystore, NodeKeys
 from folkmoot.engine.storage.store import Store
-from folkmoot.runtime.demo.loopback_nodes import give_keys
+from folkmoot.loopback_nodes import give_keys
 from folkmoot.views.queries.comparisons import compare_claims, list_own_councils
 from folkmoot.views.schemas.comparisons import OLDER_THAN_COPY
 from folkmoot_protocol.council.assembly.assembly_file import read_assembly_file

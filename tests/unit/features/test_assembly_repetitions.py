@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from folkmoot.engine.home.keystore import NodeKeys
-from folkmoot.runtime.demo.loopback_nodes import give_keys
+from folkmoot.loopback_nodes import give_keys
 from folkmoot.runtime.run import read_clock
 from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from folkmoot_protocol.ids import format_operation_id

@@ -17,7 +17,7 @@ from folkmoot.client import process_of
 from folkmoot.engine.home.config import Config, Settings
 from folkmoot.engine.serialization.log_export import check_log
 from folkmoot.errors import Refused, StoreFailed
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
+from folkmoot.loopback_nodes import LOOPBACK
 from folkmoot.runtime.demo.village import free_ports
 from folkmoot.runtime.maintenance.repair import repair_database
 from folkmoot.runtime.run import Node, lock_home, open_node, serve

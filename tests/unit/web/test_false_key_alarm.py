@@ -3,7 +3,7 @@
 import pytest
 
 from folkmoot.engine.home.keystore import NodeKeys
-from folkmoot.runtime.demo.loopback_nodes import give_keys
+from folkmoot.loopback_nodes import give_keys
 from folkmoot.runtime.maintenance.doctor import examine_home
 from folkmoot.views.schemas import Outcome
 from tests.support.councils.small_councils import Teller, World, seed

@@ -35,8 +35,9 @@ from folkmoot.engine.tellers.restored_teller import RecoveryTimeouts
 from folkmoot.engine.tellers.teller import Teller
 from folkmoot.errors import NeedsWriting, Refused, StoreFailed
 from folkmoot.runtime.startup.home_lock import lock_home
+from folkmoot.runtime.startup.protocol_version import check_protocol_version
 from folkmoot.support.isolated_tasks import flatten_exceptions
-from folkmoot.support.library_check import check_libsodium, check_protocol_version
+from folkmoot.support.library_check import check_libsodium
 from folkmoot.support.system import read_steady_clock, read_wall_clock
 from folkmoot_protocol.keys import derive_public_key
 

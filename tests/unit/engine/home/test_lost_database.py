@@ -18,7 +18,7 @@ from folkmoot.engine.home.config import Config
 from folkmoot.engine.home.start_record import find_node_key, is_database_restored, record_start
 from folkmoot.engine.storage.store import Store
 from folkmoot.errors import Refused
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
+from folkmoot.loopback_nodes import LOOPBACK
 from folkmoot.runtime.maintenance.backup import create_backup, restore_backup
 from folkmoot.runtime.maintenance.repair import repair_database
 from folkmoot.runtime.run import lock_home

@@ -10,7 +10,7 @@ import trio
 
 from folkmoot.engine.home.config import Config
 from folkmoot.engine.tellers.clock import Clock
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
+from folkmoot.loopback_nodes import LOOPBACK
 from folkmoot.runtime.hosting.host import prepare_hosting
 from folkmoot.runtime.hosting.messages import MAX_MESSAGE_BYTES, StartRoom, create_socket_pair
 from folkmoot.runtime.hosting.room_process import _confirm_home

@@ -8,7 +8,7 @@ import pytest
 from folkmoot.engine.councils.operation_observers import StoredOperation
 from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice, hash_council
 from folkmoot.engine.tellers.clock import Clock
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
+from folkmoot.loopback_nodes import LOOPBACK
 from folkmoot.runtime.hosting.messages import StartRoom
 from folkmoot.runtime.hosting.room_registry import RegisteredRoom
 from folkmoot.runtime.hosting.room_tasks import UNUSED_SECONDS, RoomTasks

@@ -24,7 +24,7 @@ from folkmoot.engine.home.keystore import Keystore, NodeKeys
 from folkmoot.engine.storage.database import copy_database
 from folkmoot.engine.storage.store import Store
 from folkmoot.errors import Refused
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK, give_keys
+from folkmoot.loopback_nodes import LOOPBACK, give_keys
 from folkmoot.runtime.gateway.name_registry import NameRegistry
 from folkmoot.runtime.maintenance.backup import create_backup, restore_backup
 from folkmoot.runtime.run import lock_home

@@ -10,7 +10,7 @@ import trio
 from folkmoot.engine.councils.waiting_bundles import BUNDLE_PATTERN
 from folkmoot.engine.home.config import Config
 from folkmoot.engine.home.keystore import NodeKeys
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK, QUICK
+from folkmoot.loopback_nodes import LOOPBACK, QUICK
 from folkmoot.runtime.maintenance.repair import repair_database
 from folkmoot.support.peer_addresses import parse_address
 from folkmoot.testing import address, node_at, settled

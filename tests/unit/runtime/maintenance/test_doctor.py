@@ -27,7 +27,7 @@ from folkmoot.engine.storage.store import Store
 from folkmoot.engine.tellers.clock import Clock
 from folkmoot.errors import StoreFailed
 from folkmoot.formats.i18n.languages import load_language
-from folkmoot.runtime.demo.loopback_nodes import QUICK, give_keys
+from folkmoot.loopback_nodes import QUICK, give_keys
 from folkmoot.runtime.maintenance.council_doctor import examine_teller
 from folkmoot.runtime.maintenance.doctor import examine_home
 from folkmoot.support.build import COMMIT, COMMIT_FILE, get_version

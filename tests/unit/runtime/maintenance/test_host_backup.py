@@ -9,7 +9,7 @@ from folkmoot.engine.home.backup_reminder import find_last_copy_time
 from folkmoot.engine.home.config import Config
 from folkmoot.engine.storage.store import Store
 from folkmoot.errors import Refused
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
+from folkmoot.loopback_nodes import LOOPBACK
 from folkmoot.runtime.maintenance.backup import restore_backup
 from folkmoot.runtime.maintenance.host_backup import back_up_host
 from folkmoot.runtime.maintenance.host_restore import HostRestore, restore_host

@@ -21,7 +21,7 @@ from folkmoot.engine.home.keystore import NodeKeys
 from folkmoot.engine.storage.metadata import PendingJoin
 from folkmoot.engine.storage.store import Store
 from folkmoot.errors import Refused
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
+from folkmoot.loopback_nodes import LOOPBACK
 from folkmoot.runtime.maintenance.backup import create_backup, restore_backup
 from folkmoot.runtime.maintenance.repair import repair_database
 from folkmoot.runtime.run import Node, lock_home, read_clock

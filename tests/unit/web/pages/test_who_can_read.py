@@ -6,8 +6,8 @@ import pytest
 from msgspec.structs import replace
 
 from folkmoot.engine.home.hosted_room import HostedRoom, HostNotice, save_hosted_room
+from folkmoot.loopback_nodes import LOOPBACK
 from folkmoot.runtime.demo.certificates import write_domain_certificate
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
 from folkmoot.views.queries.councils import build_charter_answer
 from folkmoot_protocol.ids import format_operation_id
 from tests.attacks.councils import new_tellers

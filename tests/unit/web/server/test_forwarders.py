@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 import pytest
 from msgspec.structs import replace
 
-from folkmoot.runtime.demo.loopback_nodes import LOOPBACK
+from folkmoot.loopback_nodes import LOOPBACK
 from folkmoot.runtime.demo.village import free_ports
 from folkmoot.views.schemas.hall import HallAnswer
 from folkmoot.web.app import build_litestar_app
