@@ -71,9 +71,11 @@ def assert_consistent(council: Council) -> None:
         posting.body.on for posting in council.annotations.operations.values() if isinstance(posting.body, Undertake)
     ]
     assert council.annotations.undertaken == Counter(undertaken)
-    beside = sorted(council.annotations.operations.values(), key=lambda posting: (posting.depth, posting.id))
-    assert council.annotations.hides == {posting.id: posting for posting in beside if isinstance(posting.body, Hide)}
-    app_entries = [posting for posting in beside if isinstance(posting.body, SayInApp)]
+    annotations = sorted(council.annotations.operations.values(), key=lambda posting: (posting.depth, posting.id))
+    assert council.annotations.hides == {
+        posting.id: posting for posting in annotations if isinstance(posting.body, Hide)
+    }
+    app_entries = [posting for posting in annotations if isinstance(posting.body, SayInApp)]
     for app, after in {
         (posting.body.on, time) for posting in app_entries for time in (-1, posting.time - 1, posting.time)
     }:
