@@ -92,7 +92,7 @@ def test_every_hint_names_existing_commands_options_and_documents(commands):
     assert SUBJECTS.keys() <= commands.keys() | HINTS.keys()
     for meant in (meant for hints in HINTS.values() for meant in hints.values()):
         for page in re.findall(r"docs/\S+\.md", meant):
-            assert Path(cli.__file__).parent.joinpath(page).exists()
+            assert (Path(__file__).parents[3] / page).exists()
         for path in re.findall(r"[:&] moot ([a-z ]+)", meant) if meant[0].isupper() else meant.split(", "):
             name, _, option = path.partition("--")
             params = commands[name.strip()].params

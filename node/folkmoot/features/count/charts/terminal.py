@@ -127,7 +127,7 @@ def _draw_budget(counted: CountedElection, width: int) -> str:
             full = round(float(line.cost) / max_cost * bar_width)
             covered = full if line.bought else round(float(line.covered) / max_cost * bar_width)
         lines.append(f"    {'█' * covered}{'░' * (full - covered)} {cost}")
-        lines.append(cut_text(f"    {line.said}", width))
+        lines.append(cut_text(f"    {line.explanation}", width))
     return "\n".join(lines)
 
 
