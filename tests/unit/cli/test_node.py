@@ -49,7 +49,7 @@ def test_a_node_starts_reports_its_status_and_stops(
     done = home.moot("node", "status")
     assert done.code == 1
     assert done.err == f"moot: Folkmoot is not running here ({home.path}). Start it: moot node start\n"
-    (tmp_path / "cli.py").write_text("print('somebody else wrote this')")
+    (tmp_path / "folkmoot.py").write_text("print('somebody else wrote this')")
     monkeypatch.chdir(tmp_path)
     done = home.moot("node", "start")
     assert re.fullmatch(r"Node started. Its addresses: /ip4/127.0.0.1/tcp/\d+. Log: .*node.log\n", done.out), done.err

@@ -337,14 +337,18 @@ def read_parent_command() -> list[str]:
 
 def has_file_open(process: int, file: Path) -> bool:
     """Return whether the process with this id has `file` open. False if it has ended, or may not be inspected."""
-    import psutil
+    if _is_linux():
+        # psutil lists nothing if one file is in a folder that is closed to this user, such as a log that root opened.
+        opened = list((_PROCESSES / str(process) / "fd").glob("*"))
+    else:
+        import psutil
 
-    try:
-        opened = [Path(entry.path) for entry in psutil.Process(process).open_files()]
-    except psutil.Error:
-        return False
+        try:
+            opened = [Path(entry.path) for entry in psutil.Process(process).open_files()]
+        except psutil.Error:
+            return False
     for path in opened:
-        with suppress(OSError):  # The file may have been deleted since.
+        with suppress(OSError):  # The file may have been closed or deleted since.
             if path.samefile(file):
                 return True
     return False
