@@ -320,4 +320,8 @@ async def test_a_full_agenda_keeps_its_texts_when_another_gains_support(tmp_path
     async with open_pages(tmp_path, world) as hall:
         before = await list_agenda(hall, meeting)
         world.move(CYD, {"kind": "adopt", "proposal": texts[-1], "version": texts[-1]}, (texts[-1],))
-        assert await list_agenda(hall, meeting) == [*before, (format_operation_id(texts[-1]), False)]
+        after = await list_agenda(hall, meeting)
+        assert after == [*before, (format_operation_id(texts[-1]), False)]
+        world.move(CYD, {"kind": "adopt", "proposal": texts[-2], "version": texts[-2]}, (texts[-2],))
+    async with open_pages(tmp_path, world) as restarted:
+        assert await list_agenda(restarted, meeting) == after

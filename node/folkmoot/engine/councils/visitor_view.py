@@ -143,6 +143,7 @@ class VisitorView:
         self.own_passes: Final = service.own_passes
         self.peer_branches: Final = service.peer_branches
         self.predict_outcome: Final = service.predict_outcome
+        self.save_fact: Final = service.save_fact
         self.seat_applications: Final = service.seat_applications
         self.signal_change: Final = service.signal_change
         self.subscribe: Final = service.subscribe

@@ -84,10 +84,12 @@ def build_agenda(
     # Those closest to adoption are kept. A closed one makes no room, since another would take its number.
     texts.sort(key=lambda point: (not point.closed, (point.needed or 0) - (point.agree or 0)))
     surplus = {_get_key(point) for point in texts[_MAX_PROPOSALS:]}
-    shown = {} if start is None else start.shown
+    shown = {} if start is None else {key: position for position, key in enumerate(start.shown)}
     for key in map(_get_key, points):
         if key not in surplus:
             shown.setdefault(key, len(shown))
+    if start is not None:
+        start.save_shown(list(shown))
     return sorted((point for point in points if _get_key(point) in shown), key=lambda point: shown[_get_key(point)])
 
 

@@ -3,15 +3,16 @@
 An item that closes keeps its place, and one that is new or returns goes to the end. Both follow from the log, so that
 computers agree, also after a restart. If they learn of items in different orders, each keeps its own numbers.
 
-Two cases rely on `_SHOWN`, which a restart empties: a change of members that reopens or closes a refused item, and a
-text that displaces another from a full agenda.
+Each computer also stores what it has shown, since the log does not settle two cases: a change of members that reopens
+or closes a refused item, and a text that displaces another from a full agenda.
 """
 
 from collections.abc import Iterable, Iterator
 from datetime import date, tzinfo
 from functools import cached_property
 from typing import Final, cast
-from weakref import WeakKeyDictionary
+
+import msgspec
 
 from folkmoot.engine.councils.history_index import get_version, list_entries
 from folkmoot.engine.councils.visitor_view import CouncilSource
@@ -43,8 +44,7 @@ from folkmoot_protocol.time_units import DAY_MS
 INACTIVE_AFTER: Final = 90 * DAY_MS
 """The time in ms after which a text that no one has agreed with is left out of the agenda."""
 
-_SHOWN: "WeakKeyDictionary[Council, dict[bytes, dict[tuple[bytes, Sort], int]]]" = WeakKeyDictionary()
-"""The position of each item that this computer has shown, by council and by the operation that began the meeting."""
+_FACT_PREFIX: Final = "agenda "
 
 
 class MeetingStart:
@@ -59,7 +59,8 @@ class MeetingStart:
         self._service = service
         self._council = council
         self.time = cast("Hold", hold.body).begun
-        self.shown = _SHOWN.setdefault(council, {}).setdefault(hold.id, {})
+        self._fact = _FACT_PREFIX + hold.id.hex()
+        self.shown = self._load_shown()
         dag = council.dag
         start = dag.rows[hold.id]
         self._epoch = council.branch.links[dag.epoch[start]]
@@ -67,6 +68,19 @@ class MeetingStart:
         self.late: set[bytes] = {dag.ids[row] for row in recent - dag.past_among([start], recent)}
         adoptions = list_entries(council, "adopt")
         self._adopted = {get_version(entry) for number, entry in adoptions if number <= self._epoch.number}
+
+    def _load_shown(self) -> list[tuple[bytes, Sort]]:
+        """Return the items that this computer has shown during the meeting, in the order of their numbers."""
+        try:
+            return msgspec.json.decode(self._service.load_fact(self._fact) or b"[]", type=list[tuple[bytes, Sort]])
+        except msgspec.DecodeError:  # A repair copies facts unchecked.
+            return []
+
+    def save_shown(self, items: list[tuple[bytes, Sort]]) -> None:
+        """Store the order of the agenda's items on this computer, if it has changed."""
+        if items != self.shown:
+            self._service.save_fact(self._fact, msgspec.json.encode(items))
+            self.shown = items
 
     def find_late_cause(self, id: bytes, sort: Sort) -> bytes | None:
         """Return the operation that put an item on the agenda during the meeting. None if it was there before."""
