@@ -69,6 +69,14 @@ def list_names(data: bytes) -> list[tuple[str, int, bytes]]:
         return [(part.orig_filename, part.flag_bits, part.extra) for part in archive.infolist()]
 
 
+def make_phone_video(outer: str, inner: str, *handlers: bytes) -> bytes:
+    """Return a video with a position, and with boxes of these types in the file and in each track."""
+    extras = [make_box(kind.encode(), bytes(4)) for kind in inner.split()]
+    tracks = [make_box(b"trak", *extras, make_track(handler, [], [])[8:]) for handler in handlers]
+    movie = make_box(b"moov", make_box(b"mvhd"), *tracks, make_box(b"meta", b"quicktime.location.ISO6709"))
+    return b"".join(make_box(kind.encode(), bytes(4)) for kind in outer.split()) + movie
+
+
 CLEANED = {
     "odt": ODT,
     "stored": pack({"a.jpg": PHOTO}, ZIP_STORED),
@@ -77,6 +85,10 @@ CLEANED = {
     "slides with a video": pack({"ppt/media/a.mp4": make_video()}),
     **{form: build_photo(form) for form in ("JPEG", "PNG", "WEBP")},
     **{handler: make_video(handler.encode()) for handler in ("meta", "soun", "text", "sbtl", "subt")},
+    "iPhone": make_phone_video("ftyp wide mdat", "tkhd tapt edts tref meta", b"vide", b"soun", b"auxv", b"meta"),
+    "Android": make_phone_video("ftyp free mdat sefd", "tkhd edts udta", b"vide", b"soun", b"meta"),
+    "WhatsApp": make_phone_video("ftyp beam loop mdat", "tkhd", b"vide", b"soun"),
+    "position in padding": make_fragmented(b"vide") + make_box(b"free", b"5231.28N"),
     "video without offsets": make_video().replace(b"stco", b"stcx"),
 }
 UNCHANGED = {
@@ -125,7 +137,11 @@ REFUSED = {
         "old Word": b"\xd0\xcf\x11\xe0" + PHOTO,
         "gzip": gzip.compress(PHOTO),
         "WebM": b"\x1a\x45\xdf\xa3\x01\0",
-        "dashcam": make_video() + make_box(b"free", b"$GPRMC,120000,A,5231.28,N"),
+        "dashcam": make_video() + make_box(b"mdat", b"$GPRMC,120000,A,5231.28,N"),
+        "unknown box": make_video() + make_box(b"gps0", b"5231.28N"),
+        "unknown box in the movie": make_video().replace(b"udta", b"gps "),
+        "unknown box in a track": make_phone_video("ftyp mdat", "tkhd gpsd", b"vide"),
+        "unknown track": make_video(b"gpsd"),
     },
     "file-unchecked": {
         "large": change_entry(pack({"a.txt": b"a"}), 24, (MAX_BYTES + 1).to_bytes(4, "little")),

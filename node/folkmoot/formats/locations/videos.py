@@ -9,12 +9,22 @@ from typing import Final, NamedTuple
 
 from folkmoot.errors import Refused
 
-from .unpacking import Allowance
+from .unpacking import Allowance, build_refusal
 
 _FIRST_BOXES: Final = frozenset({b"ftyp", b"moov", b"mdat", b"wide", b"free", b"skip", b"pnot"})
 """The types of box with which a video can begin."""
-_TEXT_BOXES: Final = frozenset({b"udta", b"meta", b"uuid"})
-"""Boxes with text about a video or one of its tracks, such as the place, the author and the device."""
+_TEXT_BOXES: Final = frozenset({b"udta", b"meta", b"uuid", b"sefd", b"free", b"skip"})
+"""Boxes with text about a video or one of its tracks, such as the place, the author and the device.
+
+`sefd` is Samsung's. `free` and `skip` are meant to be padding, but some dashcams write into them.
+"""
+_PLAIN_BOXES: Final = frozenset(
+    b"ftyp moov mdat wide pnot pdin moof mfra sidx styp beam loop "
+    b"mvhd iods mvex trak tkhd edts tref trgr tapt load mdia".split()
+)
+"""The other boxes that are known in a file, its `moov` or a track. `beam` and `loop` are WhatsApp's."""
+_PLAIN_TRACKS: Final = frozenset({b"vide", b"auxv", b"soun", b"tmcd"})
+"""The types of track with pictures, their depth, sound or time codes."""
 _DATA_TRACKS: Final = frozenset({b"meta", b"text", b"sbtl", b"subt"})
 """The types of track with sensor data or subtitles, in which drones and dashcams record their position."""
 _ZERO: Final = b"\0"
@@ -38,10 +48,12 @@ def is_video(data: bytes) -> bool:
 def strip_video_location(data: bytes) -> bytes:
     """Return an MP4 or QuickTime video with its metadata and sensor tracks, such as GPS positions, blanked out.
 
-    Raise `Refused` if the file is damaged, or has such a track in fragments, since not all could then be found.
+    Raise `Refused` if the file is damaged, has such a track in fragments, or has an unknown box or track, since not all
+    could then be found.
     """
     video = bytearray(data)
     allowance = Allowance(size=len(data))  # Samples that overlap could take hours to blank out.
+    _clear_text(video, _Box(b"", 0, 0, len(video)))
     for box in _list_boxes(video, 0, len(video)):
         if box.kind == b"moov":
             _clear_text(video, box)
@@ -50,8 +62,6 @@ def strip_video_location(data: bytes) -> bytes:
                 if track.kind == b"trak":
                     _clear_text(video, track)
                     _clear_sensor_track(video, track, is_fragmented, allowance)
-        elif box.kind in _TEXT_BOXES:
-            _clear_box(video, box)
     return bytes(video)
 
 
@@ -78,14 +88,19 @@ def _clear_text(video: bytearray, box: _Box) -> None:
     for child in _list_boxes(video, box.inside, box.end):
         if child.kind in _TEXT_BOXES:
             _clear_box(video, child)
+        elif child.kind not in _PLAIN_BOXES:
+            raise build_refusal()
 
 
 def _clear_sensor_track(video: bytearray, track: _Box, is_fragmented: bool, allowance: Allowance) -> None:
     """Blank out a track of an MP4 video if it contains sensor data or subtitles."""
     media = _find_box(video, track, b"mdia")
     handler = media and _find_box(video, media, b"hdlr")
-    if media is None or handler is None or bytes(video[handler.inside + 8 : handler.inside + 12]) not in _DATA_TRACKS:
+    kind = handler and bytes(video[handler.inside + 8 : handler.inside + 12])
+    if kind in _PLAIN_TRACKS:
         return
+    if media is None or kind not in _DATA_TRACKS:
+        raise build_refusal()
     if is_fragmented:  # The track's table omits the samples in later fragments.
         raise Refused("film-place", _REFUSAL)
     media_info = _find_box(video, media, b"minf")

@@ -2,7 +2,10 @@
 // node/folkmoot/formats/locations/videos.py does the same for files that are attached in the terminal.
 import { Allowance, Uncleanable } from "./unpacking.js";
 
-const FIRST_BOX_TYPES = ["ftyp", "moov", "mdat", "wide", "free", "skip", "pnot"], METADATA_BOX_TYPES = ["udta", "meta", "uuid"];
+const FIRST_BOX_TYPES = ["ftyp", "moov", "mdat", "wide", "free", "skip", "pnot"];
+const METADATA_BOX_TYPES = ["udta", "meta", "uuid", "sefd", "free", "skip"];
+const PLAIN_BOX_TYPES = "ftyp moov mdat wide pnot pdin moof mfra sidx styp beam loop mvhd iods mvex trak tkhd edts tref trgr tapt load mdia".split(" ");
+const PLAIN_TRACK_TYPES = ["vide", "auxv", "soun", "tmcd"];
 
 const kindAt = (video, at) => String.fromCharCode(...video.subarray(at, at + 4));
 const numberAt = (video, at) => new DataView(video.buffer, video.byteOffset).getUint32(at);
@@ -31,7 +34,10 @@ function clear(video, { at, inside, end }) {
 }
 
 function clearMetadata(video, box) {
-  for (const child of boxes(video, box.inside, box.end)) if (METADATA_BOX_TYPES.includes(child.kind)) clear(video, child);
+  for (const child of boxes(video, box.inside, box.end)) {
+    if (METADATA_BOX_TYPES.includes(child.kind)) clear(video, child);
+    else if (!PLAIN_BOX_TYPES.includes(child.kind)) throw new Uncleanable("file-place");
+  }
 }
 
 // Yield the offset and size of each sample of a track.
@@ -60,7 +66,9 @@ function* samples(video, table) {
 const DATA_TRACK_TYPES = ["meta", "text", "sbtl", "subt"];
 function clearMetadataTrack(video, track, isFragmented, allowance) {
   const media = find(video, track, "mdia"), handler = find(video, media, "hdlr");
-  if (!handler || !DATA_TRACK_TYPES.includes(kindAt(video, handler.inside + 8))) return;
+  const kind = handler && kindAt(video, handler.inside + 8);
+  if (PLAIN_TRACK_TYPES.includes(kind)) return;
+  if (!DATA_TRACK_TYPES.includes(kind)) throw new Uncleanable("file-place");
   if (isFragmented) throw new Uncleanable("film-place");  // the track's table omits the samples in later fragments
   const table = find(video, find(video, media, "minf"), "stbl");
   for (const [at, size] of table ? samples(video, table) : []) {
@@ -73,8 +81,8 @@ function clearMetadataTrack(video, track, isFragmented, allowance) {
 export function withoutPlace(video) {
   const allowance = new Allowance();
   allowance.size = video.length;  // samples that overlap could take hours to overwrite
+  clearMetadata(video, { inside: 0, end: video.length });
   for (const box of boxes(video, 0, video.length)) {
-    if (METADATA_BOX_TYPES.includes(box.kind)) clear(video, box);
     if (box.kind !== "moov") continue;
     clearMetadata(video, box);
     const isFragmented = Boolean(find(video, box, "mvex"));
