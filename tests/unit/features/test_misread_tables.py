@@ -1,6 +1,7 @@
 """Tests: a table that version 0.5.0 misread is read rightly or refused, and none of its lines is recorded again."""
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -140,3 +141,21 @@ def test_another_column_can_give_the_direction_that_a_type_lacks() -> None:
     data = b"Date,Type,Amount,Flag\n14.05.25,Credit,1.50,x\n15.05.25,Debit,2.50,y\n16.05.25,Fee,3.50,y\n"
     readings = read_bank_file(data, "EUR").choices
     assert [150, -250, -350] in [[one.amount for one in reading.payments] for reading in readings]
+
+
+INCOME = (
+    "Datum;Name;Art;{}\n14.05.25;Ada;Gutschrift;1,50\n15.05.25;Ben;Lastschrift;2,50\n16.05.25;Cy;Dauerauftrag;3,50\n"
+)
+
+
+def test_a_direct_debit_beside_amounts_that_are_headed_as_income_came_in() -> None:
+    assert list_amounts(INCOME.format("Einnahme").encode()) == [150, 250, 350]
+    with pytest.raises(LineError, match="cannot be read as money"):
+        list_amounts(INCOME.format("Einnahme").replace("Lastschrift", "Ausgang").encode())
+
+
+def test_income_that_nothing_marks_as_such_is_read_after_following_the_advice() -> None:
+    table = INCOME.format("Betrag")
+    with pytest.raises(LineError, match="If all the money in this table came in, just delete this column"):
+        list_amounts(table.encode())
+    assert list_amounts(re.sub("(Art|Gutschrift|Lastschrift|Dauerauftrag);", "", table).encode()) == [150, 250, 350]

@@ -4,7 +4,13 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from typing import Final
 
-from folkmoot.formats.file_formats.accounts.bank_headings import AMBIGUOUS_TOTAL_WORDS, NON_PAYMENT_WORDS, is_balance
+from folkmoot.formats.file_formats.accounts.bank_headings import (
+    AMBIGUOUS_TOTAL_WORDS,
+    COLUMN_HEADINGS,
+    NON_PAYMENT_WORDS,
+    PENDING_WORDS,
+    is_balance,
+)
 from folkmoot.formats.file_formats.accounts.payment_grid import PaymentGrid, is_amount, is_day
 from folkmoot.formats.file_formats.accounts.table_readings import AmountLayout, compute_amounts
 from folkmoot.formats.file_formats.spreadsheets.text_tables import Row
@@ -50,8 +56,24 @@ def _get_words(row: Sequence[str], column: int) -> str:
     return normalize_words(row[column]) if column < len(row) else ""
 
 
+def is_marked_pending(grid: PaymentGrid, row: Sequence[str]) -> bool:
+    """Return whether a row has a word such as `Pending` as its status, or in place of a date."""
+    statuses = [column for column, cell in enumerate(grid.header) if normalize_words(cell) in COLUMN_HEADINGS["state"]]
+    return any(_get_words(row, column) in PENDING_WORDS for column in (*statuses, *grid.day_columns))
+
+
 def list_undated_rows(grid: PaymentGrid, layout: AmountLayout) -> tuple[tuple[int, str], ...]:
-    """Return the line and the beginning of each row that has an amount but no readable date, except for totals."""
+    """Return the line and the beginning of each booked payment that has no readable date."""
+    return quote_rows(row for row in _find_undated_rows(grid, layout) if not is_marked_pending(grid, row[1]))
+
+
+def count_undated_pending(grid: PaymentGrid, layout: AmountLayout) -> int:
+    """Return how many payments have no date because the bank has yet to book them."""
+    return sum(is_marked_pending(grid, row) for _, row in _find_undated_rows(grid, layout))
+
+
+def _find_undated_rows(grid: PaymentGrid, layout: AmountLayout) -> list[Row]:
+    """Return the rows that have an amount but no readable date, except for totals."""
     columns = _list_amount_columns(grid, layout)
     headings_line = next((line for line, row in grid.other_rows if row is grid.header), None)
     undated = []
@@ -65,7 +87,7 @@ def list_undated_rows(grid: PaymentGrid, layout: AmountLayout) -> tuple[tuple[in
         has_amount = any(is_amount(row[column]) for column in columns if column < len(row))
         if is_in_table and has_amount and not _is_total(grid, row):
             undated.append((line, row))
-    return quote_rows(undated)
+    return undated
 
 
 def list_rows_without_amount(

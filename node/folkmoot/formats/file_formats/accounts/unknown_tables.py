@@ -16,7 +16,6 @@ from folkmoot.formats.file_formats.accounts.balances import find_currency
 from folkmoot.formats.file_formats.accounts.bank_headings import (
     AMBIGUOUS_TOTAL_WORDS,
     BOOKING_DATE_HEADINGS,
-    COLUMN_HEADINGS,
     INCOMING_WORDS,
     NON_PAYMENT_WORDS,
     OUTGOING_WORDS,
@@ -46,6 +45,8 @@ from folkmoot.formats.file_formats.accounts.payment_grid import (
     list_grids,
 )
 from folkmoot.formats.file_formats.accounts.table_notices import (
+    count_undated_pending,
+    is_marked_pending,
     list_own_accounts,
     list_rows_without_amount,
     list_undated_rows,
@@ -155,8 +156,9 @@ def read_tables(
         ]
     if not statements:
         for rows in splits:
-            check_day_column(rows)
-            check_has_payments(rows)
+            booked = [(line, row) for line, row in rows if PENDING_WORDS.isdisjoint(map(normalize_words, row))]
+            check_day_column(booked)
+            check_has_payments(booked)
         return None
     notices = [statement.notices for statement in statements]
     notices += [choice.notices for statement in statements for choice in statement.choices]
@@ -322,8 +324,9 @@ def _read_by_proof(grid: PaymentGrid, proof: ConfirmedLayout, unit: str | None) 
         _list_payment_rows(grid, proof.layout) != list(proof.rows)
     )
     notices = _collect_notices(grid, proof.layout, proof.rows, payments, unit, proof.accounts)
+    pending = proof.pending + count_undated_pending(grid, proof.layout)
     return TableInterpretation(
-        layout_text, payments, proof.pending, Balance(day.isoformat(), payments[0].unit, closing), notices=notices
+        layout_text, payments, pending, Balance(day.isoformat(), payments[0].unit, closing), notices=notices
     )
 
 
@@ -400,7 +403,7 @@ def _read_by_layout(grid: PaymentGrid, layout: AmountLayout, unit: str | None) -
     values = compute_amounts(grid, layout)
     rows = _list_payment_rows(grid, layout)
     payments = list(_list_payments(grid, layout, rows, [values[row] for row in rows], unit))
-    pending = sum(_list_pending(grid))
+    pending = sum(_list_pending(grid)) + count_undated_pending(grid, layout)
     ends = find_closing_balance(grid, layout, rows) if payments else None
     if ends is None and len({payment.unit for payment in payments}) == 1:
         ends = find_labelled_balance(grid, layout, rows)
@@ -448,11 +451,8 @@ def _is_total_row(grid: PaymentGrid, index: int, values: Sequence[int]) -> bool:
 def _list_pending(grid: PaymentGrid) -> list[bool]:
     """Return, for each row, whether the bank has yet to book its payment.
 
-    A row is pending if a status column says so, or if its cell for the booking date is empty.
+    A row is pending if its status or one of its dates says so, or if its cell for the booking date is empty.
     """
-    status_columns = [
-        column for column, heading in enumerate(grid.header) if normalize_words(heading) in COLUMN_HEADINGS["state"]
-    ]
     booking_columns = [
         column
         for column in grid.day_columns
@@ -460,7 +460,7 @@ def _list_pending(grid: PaymentGrid) -> list[bool]:
     ]
 
     def is_pending(row: Sequence[str]) -> bool:
-        if any(column < len(row) and normalize_words(row[column]) in PENDING_WORDS for column in status_columns):
+        if is_marked_pending(grid, row):
             return True
         return any(column >= len(row) or not row[column] for column in booking_columns)
 

@@ -32,7 +32,7 @@ ERROR_TEXTS: Final = {
     ),
     "bank.day": gettext_noop("“%(cell)s” is not a date. Correct it."),
     "bank.direction": gettext_noop(
-        "“%(cell)s” cannot be read as money that came in or went out. Use the word that other rows have for that, or delete the row if the money stayed in this account. If you have imported this file before, undo those entries first."
+        "“%(cell)s” cannot be read as money that came in or went out. If all the money in this table came in, just delete this column. Otherwise use the word that other rows have for that, or delete the row if the money stayed in this account. If you have imported this file with wrong signs before, undo those entries first."
     ),
     "bank.empty": gettext_noop("There are no payments in this file. Choose a longer period at your bank."),
     "bank.headings": gettext_noop(
