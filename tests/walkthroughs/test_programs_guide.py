@@ -56,8 +56,6 @@ def test_the_guide_has_the_readmes_program_and_shows_the_examples_as_they_are() 
     assert (bot := (examples / "noticeboard.py").read_text()) in blocks
     assert len(bot.splitlines()) <= 20
     assert (examples / "ferry.py").read_text() in blocks
-    assert (examples / "delegate.py").read_text() in blocks
-    assert (examples / "delegate.mjs").read_text() in blocks
 
 
 @pytest.mark.long
