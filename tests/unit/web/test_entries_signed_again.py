@@ -6,6 +6,9 @@ import pytest
 
 from folkmoot.engine.councils.signed_again import SIGNED_AGAIN_FACT
 from folkmoot.engine.home.start_record import RESTORE_FACT
+from folkmoot.features.order.queries import list_active_orders, list_orders
+from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.discussion.comments import list_comments
 from folkmoot_protocol.ids import format_operation_id
 from folkmoot_protocol.time_units import DAY_MS
 from tests.support.councils.account_entries import account, lines_of
@@ -45,6 +48,11 @@ def balance(hall, owner) -> int:
 
 async def switch_on(hall, lost) -> None:
     await hall.node.service.submit([wire(one) for one in lost.said[len(hall.world.said) :]])
+
+
+def learn(lost, hall, id) -> None:
+    """Give the computer with the originals an operation that was signed again."""
+    lost.insert(hall.node.service.find_envelope(lost.council.id, id))
 
 
 async def test_a_debt_of_40_stays_40_when_the_original_turns_up(tmp_path):
@@ -94,6 +102,66 @@ async def test_an_order_is_paid_once_and_neither_of_its_copies_offers_a_second_b
         assert balance(hall, BEN) == -400
         for one in hall.node.service.get_council(world.council.id).orders.all():
             assert 'data-act="billed"' not in await hall.page(ADA, f"/orders/{format_operation_id(one.id)}")
+        council = hall.node.service.get_council(world.council.id)
+        assert (len(council.orders.all()), len(list_orders(hall.node.service, council))) == (2, 1)
+
+
+async def test_a_copy_of_an_order_is_listed_only_while_each_has_a_request_of_its_own(tmp_path):
+    world = found_council()
+    lost = lose_a_day(world)
+    body = {"title": 0, "until": lost.clock + 9 * DAY_MS, "money": "EUR", "articles": [["Jam", "", 400, 1, 0]]}
+    order = lost.say(ADA, "order.open", body, texts=("Jam",))
+    async with restored(tmp_path, world) as hall:
+        await resend(hall, ADA, wire(find_envelope(lost, order)))
+        council = hall.node.service.get_council(world.council.id)
+        (copy,) = council.orders.all()
+        await switch_on(hall, lost)
+        assert len(list_active_orders(council)) == 1
+        lost.say(BEN, "order.say", {"order": order, "wants": [[0, 1, 1]]}, (order,))
+        await switch_on(hall, lost)
+        assert [one.id for one in list_active_orders(council)] == [order]
+        learn(lost, hall, copy.id)
+        lost.say(CYD, "order.say", {"order": copy.id, "wants": [[0, 2, 2]]}, (copy.id,))
+        await switch_on(hall, lost)
+        assert len(list_active_orders(council)) == 2
+
+
+@pytest.mark.parametrize("change", ["talk.erase", "talk.edit"])
+async def test_a_comment_is_shown_once_with_the_replies_to_both_copies(tmp_path, change):
+    world = found_council()
+    proposal = world.proposal(ADA, "Bees")
+    lost = lose_a_day(world)
+
+    def write(who, on, text):
+        return lost.say(who, "comment.write", {"on": on, "text": 0}, (on,), texts=(text,))
+
+    original = write(BEN, proposal, "They sting")
+    async with restored(tmp_path, world) as hall:
+        service = hall.node.service
+        await resend(hall, BEN, wire(find_envelope(lost, original)))
+        council = service.get_council(world.council.id)
+        (copy,) = council.discussion.thread[proposal]
+        learn(lost, hall, copy)
+        write(ADA, original, "Rarely")
+        write(CYD, copy, "Wasps do")
+        await switch_on(hall, lost)
+
+        def list_texts():
+            return [
+                (one.level, one.text)
+                for one in list_comments(service, council, PeopleNames(service, council), proposal)
+            ]
+
+        assert list_texts() == [(0, "They sting"), (1, "Rarely"), (1, "Wasps do")]
+        page = await hall.page(ADA, f"/p/{format_operation_id(proposal)}")
+        assert format_operation_id(original) not in page
+        assert page.count(f'href="#{format_operation_id(copy)}"') == 3, "its own time and both replies link to it"
+        if change == "talk.erase":
+            lost.say(BEN, change, {"operation": copy, "attachments": [0]}, (copy,))
+        else:
+            lost.say(BEN, change, {"on": original, "text": 0}, (original,), texts=("They may sting",))
+        await switch_on(hall, lost)
+        assert [level for level, _ in list_texts()] == [0, 1, 0, 1], "no text is kept out of sight"
 
 
 async def test_cash_that_was_assigned_to_a_household_counts_once(tmp_path):

@@ -16,6 +16,7 @@ from folkmoot.features.accounts.silent_entries_queries import find_silence
 from folkmoot.features.money.debts_queries import list_debts_by_member
 from folkmoot.features.money.queries import sum_waiting_repayments
 from folkmoot.features.money.schemas import EntryState, GivenAnswer, OwedAnswer
+from folkmoot.features.order.repeats_queries import list_distinct_orders
 from folkmoot.features.order.schemas import ArticleAnswer, OrderAnswer, PartAnswer
 from folkmoot.views.messages.discussion.attachments import attachment_text, title_text
 from folkmoot.views.messages.people import PeopleNames
@@ -37,7 +38,8 @@ def list_orders(
     """Return the council's orders: open ones before placed ones, and within each the latest deadline first."""
     names = PeopleNames(service, council)
     orders = sorted(
-        council.orders.all(), key=lambda order: (order.sent is not None, -order.until, format_operation_id(order.id))
+        list_distinct_orders(council),
+        key=lambda order: (order.sent is not None, -order.until, format_operation_id(order.id)),
     )
     return [_build_order(service, council, names, order) for order in orders[offset:][:limit]]
 
@@ -54,7 +56,7 @@ def list_active_orders(council: Council) -> list[Order]:
     """Return all orders that were not cancelled. Until one is placed, former members' requests are left out."""
     return [
         _drop_former_members(council, _restore_returned_members(council, order))
-        for order in council.orders.all()
+        for order in list_distinct_orders(council)
         if not _is_cancelled(order)
     ]
 

@@ -7,6 +7,8 @@ from folkmoot.views.messages.discussion.comment_texts import comment_text, list_
 from folkmoot.views.messages.people import PeopleNames
 from folkmoot.views.queries import hooks
 from folkmoot.views.queries.discussion.hidden_comments import build_hiding_answer
+from folkmoot.views.queries.discussion.proposal_status import list_comment_ids
+from folkmoot.views.queries.discussion.repeated_comments import map_repeated_comments
 from folkmoot.views.schemas import CommentAnswer
 from folkmoot_protocol.council.council import Council
 from folkmoot_protocol.council.discussion.annotations import Annotation
@@ -18,6 +20,8 @@ def list_comments(
 ) -> list[CommentAnswer]:
     """List the comments on an operation, each followed by its replies, in the order of the log.
 
+    A comment that was signed again is listed once, with the replies to all of its copies.
+
     shown: restrict the list to these comments. It has to include the comments that they reply to.
     on: the id of the operation.
     """
@@ -26,14 +30,20 @@ def list_comments(
     replies = dict[bytes, bytes]()
     edits = dict[bytes, Annotation]()
     comments = list[tuple[bytes, int]]()
+    ids = list_comment_ids(council, [on])
+    copies = map_repeated_comments(service, council, ids)
+    wanted = {copies.get(id, id) for id in ids if shown is None or id in shown}
+    threads = dict[bytes, list[bytes]]()
+    for id in ids:
+        if id not in copies:
+            parent = discussion.remarks[id].on
+            threads.setdefault(copies.get(parent, parent), []).append(id)
     todo = [(on, -1)]
     while todo:
         id, level = todo.pop()
-        children = sorted(
-            discussion.thread.get(id, ()), key=lambda child: (discussion.remarks[child].depth, child), reverse=True
-        )
+        children = sorted(threads.get(id, ()), key=lambda child: (discussion.remarks[child].depth, child), reverse=True)
         todo += [(child, level + 1) for child in children]
-        if level < 0 or (shown is not None and id not in shown):
+        if id not in wanted:
             continue
         comments.append((id, level))
         if comment_edits := list_edits(council, id):
@@ -44,7 +54,7 @@ def list_comments(
     return [
         CommentAnswer(
             comment=format_operation_id(id),
-            on=format_operation_id(remark.on),
+            on=format_operation_id(copies.get(remark.on, remark.on)),
             level=level,
             author=names.person(remark.author),
             time=remark.time,

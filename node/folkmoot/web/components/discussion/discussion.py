@@ -16,6 +16,7 @@ from folkmoot.views.queries.discussion.discussions import (
     list_contributions,
     list_roots,
 )
+from folkmoot.views.queries.discussion.repeated_comments import map_repeated_comments
 from folkmoot.views.queries.federation.foreign_debates import list_received_arguments
 from folkmoot.views.schemas.asked import CommuneArguments
 from folkmoot.web.components.discussion.messages import Message, cite_message, read_message
@@ -87,6 +88,8 @@ def build_discussion(
     readings = [get_reading(visit, id) for id in subjects]
     visit.shown_discussions.update(reading.key for reading in readings if reading.is_shown)
     ids = list_message_ids(council, *subjects)
+    copies = map_repeated_comments(visit.service, council, ids)
+    ids = [id for id in ids if id not in copies]
     limit = max(words or _get_requested_number(visit), MAX_COMMENTS)
     new = {id: text for one in subjects for id, text in read_new(visit, one).items()}
     opened = visit.service.count_until_row(council.id, readings[0].opened)
@@ -105,9 +108,8 @@ def build_discussion(
             message.skipped = skipped
             skipped = 0
             messages[id] = message
-    _add_citations(
-        visit, messages, {id for id in ids if id not in council.discussion.proposal_of} - {subject}, is_secret
-    )
+    citable = {id for id in ids if id not in council.discussion.proposal_of} - {subject}
+    _add_citations(visit, messages, citable, copies, is_secret)
     return Discussion(
         on=format_operation_id(find_comment_target(council, on)),
         messages=messages,
@@ -149,8 +151,10 @@ def is_under_secret_vote(council: Council, subject: bytes) -> bool:
 def get_comment_path(visit: Visit, id: bytes) -> str:
     """Return the path of a message in its discussion, on a page that shows it however old it is."""
     subject = find_discussion(visit.council, id)
+    ids = list_message_ids(visit.council, subject)
+    id = map_repeated_comments(visit.service, visit.council, ids).get(id, id)
     name = format_operation_id(id)
-    is_old = id in list_message_ids(visit.council, subject)[:-MAX_COMMENTS]
+    is_old = id in ids[:-MAX_COMMENTS]
     return f"{visit.get_page_path(subject)}{f'?around={name}' if is_old else ''}#{name}"
 
 
@@ -194,13 +198,19 @@ def _select_messages(
     return shown
 
 
-def _add_citations(visit: Visit, messages: Mapping[bytes, Message], citable: set[bytes], is_secret: bool) -> None:
-    """Give each comment the line of the paragraph that it quotes, or of the `citable` message to which it replies."""
+def _add_citations(
+    visit: Visit, messages: Mapping[bytes, Message], citable: set[bytes], copies: Mapping[bytes, bytes], is_secret: bool
+) -> None:
+    """Give each comment the line of the paragraph that it quotes, or of the `citable` message to which it replies.
+
+    copies: each comment that is left out as a copy -> the one that is shown.
+    """
     council = visit.council
     texts = QuotedTexts(visit)
     edits = dict[bytes, bytes]()
     for id, message in messages.items():
         on = council.discussion.remarks[id].on if message.kind == "comment" else b""
+        on = copies.get(on, on)
         if on in citable:
             parent = messages.get(on) or read_message(visit, on, is_secret=is_secret)
             query = "" if on in messages else "?" + urlencode({**visit.browser.query_params, "around": parent.id})
