@@ -108,7 +108,7 @@ def test_following_the_advice_of_each_refusal_gives_the_true_totals(forms: int) 
 
 def test_a_reader_that_splits_at_every_comma_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
     def split_all(texts: Sequence[tuple[int, str]], *_: object, **__: object) -> object:
-        return {text: text.split(", ") for _, text in texts}, ()
+        return {text: text.split(", ") for _, text in texts}
 
     monkeypatch.setattr(named_candidates, "split_comma_lists", split_all)
     with pytest.raises(AssertionError, match="wrong totals"):

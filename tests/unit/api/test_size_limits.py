@@ -199,10 +199,9 @@ def test_options_beyond_a_limit(here: RunningNode, ana: Program, options: list[s
     with pytest.raises(Refused) as refusal:
         ana.open_ballot("Which?", lasts="2d", options=options)
     assert refusal.value.message == message
-    done = here.home.moot(
-        "ballot", "open", "Which?", "--in", "2d", *(f"--option={option}" for option in options), passphrase=PASSPHRASE
-    )
-    assert message in done.err
+    words = ("ballot", "open", "Which?", "--in", "2d", *(f"--option={option}" for option in options))
+    assert message in here.home.moot(*words, passphrase=PASSPHRASE).err
+    assert message in here.home.moot(*words, "--dry-run").err
 
 
 def test_a_request_is_told_the_limit_of_its_own_route(ana: Program) -> None:

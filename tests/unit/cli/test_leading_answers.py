@@ -38,6 +38,7 @@ def test_a_counted_lead_is_no_decision_and_its_late_supporter_learns_that_she_co
             assert "3 members agreed" not in text
         trace = laptop.read("trace", "ferry")
         assert "because that answer led among its members" in trace
+        assert "3 had given it when it began to lead, and may have changed it since" in trace
         assert "led, with 5 of the 6 who took a side" in trace
         assert "Your 'Yes' was counted." in trace
         assert "None of the votes" not in trace

@@ -1,8 +1,19 @@
 """After new keys, a member's new computer removes the node of her stolen one."""
 
-import pytest
+from contextlib import closing
 
-from tests.support.nodes.homes import PASSPHRASE, PATIENCE, run_in_thread, two_members, wait_until_listed
+import pytest
+import trio
+
+from folkmoot.engine.councils.council_service import CouncilService
+from folkmoot.engine.home.keystore import Keystore, NodeKeys
+from folkmoot.engine.storage.store import Store
+from folkmoot.runtime.run import read_clock
+from folkmoot_protocol.council.operations.kinds import node_message
+from folkmoot_protocol.ids import format_did_key, format_operation_id
+from folkmoot_protocol.keys import NODE_DOMAIN, derive_public_key, sign
+from tests.support.nodes.homes import CHEAP, PASSPHRASE, PATIENCE, Home, run_in_thread, two_members, wait_until_listed
+from tests.support.pages.group_scenes import ADA, BEN, open_street
 
 pytestmark = pytest.mark.slow
 
@@ -74,3 +85,44 @@ def test_keys_that_take_effect_later_remove_other_nodes_at_their_first_signature
     proposed = new.sign("--as", "fresh", "propose", "A bench", "--text", "Of larch.")
     assert get_peer(old) in proposed.err
     wait_for_nodes(hall, new)
+
+
+async def record_groups(folder, home):
+    """Give `home` a council in which Ben has two devices, and two groups, of which one lists this laptop."""
+    async with open_street(folder) as scene:
+        member = scene.street.head.persons()[BEN.key]
+        keys = BEN.enrolment(member, 1)
+        del keys["person"]
+        scene.world.say(BEN, "device.enrol", {"membership": member, **keys})
+        scene.world.epoch()
+        await scene.pages.hears()
+        choir = await scene.start_group("Choir", ADA, BEN)
+        group = await scene.start_group("Mediation", ADA, BEN)
+        seed = NodeKeys.load_or_create(home.config.node_key_path).host_seed
+        node = derive_public_key(seed)
+        proof = sign(seed, NODE_DOMAIN, node_message(group.head.persons()[BEN.key], node))
+        listing = await scene.say(BEN, group, "node.enrol", {"node": node, "possession": proof, "addresses": []})
+        await scene.until(lambda: listing in group.settled)
+        log = [one for council in (scene.street, choir, group) for one in scene.service.list_envelopes(council.id)]
+    with closing(Store(home.config.database_path)) as store:
+        await CouncilService(store, read_clock, bytes(32)).submit([one.encode() for one in log])
+    return format_operation_id(scene.street.id)
+
+
+def test_commands_name_the_groups_that_will_lock_out_a_laptop(tmp_path):
+    home = Home(tmp_path / "home")
+    seeds = iter([BEN.device_seed()])
+    keys = Keystore(home.config.keys_dir, cost=CHEAP, entropy=lambda size: next(seeds, bytes(size)))
+    keys.create("ben", PASSPHRASE.encode(), BEN.seed)
+    council = trio.run(record_groups, tmp_path / "server", home)
+    with run_in_thread(home.path):
+        home.person("fresh")
+        member = home.moot("--as", "ben", "device", "list", "-c", council, "--json").json["membership"]
+        offer = home.sign("--as", "fresh", "device", "offer", member, "--json").json["offer"]
+        for words in (
+            ("device", "revoke", format_did_key(BEN.device(1))),
+            ("motion", "rekey", "--to", "fresh"),
+            ("motion", "rekey", offer),
+        ):
+            done = home.moot("--as", "ben", *words, "-c", council, "--dry-run")
+            assert "gets no more updates of these groups: Mediation. To keep" in done.err

@@ -31,7 +31,6 @@ MISLEADING = [
     "שלם \u2068500 - 5\u2069",
     "שלם \u2068\u31649\u2069\u2068\u31640\u2069",
     "Pay \U000e0041",
-    "ادفع 12/\u200e03/\u200e2027",
     "Pay 12\u200f/03/2027",
 ]
 ORDINARY = [
@@ -49,14 +48,18 @@ PASTED_DATES = [
     "\u200e12/\u200e03/\u200e2027",
     "On \u200e2027\u200e-\u200e03\u200e-\u200e12",
     "\u200e1.\u200e3.\u200e27",
+    "ادفع 12/\u200e03/\u200e2027",
+    "\u200e12/\u200e03/\u200e2027 \u200f\u200e10:30",
+    "March \u200e12, \u200e2027, \u200f\u200e9:05:00 AM",
 ]
 
 
 @pytest.mark.parametrize("date", PASTED_DATES)
-def test_a_pasted_date_is_revealed_only_where_its_marks_could_move_something(date):
-    assert reveal_marks(date) == date
-    assert "[U+200E]" in reveal_marks(date, "rtl")
-    assert "[U+200E]" in reveal_marks(date, is_among_right=True)
+def test_a_pasted_date_or_time_is_shown_as_if_it_were_typed(date):
+    typed = re.sub(f"[{MARKS}]", "", date)
+    assert reveal_marks(date) == typed
+    assert reveal_marks(date, "rtl") == typed
+    assert reveal_marks(date, is_among_right=True) == typed
 
 
 @pytest.mark.parametrize("direction", DIRECTIONS)

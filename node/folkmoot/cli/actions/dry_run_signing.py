@@ -11,9 +11,15 @@ from folkmoot.cli.actions.operation_fields import FieldReader
 from folkmoot.cli.terminal.dry_run import DryRunEnd, Plan, get_plan
 from folkmoot.client import Client
 from folkmoot.engine.home.keystore import Person, Secrets
+from folkmoot.engine.home.signing_key import SeedKey, sign_draft
+from folkmoot.errors import Refused
+from folkmoot.support.size_limits import find_excess
 from folkmoot.views.schemas import MemberAnswer
 from folkmoot.views.schemas.terminal import PlannedOperation
+from folkmoot_protocol.council.operations.kinds import parse_body
+from folkmoot_protocol.errors import Malformed
 from folkmoot_protocol.ids import format_operation_id, parse_did_key
+from folkmoot_protocol.log.operation import Draft
 
 if TYPE_CHECKING:
     from folkmoot_protocol.council.operations.base import Body
@@ -84,12 +90,27 @@ def plan_operation(
     roll: its members, or nothing if it is not on this node.
     """
     plan = _require_plan()
+    _check_size(kind, body, contents, time=client.read_clock(), is_founding=council is None)
     reader = FieldReader(client, council, roll, list(plan.operations))
     fields = reader.describe(body, contents)
     values = reader.list_values(body, contents)
     id = format_operation_id(secrets.token_bytes(32))
     plan.operations[id] = PlannedOperation(council, council_name, role, kind, fields, values)
     return id
+
+
+def _check_size(kind: str, body: "Body", contents: "Sequence[Content]", *, time: int, is_founding: bool) -> None:
+    """Raise `Refused` as the real run would, if the operation or one of its fields is too large."""
+    key = SeedKey(secrets.token_bytes(32))
+    council = b"" if is_founding else bytes(32)
+    deps = () if is_founding else (council,)
+    draft = Draft(council, key.public, len(deps), deps, time, kind, body.data(), tuple(contents))
+    operation = sign_draft(draft, key).operation
+    try:
+        parse_body(operation)
+    except Malformed as error:
+        if (excess := find_excess(error.message)) is not None:
+            raise Refused("size", excess.describe()) from error
 
 
 def _require_plan() -> Plan:

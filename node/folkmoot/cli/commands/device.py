@@ -17,6 +17,7 @@ from folkmoot.cli.actions.members.lost_nodes import (
     is_group,
     list_group_signers,
     print_remaining_access,
+    warn_of_locked_out_computers,
     warn_of_orphaned_nodes,
 )
 from folkmoot.cli.actions.signing import Signer, connect_to_node, unlock_keys, unlock_signer
@@ -380,6 +381,8 @@ def revoke(
     agent_key = None if is_dry_run() else signer.get_agent_key()
     is_this_device = matches[0] == (file_device if agent_key is None else person_text(agent_key.public))
     groups = list_group_signers(signer, matches[0])
+    if matches[0] in signer.me.devices:
+        warn_of_locked_out_computers(signer, signer.me.person, has_new_keys=False)
     votes = [vote for one in (signer, *groups) for vote in list_votes_by_device(one, matches[0])]
     if not caller.as_json:
         _print_revoked_votes(votes)

@@ -351,6 +351,7 @@ def rekey(caller: CommandContext, /, offer: str | None, new_name: str | None, ke
 
     JSON: the MotionAnswer.
     """
+    from folkmoot.cli.actions.members.lost_nodes import warn_of_locked_out_computers
     from folkmoot.cli.actions.members.own_new_key import propose_own_key
     from folkmoot.engine.serialization.key_offers import DeviceOffer
     from folkmoot_protocol.council.operations.kinds import Rekey
@@ -384,6 +385,7 @@ def rekey(caller: CommandContext, /, offer: str | None, new_name: str | None, ke
         possession=parsed.possession,
         replaces=parse_did_key(member.person),
     )
+    warn_of_locked_out_computers(signer, member.person, has_new_keys=True)
     propose_or_assent(signer, effect, (), params)
 
 

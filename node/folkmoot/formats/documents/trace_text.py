@@ -345,7 +345,7 @@ def _describe_step(step: TraceSummaryStep, above: Sequence[TraceSummaryStep]) ->
     suffix = "" if step.people is None else f" (asked {title})"
     cause = f"its members had decided that: {count}{suffix}"
     if step.is_lead and step.people is None:
-        cause = f"that answer led among its members: {step.voted} had given it when it began to lead"
+        cause = f"that answer led among its members: {step.voted} had given it when it began to lead, and may have changed it since"
     elif step.is_lead:
         cause = f"that answer led among its communes: {count}{suffix}"
     if step.answer is not None:

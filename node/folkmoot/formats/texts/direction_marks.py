@@ -29,8 +29,12 @@ _GAP: Final = re.compile(f"{_NOT_LETTER}+")
 _NUMBER: Final = re.compile(r"\d+(?:[.,:/٫٬]\d+)*")
 _INSIDE_NUMBER: Final = re.compile(rf"\d(?:(?![\d \n%€$£]){_NOT_LETTER})+(?=\d)")
 _ARABIC_DATE: Final = re.compile(r"\d\d?\u200f/\d\d?\u200f/\d{4}")
-_WINDOWS_DATE: Final = re.compile(r"[0-9]{1,4}(?:\u200e?[/.-]\u200e?[0-9]{1,4}){2}")
-"""A date as Windows copies it. Its left-to-right marks move nothing, unless something around it runs the other way."""
+_WINDOWS_DATE_OR_TIME: Final = re.compile(
+    r"\u200e?[0-9]{1,4}(?:\u200e?[/.-]\u200e?[0-9]{1,4}){2}"
+    r"|(?:\u200e[0-9]{1,2}, )?\u200e[0-9]{4}"  # the day and year after a month's name
+    r"|\u200f\u200e(?=[0-9]{1,2}[:.][0-9]{2})"
+)
+"""As Windows copies them. Without their marks, they are shown as if they had been typed."""
 _USUAL_FORMS: Final = (
     r"\u2068(?!(?:[^\w\u200e\u200f\u2068\u2069]|[\d_])+(?:\u2069|$))",  # isolated words
     r"\u200e(?=\u2068)",  # a sentence that begins with them
@@ -50,11 +54,14 @@ _USUAL: Final = {"ltr": re.compile("|".join(_USUAL_FORMS)), "rtl": re.compile("|
 def reveal_marks(text: str, direction: str = "ltr", *, is_among_right: bool = False) -> str:
     """Replace control characters, and the direction marks that could mislead, with their code points.
 
+    The marks of a pasted date or time are left out instead.
+
     direction: that of the page's language.
     is_among_right: whether the text is part of a paragraph that has right-to-left letters.
     """
     if not CONTROL_OR_MARK.search(text):
         return text
+    text = _WINDOWS_DATE_OR_TIME.sub(lambda pasted: _MARK.sub("", pasted[0]), text)
     has_right = is_among_right or bool(_RIGHT_LETTER.search(text))
     places = set(_find_misleading(text, direction, has_right))
     if places:
@@ -65,7 +72,7 @@ def reveal_marks(text: str, direction: str = "ltr", *, is_among_right: bool = Fa
 def _find_misleading(text: str, direction: str, has_right: bool) -> Iterator[int]:
     """Yield the positions of marks that split a number, could swap numbers, or turn left-to-right text around."""
     is_mixed = has_right or direction == "rtl"
-    dates = _find_marks(_ARABIC_DATE if is_mixed else _WINDOWS_DATE, text)
+    dates = _find_marks(_ARABIC_DATE, text) if is_mixed else set()
     yield from _find_marks(_INSIDE_NUMBER, text) - dates
     unusual = _find_marks(_MARK, text) - _find_marks(_USUAL[direction], text) - dates
     if not has_right:

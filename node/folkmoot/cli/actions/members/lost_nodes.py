@@ -42,6 +42,35 @@ def list_group_signers(signer: Signer, device: str) -> list[Signer]:
     return signers
 
 
+def warn_of_locked_out_computers(signer: Signer, person: str, *, has_new_keys: bool) -> None:
+    """Name the groups on this node that list a personal computer of `person`, which they may take for a thief's.
+
+    has_new_keys: whether all her devices are replaced, instead of one being removed.
+    """
+    client = signer.client
+    if is_group(client, signer.council.council):
+        return
+    names = [
+        clean_text(line.name)
+        for line in client.get("/v1/councils", list[CouncilLine])
+        if line.current and is_group(client, line.council) and _has_own_computer(client, line.council, person)
+    ]
+    if not names:
+        return
+    cause = "Once the council has removed this device, a computer that it added"
+    if has_new_keys:
+        cause = "Once the new key applies, a computer that was added with the old one"
+    advice = "To keep using that computer, remove it in each group, and add it again."
+    print_notes([f"{cause} gets no more updates of these groups: {', '.join(names)}. {advice}"])
+
+
+def _has_own_computer(client: Client, council: str, person: str) -> bool:
+    roll = client.get(f"/v1/councils/{council}/roll", list[MemberAnswer])
+    nodes = [node for one in roll if one.person == person for node in fetch_own_nodes(client, council, one.membership)]
+    # `personal` leaves out this computer, which the others lock out too.
+    return any(not node.counts and not node.shared for node in nodes)
+
+
 def is_group(client: Client, council: str) -> bool:
     """Return whether a council is a smaller group of another council's members."""
     from folkmoot_protocol.council.charter import GROUP_RULES

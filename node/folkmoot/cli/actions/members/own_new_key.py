@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Final
 
-from folkmoot.cli.actions.members.lost_nodes import fetch_own_nodes
+from folkmoot.cli.actions.members.lost_nodes import fetch_own_nodes, warn_of_locked_out_computers
 from folkmoot.cli.actions.members.old_nodes import keep_old_nodes
 from folkmoot.cli.actions.motions.motions import propose_or_assent
 from folkmoot.cli.actions.signing import remove_old_nodes_if_enrolled, unlock_keys, unlock_signer
@@ -48,6 +48,7 @@ def propose_own_key(caller: CommandContext, new_name: str, params: Mapping[str, 
         replaces=parse_did_key(signer.me.person),
     )
     next_step = f"Add --as {new_name} to your commands. On your phone, press “Set up this phone”, then “My key is on a computer”."
+    warn_of_locked_out_computers(signer, signer.me.person, has_new_keys=True)
     if keep_node:
         keep_old_nodes(caller, signer.council.council, keys.device)
     elif any(node.personal for node in fetch_own_nodes(signer.client, signer.council.council, signer.me.membership)):

@@ -10,7 +10,7 @@ const GAP = /[\P{L}\u115f\u1160\u3164\uffa0]+/gu;
 const NUMBER = /\p{Nd}+(?:[.,:/٫٬]\p{Nd}+)*/gu;
 const INSIDE_NUMBER = /\p{Nd}(?:(?![\p{Nd} \n%€$£])[\P{L}\u115f\u1160\u3164\uffa0])+(?=\p{Nd})/gu;
 const ARABIC_DATE = /\p{Nd}{1,2}\u200f\/\p{Nd}{1,2}\u200f\/\p{Nd}{4}/gu;
-const WINDOWS_DATE = /[0-9]{1,4}(?:\u200e?[/.-]\u200e?[0-9]{1,4}){2}/g;
+const WINDOWS_DATE_OR_TIME = /\u200e?\d{1,4}(?:\u200e?[/.-]\u200e?\d{1,4}){2}|(?:\u200e\d\d?, )?\u200e\d{4}|\u200f\u200e(?=\d\d?[:.]\d\d)/g;
 const USUAL_FORMS = [
   /\u2068(?![^\p{L}\u200e\u200f\u2068\u2069]+(?:\u2069|$))/gu,
   /\u200e(?=\u2068)/g,
@@ -44,7 +44,7 @@ function keepsDirection(gap) {
 /** @param {string} text @param {string} direction @param {boolean} hasRight */
 function findMisleading(text, direction, hasRight) {
   const isMixed = hasRight || direction === "rtl";
-  const dates = new Set(findMarks(isMixed ? ARABIC_DATE : WINDOWS_DATE, text));
+  const dates = new Set(isMixed ? findMarks(ARABIC_DATE, text) : []);
   const forms = direction === "rtl" ? [...USUAL_FORMS, ...ARABIC_FORMS] : USUAL_FORMS;
   const usual = new Set(forms.flatMap((form) => findMarks(form, text)));
   const turning = hasRight ? [] : findMarks(MARK, text).filter((place) => RIGHT_MARKS.includes(text.charAt(place)));
@@ -59,7 +59,8 @@ function findMisleading(text, direction, hasRight) {
 /** @param {string} text */
 export function revealMarks(text, direction = "ltr", isAmongRight = false) {
   if (!CONTROL_OR_MARK.test(text)) return text;
-  const places = findMisleading(text, direction, isAmongRight || RIGHT_LETTER.test(text));
-  const shown = text.replace(MARK, (mark, place) => (places.has(place) ? formatCodePoint(mark) : mark));
+  const plain = text.replace(WINDOWS_DATE_OR_TIME, (pasted) => pasted.replace(MARK, ""));
+  const places = findMisleading(plain, direction, isAmongRight || RIGHT_LETTER.test(plain));
+  const shown = plain.replace(MARK, (mark, place) => (places.has(place) ? formatCodePoint(mark) : mark));
   return shown.replace(CONTROL, (control, flag) => flag ?? formatCodePoint(control));
 }

@@ -36,8 +36,6 @@ _Pair = tuple[str, str]
 
 _EDGE = ""
 """Stands for the beginning or the end of a list."""
-_MAX_COINCIDENCES = 2
-"""How often two options can be ticked only together, before they are taken for one name."""
 _NUMBER_OR_COMMA = re.compile(r"(?<![\d:./])\d+(?:(?:,\d{3})+(?!\d)|,\d\d?(?![\d:./]))|,")
 _BARE_NUMBERS = re.compile(r"\d+(?:,[1-9]\d*)+")
 _YEAR_OR_TIME = re.compile(r"\d{4}$|\d\d?:\d\d")
@@ -99,8 +97,8 @@ def split_at_commas(text: str) -> list[str]:
 
 def split_comma_lists(
     texts: Sequence[tuple[int, str]], declared: set[str], *, other_lists: Sequence[Sequence[str]]
-) -> tuple[dict[str, list[str]], tuple[str, ...]]:
-    """Return the names in each text of a column, and notes for the user. Raise `UnclearSign` for a doubtful comma.
+) -> dict[str, list[str]]:
+    """Return the names in each text of a column. Raise `UnclearSign` for a doubtful comma.
 
     texts: each with the number of its line.
     declared: the texts that are known to be one name.
@@ -112,21 +110,13 @@ def split_comma_lists(
     inner = {pair for text in declared for pair in _list_pairs(parts[text])}
     undecided = column.pairs.keys() - inner
     if _has_other_separator(other_lists) and not any(column.is_beginning(tail) for _, tail in undecided):
-        return {text: [text] for text in parts}, ()
-    if declared or any(len(listed) > 1 for listed in other_lists):
-        # Corrections remove the very cells that showed how commas are used, so wording and frequency prove nothing.
-        unclear = {pair for pair in undecided if not column.is_between_names(pair)}
-    else:
+        return {text: [text] for text in parts}
+    # Corrections remove the very cells that showed how commas are used, so wording proves nothing beside them.
+    if not declared and all(len(listed) <= 1 for listed in other_lists):
         inner = set(filter(column.is_within_name, column.pairs))
-        undecided -= inner
-        with_comma = [text for _, text in texts if not undecided.isdisjoint(_list_pairs(parts[text]))]
-        if 0 < len(with_comma) * 2 < len(texts) and all(map(column.is_inseparable, undecided)):
-            note = f"'{shorten_text(with_comma[0])}' was counted as one name. If it is two, write a semicolon after each name, in all cells like this one."
-            return {text: [text] for text in parts}, (note,)
-        unclear = column.find_unclear(undecided)
     names = {text: _join_parts(parts[text], inner) for text in parts}
     whole = {_get_key(found[0]) for found in names.values() if len(found) == 1}
-    notes: dict[_Pair, str] = {}
+    is_reordered = _has_same_parts(parts.values())
     for line, text in texts:
         if _BARE_NUMBERS.fullmatch(text) and text not in declared:
             raise UnclearSign(line, text, text.split(","))
@@ -135,15 +125,16 @@ def split_comma_lists(
                 raise UnclearSign(line, name, split_at_commas(name))
         for head, tail in pairwise(parts[text]):
             pair = (_get_key(head), _get_key(tail))
-            both = f"{head},{tail}".strip()
-            if pair in unclear or (pair not in inner and column.has_dependent_tail(pair)):
-                raise UnclearSign(line, both, [head, tail])
-            if pair not in inner and column.is_attached(pair):
-                notes.setdefault(
-                    pair,
-                    f"Line {line}: '{shorten_text(both)}' was counted as two names. If it is one, write a semicolon after each name in that cell.",
-                )
-    return names, tuple(notes.values())
+            is_two_names = not column.is_attached(pair) if is_reordered else column.is_between_names(pair)
+            if pair not in inner and not is_two_names:
+                raise UnclearSign(line, f"{head},{tail}".strip(), [head, tail])
+    return names
+
+
+def _has_same_parts(lists: Iterable[Sequence[str]]) -> bool:
+    """Return whether each list has every part once, as in full rankings. A name's halves then never stand apart."""
+    keys = [sorted(map(_get_key, parts)) for parts in lists if parts]
+    return all(one == sorted(set(keys[0])) for one in keys)
 
 
 def _has_other_separator(lists: Sequence[Sequence[str]]) -> bool:
@@ -204,11 +195,9 @@ class _Neighbours:
         self._after: dict[str, set[str]] = defaultdict(set)
         self._before: dict[str, set[str]] = defaultdict(set)
         self._lower_case: set[str] = set()
-        self._repeated: set[str] = set()
         for parts in filter(None, lists):
             self.pairs.update(_list_pairs(parts))
             self._lower_case.update(_get_key(part) for part in parts if part.strip()[:2].islower())
-            self._repeated.update(key for key, count in Counter(map(_get_key, parts)).items() if count > 1)
             for head, tail in _list_pairs([_EDGE, *parts, _EDGE]):
                 self._after[head].add(tail)
                 self._before[tail].add(head)
@@ -222,11 +211,6 @@ class _Neighbours:
         """Return whether nothing in the column shows that a name ends at this comma."""
         return pair[0] not in self._name_ends
 
-    def is_inseparable(self, pair: _Pair) -> bool:
-        """Return whether several voters have this pair, and no one has only one of its parts."""
-        head, tail = pair
-        return self.pairs[pair] > _MAX_COINCIDENCES and self._after[head] == {tail} and self._before[tail] == {head}
-
     def is_between_names(self, pair: _Pair) -> bool:
         """Return whether the head ends some list, and the tail begins one."""
         head, tail = pair
@@ -238,11 +222,6 @@ class _Neighbours:
         is_swapped = head != tail and (tail, head) in self.pairs
         between = (self._after[head] & self._before[tail]) - {_EDGE}
         return self.is_between_names(pair) or is_swapped or bool(between)
-
-    def has_dependent_tail(self, pair: _Pair) -> bool:
-        """Return whether the tail only occurs right after this head, as in ``Paris, Texas``."""
-        head, tail = pair
-        return self._before[tail] == {head}
 
     def is_attached(self, pair: _Pair) -> bool:
         """Return whether one of the two parts never occurs without the other."""
@@ -257,19 +236,6 @@ class _Neighbours:
         is_answer = len(head) > 1 and parse_tick(head) is not None
         is_only_pair = len(self.pairs) == 1 and self.pairs[head, tail] > 1
         return self.is_closed(pair) or is_answer or is_only_pair
-
-    def find_unclear(self, pairs: set[_Pair]) -> set[_Pair]:
-        """Return those of `pairs` that could as well be one name as two."""
-        if not any(map(self.is_proven, pairs)):
-            # Nothing shows that voters could choose several options.
-            return pairs
-        return set(filter(self._may_be_one_name, pairs))
-
-    def _may_be_one_name(self, pair: _Pair) -> bool:
-        if self.is_closed(pair) or self.is_worded_as_one(pair):
-            return True
-        # If one voter has a part twice, it seems to belong to two options.
-        return not self._repeated.isdisjoint(pair) and not self.is_between_names(pair)
 
     def is_worded_as_one(self, pair: _Pair) -> bool:
         """Return whether the tail begins no list, and goes on with the head's phrase or date."""

@@ -203,8 +203,7 @@ def read_name_lists(
         elif stated:
             rows = [_split_as_stated(vote.cells[0], separator, has_places=has_places) for vote in votes]
         else:
-            rows, comma_notes = _split_lists(votes, separator, wanted, has_places=has_places)
-            notes = (*notes, *comma_notes)
+            rows = _split_lists(votes, separator, wanted, has_places=has_places)
     except UnclearSign as unclear:
         unclear.refuse(cells)
     if has_places:
@@ -323,8 +322,8 @@ def _check_arrows(filled: list[tuple[int, str]], cells: list[str]) -> None:
 
 def _split_lists(
     votes: Sequence[BallotRow], separator: str, wanted: BallotKind | None, *, has_places: bool
-) -> tuple[list[list[list[str]]], tuple[str, ...]]:
-    """Return the names on each ballot, grouped by rank, and notes for the user.
+) -> list[list[list[str]]]:
+    """Return the names on each ballot, grouped by rank.
 
     Names between commas share a rank, unless commas are the column's separator. In a cell that ends with a semicolon,
     all commas belong to names.
@@ -334,7 +333,7 @@ def _split_lists(
     cells = [(vote, [vote.cells[0]] if vote.cells[0] in corrected else texts) for vote, texts in cells]
     is_usual = sum(";" in vote.cells[0] and not vote.cells[0].endswith(";") for vote in votes) * 2 > len(votes)
     declared = corrected | {text for _, texts in cells if is_usual and len(texts) > 1 for text in texts}
-    names, notes = split_comma_lists(
+    names = split_comma_lists(
         [(vote.line, text) for vote, texts in cells for text in texts],
         declared,
         other_lists=[texts for vote, texts in cells if not vote.cells[0].endswith(";")],
@@ -347,7 +346,7 @@ def _split_lists(
         rows.append(
             [[name for text in tier for name in split_names(text, "", has_places=has_places)] for tier in tiers]
         )
-    return rows, notes
+    return rows
 
 
 def _split_except_at_commas(cell: str, separator: str, *, has_places: bool) -> list[str]:

@@ -23,9 +23,18 @@ def test_an_option_that_is_never_ticked_alone_gets_its_votes() -> None:
     assert read_ticks(["Lake, Hills", "Hills, Zoo", "Lake", "Lake", "Zoo"])[:2] == ["Hills + Lake", "Hills + Zoo"]
 
 
-def test_an_option_that_only_precedes_one_other_gets_a_note() -> None:
-    file = read_text_table(build_table(["Lake, Zoo", "Hills, Zoo", "Hills", "Hills", "Zoo"]))
-    assert "Line 2: 'Lake, Zoo' was counted as two names" in file.notes[1]
+@for_each_row(
+    "cells",
+    [
+        ["Lee, Ann", "Bo, Ann", "Bo", "Bo", "Ann"],
+        ["Lee, Ann", "Lee, Bo", "Ann, Bo", "Ann", "Bo"],
+        ["Lee, Ann"] * 3 + ["Bo"] * 4,
+        ["Lee, Ann, Bo", "Bo, Lee, Ann"],
+    ],
+)
+def test_a_cell_that_can_be_split_in_two_ways_is_refused(cells: list[str]) -> None:
+    with pytest.raises(Malformed, match=r"'Lee, Ann' may be one name or two.*--separator none.*--separator comma"):
+        read_ticks(cells)
 
 
 SIGNS = {", ": "comma", "; ": "semicolon", "\n": "line", " | ": "bar", "/": "slash", " → ": "arrow"}
@@ -94,7 +103,6 @@ def test_a_separator_is_refused_for_a_column_for_each_candidate() -> None:
     [
         ["Saturday, 9 January", "Saturday, 16 January", "Sunday, 10 January"],
         ["Yes", "No", "Yes, but later"],
-        ["Lee, Ann"] * 3 + ["Bo"] * 4,
         ["€50", "€1,000", "> €2,000"],
         ["50", "50", "100"],
         ["18:00", "19:30", "18:00"],

@@ -137,8 +137,9 @@ def test_ticked_candidates_are_approved(yes: str, no: str) -> None:
 @pytest.mark.parametrize("sign", [", ", ";"])
 def test_boxes_that_were_ticked_are_approvals(sign: str) -> None:
     cells = [sign.join(names) for names in (("Ann", "Cy"), ("Ann", "Bo", "Cy"), ("Bo",), ("Ann", "Bo"), ("Bo", "Cy"))]
+    cells += ["Ann", "Cy"]
     file = read_text_table("Timestamp\tWho may come?\n" + "".join(f"2026-05-03\t{cell}\n" for cell in cells))
-    assert describe_ballots(file) == ["Ann + Cy", "Ann + Bo + Cy", "Bo", "Ann + Bo", "Bo + Cy"]
+    assert describe_ballots(file) == ["Ann + Cy", "Ann + Bo + Cy", "Bo", "Ann + Bo", "Bo + Cy", "Ann", "Cy"]
     assert "--ballots rankings" in file.notes[0]
 
 
