@@ -10,6 +10,7 @@ import pytest
 from msgspec import inspect
 
 from folkmoot import Person, Program, Refused
+from folkmoot.cli.actions.dry_run_signing import _check_size
 from folkmoot.client.deciding import refuse_malformed
 from folkmoot.client.fields import sign_fields
 from folkmoot.client.signer import build_body
@@ -199,9 +200,10 @@ def test_options_beyond_a_limit(here: RunningNode, ana: Program, options: list[s
     with pytest.raises(Refused) as refusal:
         ana.open_ballot("Which?", lasts="2d", options=options)
     assert refusal.value.message == message
-    words = ("ballot", "open", "Which?", "--in", "2d", *(f"--option={option}" for option in options))
-    assert message in here.home.moot(*words, passphrase=PASSPHRASE).err
-    assert message in here.home.moot(*words, "--dry-run").err
+    done = here.home.moot(
+        "ballot", "open", "Which?", "--in", "2d", *(f"--option={option}" for option in options), passphrase=PASSPHRASE
+    )
+    assert message in done.err
 
 
 def test_a_request_is_told_the_limit_of_its_own_route(ana: Program) -> None:
@@ -295,3 +297,17 @@ def test_the_limit_of_a_float_is_named_if_it_is_written_as_a_whole_number(limit:
     with pytest.raises(msgspec.ValidationError) as error:
         msgspec.convert({"seconds": 1e30}, request)
     assert find_excess(str(error.value)) == excess
+
+
+def test_a_dry_run_refuses_what_is_too_large(here: RunningNode, ana: Program) -> None:
+    words = ("order", "open", "Tea", "--in", "2d", *(f"--article={number} {'茶' * 70}=4" for number in range(100)))
+    for done in (here.home.moot(*words, passphrase=PASSPHRASE), here.home.moot(*words, "--dry-run")):
+        assert done.code == 1
+        assert_plain(done.err, MAX_HEADER)
+
+
+def test_a_dry_run_refuses_a_field_beyond_its_limit() -> None:
+    fields = next(fields for kind, fields, limit in list_cases(seed=1) if (kind, limit) == ("rota.say", 60))
+    body, attached, _ = build_body("rota.say", attach("rota.say", fields))
+    with pytest.raises(Refused, match="The limit is 60"):
+        _check_size("rota.say", body, attached.contents, time=1, is_founding=False)
