@@ -201,7 +201,7 @@ def _get_news_time(snapshot: CouncilSnapshot, assembly: Assembly) -> int:
     problems = [] if is_cancelled(assembly) else list_problem_times(council, assembly, snapshot.now)
     dates = sorted([assembly.time, confirmed, *problems, *map(council.time_of, assembly.cancelled)], reverse=True)
     times = NewsTimes(snapshot.service, min(assembly.time, snapshot.now))
-    return min(max(dates, key=times.get_time), assembly.body.begins)
+    return min(max(dates, key=lambda date: times.get_time(date, falls_due=True)), assembly.body.begins)
 
 
 def _format_beginning(snapshot: CouncilSnapshot, assembly: Assembly) -> str:

@@ -29,7 +29,7 @@ from folkmoot.views.pending.feature import (
     PendingItem,
     Responsibility,
 )
-from folkmoot.views.queries.news_times import get_arrival
+from folkmoot.views.queries.news_times import get_notice_start
 from folkmoot_protocol.council.household.meetings import Meeting
 from folkmoot_protocol.ids import format_operation_id
 from folkmoot_protocol.time_units import HOUR_MS
@@ -80,7 +80,7 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             time = meeting.last_call.time
             if base_kind == "unheld":
                 time = max(
-                    meeting.at + MAX_DELAY, get_arrival(snapshot.service, snapshot.council, meeting.last_call.id)
+                    meeting.at + MAX_DELAY, get_notice_start(snapshot.service, snapshot.council, meeting.last_call.id)
                 )
             fresh = base_kind in ("uncalled", "unheld")
             request = ActionRequest(kind, recipients, time, meeting.last_call.author, when, fresh=fresh)
@@ -166,7 +166,8 @@ def _find_item_kind(snapshot: CouncilSnapshot, meeting: Meeting) -> str | None:
     if stage == "on":
         return "meeting"
     if stage == "missed":
-        return None if snapshot.has_passed(meeting.at + _ASK_DURATION) else "unheld"
+        known = max(meeting.at, get_notice_start(snapshot.service, snapshot.council, meeting.last_call.id))
+        return None if snapshot.has_passed(known + _ASK_DURATION) else "unheld"
     if stage not in ("called", "off") or snapshot.has_passed(meeting.at + MAX_DELAY):
         return None
     if meeting.off:
@@ -226,7 +227,12 @@ FEATURE: Final = hooks.pending_items.provide(
             ),
             "meeting-moved": ItemKind(6, _MOVED_TEXT, ("look",), "meet/{id}", "moot meeting show {id}"),
             "unheld": ItemKind(
-                7, gettext_noop("Did we meet? %(words)s."), ("look",), "meet/{id}", "moot meeting show {id}"
+                7,
+                gettext_noop("Did we meet? %(words)s."),
+                ("look",),
+                "meet/{id}",
+                "moot meeting show {id}",
+                falls_due=True,
             ),
             "uncalled": ItemKind(
                 6,

@@ -246,12 +246,23 @@ def list_news(service: CouncilSource, council: Council, since: int, times: NewsT
         recorded = {
             format_operation_id(one.id): _get_start_time(one)
             for one in list_meetings(council)
-            if one.held is not None and one.held.time > times.start and times.is_new(one.held.time)
+            if _has_new_end(one, times)
         }
         since = min([since, *recorded.values()]) - 1  # A meeting's end can be signed days later.
     for begun, line in list_past_lines(service, council, since):
         if times is None or line.meeting in recorded or times.is_new(line.ended or begun):
             yield NewsAnswer(kind="minutes", time=begun, people=[], on=line.meeting, text=line.where)
+
+
+def _has_new_end(meeting: Meeting, times: NewsTimes) -> bool:
+    """Return whether a meeting's recorded end is news. Without one, it ends by itself once its start is here."""
+    if meeting.held is not None:
+        return meeting.held.time > times.start and times.is_new(meeting.held.time)
+    if not meeting.begun:
+        return False
+    end = max(_list_start_times(meeting)) + MAX_DURATION
+    signed = meeting.begun[0].time
+    return max(end, signed) > times.start and (times.is_new(end, falls_due=True) or times.is_new(signed))
 
 
 @cached_by_subject(lambda council: council.meetings)

@@ -9,6 +9,7 @@ from folkmoot.formats.i18n.languages import gettext_noop
 from folkmoot.formats.parsing.dates import day_start
 from folkmoot.views.pending import hooks
 from folkmoot.views.pending.feature import ActionRequest, CouncilSnapshot, Feature, ItemKind, PendingItem
+from folkmoot.views.queries.news_times import get_arrival
 from folkmoot_protocol.ids import parse_operation_id
 
 _GRADED: Final = gettext_noop("This service has been graded. Renew it, change it or end it.")
@@ -31,7 +32,7 @@ def _list_pending_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         requests = [ActionRequest("assess", asked, due)] if asked else []
         results = [council.ballot_box.ballots[parse_operation_id(ballot)].final for ballot in it.terms.ballots]
         if results:
-            time = min(snapshot.now, max(result.time for result in results if result))
+            time = max(get_arrival(snapshot.service, council, result.operation) for result in results if result)
             requests.append(ActionRequest("assess", snapshot.members - asked, time, fresh=True, says=_GRADED))
         elif not asked:
             requests.append(ActionRequest("assess", snapshot.voters, due, says=_NO_ASSESSORS))

@@ -234,7 +234,7 @@ class FundDebt(NamedTuple):
     """All contributions in one currency that a household still has to pay.
 
     who: the member who was asked. None if there is none, if she has left, or if the round was secret.
-    request: the latest entry that asked for a part of it.
+    request: of the entries that asked for a part of it, the last to reach this node.
     """
 
     who: Membership | None
@@ -254,7 +254,8 @@ def list_fund_debts(council: Council, names: PeopleNames) -> list[FundDebt]:
         ballot = council.ballot_box.ballots.get(charge.ballot or b"")
         who = None if ballot is not None and ballot.secret else debtors.find(charge)
         by_debtor[who if who in council.head.members else None, charge.entry.body.unit].append(charge)
+    rows = council.dag.rows
     return [
-        FundDebt(who, unit, sum(one.due for one in charges), max(charges, key=lambda one: one.entry.time).entry)
+        FundDebt(who, unit, sum(one.due for one in charges), max(charges, key=lambda one: rows[one.entry.id]).entry)
         for (who, unit), charges in by_debtor.items()
     ]

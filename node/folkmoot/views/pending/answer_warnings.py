@@ -10,6 +10,7 @@ from folkmoot.views.queries.federation.answer_prospect import find_prospect, lis
 from folkmoot.views.queries.federation.member_answers import map_member_answers
 from folkmoot.views.queries.federation.tier_ballots import TierQuestion
 from folkmoot.views.queries.motions.assent_history import LONGEST_NOTICE_MS
+from folkmoot.views.queries.news_times import get_notice_start
 from folkmoot_protocol.ids import format_operation_id
 
 
@@ -21,7 +22,9 @@ def list_answer_warnings(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
     assert snapshot.me is not None
     expiry = NoticeExpiry(snapshot, snapshot.me)
     for tier in list_answered_questions(service, home, snapshot.now - LONGEST_NOTICE_MS):
-        if expiry.has_expired(tier.standing.end) or not _is_concerned(snapshot, tier):
+        final = tier.above.final
+        arrived = 0 if final is None else get_notice_start(service, tier.origin, final.operation)
+        if expiry.has_expired(max(tier.standing.end, arrived)) or not _is_concerned(snapshot, tier):
             continue
         _expire_at_deadlines(snapshot, tier)
         prospect = find_prospect(tier, home)

@@ -33,6 +33,7 @@ from folkmoot.views.queries.federation.advice_at_risk import compute_last_day, f
 from folkmoot.views.queries.federation.answer_ballots import is_part_of_question
 from folkmoot.views.queries.federation.home_votes import describe_overrun, find_end_above
 from folkmoot.views.queries.federation.tier_ballots import is_step_of_question
+from folkmoot.views.queries.news_times import get_arrival
 from folkmoot_protocol.council.assembly.item_ballot import ItemBallot
 from folkmoot_protocol.council.council import Council
 from folkmoot_protocol.council.teller_tasks.opening_secret_votes import KEY_RETENTION
@@ -303,7 +304,7 @@ def _build_lost_item(snapshot: CouncilSnapshot, ballot: Ballot) -> PendingItem:
     )
     if any(_is_repeated_question(snapshot, one, ballot) for one in later):
         return PendingItem(format_operation_id(ballot.id), ())
-    time = min(snapshot.now, max(map(council.time_of, ballot.map_declines(LOST_KEY_RULE))))
+    time = max(get_arrival(snapshot.service, council, id) for id in ballot.map_declines(LOST_KEY_RULE))
     asked = snapshot.voters & {ballot.opener} or snapshot.voters
     told = snapshot.members & {cast.voter for cast in ballot.casts.values()} - asked
     requests = ActionRequest("unopenable", asked, time), ActionRequest("unopenable", told, time, fresh=True)

@@ -37,7 +37,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             continue
         # The founder may be the teller, so only the member's own clock starts the month.
         since = find_first_signature(council, id)
-        if member.since == 0 or (since is not None and snapshot.has_passed(since + _WARNING_MS)):
+        if member.since == 0 or (since is not None and snapshot.has_been_here_for(since, _WARNING_MS)):
             continue
         decisions = describe_early_decisions(service, council, old, member.person)
         yield from _build_item(snapshot, council, {id}, decisions)

@@ -14,6 +14,7 @@ from folkmoot.engine.councils.count_wait import CLOSING_TIME_MS
 from folkmoot.engine.councils.visitor_view import CouncilSource, VisitorView
 from folkmoot.formats.parsing.dates import next_day_start, today
 from folkmoot.views.messages.people import PeopleNames
+from folkmoot.views.queries.news_times import LONGEST_DELAY_MS, NewsTimes
 from folkmoot.views.schemas.leads import LeadNotice
 from folkmoot.views.schemas.pending import Section
 from folkmoot.views.schemas.people import PersonAnswer
@@ -65,6 +66,14 @@ class CouncilSnapshot:
             return True
         self.valid_until = min(self.valid_until, time)
         return False
+
+    def has_been_here_for(self, date: int, span: int) -> bool:
+        """Return whether `span` has passed since a date, and since the operation with that date arrived. In ms."""
+        if not self.has_passed(date + span):
+            return False
+        if date + span + LONGEST_DELAY_MS < self.now:
+            return True
+        return self.has_passed(NewsTimes(self.service, self.now - span).get_time(date) + span)
 
     def has_vote_ended(self, end: int) -> bool:
         """Return whether a ballot's deadline (`end`, ms) has passed, allowing for this node's clock being fast.
@@ -123,6 +132,8 @@ class ItemKind(NamedTuple):
     """True if members answer by voting. Votes move up on their last day."""
     section: Section | None = None
     """The section of the home page that shows it. None: `news` if its request is `fresh`, otherwise `waiting`."""
+    falls_due: bool = False
+    """True if news of this kind can begin with a time, such as the end of a term, instead of an operation."""
     is_question: bool = False
     """True if everyone is asked a question of this kind until a certain time.
 

@@ -22,7 +22,9 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             continue
         since = _find_first_signature(parent, seat)
         # The delegate may be the founder, so her clock alone must not end the warning.
-        if since is not None and snapshot.has_passed(max(since, _find_joining(snapshot.council, parent)) + _WARNING_MS):
+        if since is not None and snapshot.has_been_here_for(
+            max(since, _find_joining(snapshot.council, parent)), _WARNING_MS
+        ):
             continue
         decisions = describe_lone_decisions(snapshot.service, parent)
         words = "; ".join(decisions[:_MAX_NAMED] + ["…"] * (len(decisions) > _MAX_NAMED))

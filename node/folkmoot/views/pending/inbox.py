@@ -77,6 +77,12 @@ def list_votes_to_cast(service: CouncilSource, council: Council, me: bytes) -> l
     return sorted(entries, key=lambda entry: (entry.until or 0, entry.id))
 
 
+def falls_due(kind: str) -> bool:
+    """Return `ItemKind.falls_due`, or False for an unknown kind."""
+    found = load_item_kinds().get(kind)
+    return found is not None and found.falls_due
+
+
 def _find_request(item: PendingItem, me: bytes | None, times: NewsTimes) -> Iterator[ActionRequest]:
     """Yield at most one request: what a pending item asks of the member `me`, or of any member if `me` is None.
 
@@ -84,7 +90,7 @@ def _find_request(item: PendingItem, me: bytes | None, times: NewsTimes) -> Iter
     """
     for request in item.requests:
         is_asked = request.members if me is None else me in request.members
-        if is_asked and (not request.fresh or times.is_new(request.time)):
+        if is_asked and (not request.fresh or times.is_new(request.time, falls_due=falls_due(request.kind))):
             yield request
             return
 

@@ -21,7 +21,7 @@ def _list_orphaned_nodes(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     for id in list_members_with_orphans(snapshot.council):
         nodes = list_own_nodes(snapshot.council, id, snapshot.service.node)
         time = max((node.orphaned for node in nodes if node.orphaned is not None), default=None)
-        if time is not None and not snapshot.has_passed(time + _REMINDER_MS):
+        if time is not None and not snapshot.has_been_here_for(time, _REMINDER_MS):
             # The membership's own id stands for her request to join, and the founder's for the council.
             item = format_operation_id(digest(b"orphaned-node" + id))
             yield PendingItem(item, (ActionRequest("orphaned-node", {id}, time),), is_optional=True)

@@ -9,6 +9,7 @@ from typing import Final
 
 from folkmoot.views.pending.feature import CouncilSnapshot
 from folkmoot.views.queries.motions.assent_history import LONGEST_NOTICE_MS
+from folkmoot.views.queries.news_times import get_notice_start
 from folkmoot_protocol.time_units import DAY_MS
 
 _READING_MS: Final = 3 * DAY_MS
@@ -27,10 +28,11 @@ class NoticeExpiry:
     def has_expired(self, time: int, operations: Collection[bytes] = ()) -> bool:
         """Return whether she signed something after an event, and has had three days since. True after 90 days anyway.
 
-        time: when it happened, in ms.
-        operations: those in this council's log that show it. They may have reached her much later.
+        time: when it happened, in ms. For an event in another council, when it arrived.
+        operations: those in this council's log that show it. The 90 days begin when the last of them arrives.
         """
-        if self._snapshot.has_passed(time + LONGEST_NOTICE_MS):
+        arrivals = (get_notice_start(self._snapshot.service, self._snapshot.council, id) for id in operations)
+        if self._snapshot.has_passed(max([time, *arrivals]) + LONGEST_NOTICE_MS):
             return True
         dag = self._snapshot.council.dag
         signed = self._signed_row

@@ -25,7 +25,7 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
             continue  # A successor has an item of its own.
         id = change.motions[0]
         since = _find_start(snapshot, change.motions[-1])
-        if change.merged is None and snapshot.has_passed(since + _OVERLAP_MS):
+        if change.merged is None and snapshot.has_been_here_for(since, _OVERLAP_MS):
             continue
         kind = "rules-carried" if change.merged else "rules-overlap"
         effect = change.merged or CharterChange(change.proposed.data(), change.base.digest())

@@ -435,7 +435,9 @@ FEATURE: Final = Feature(
             "question/{id}",
             "moot endorse ask {id} --in 7d",
         ),
-        "speaker": ItemKind(5, _NOT_REPRESENTED, ("look",), "federation/{id}/delegate", "moot mandate give me"),
+        "speaker": ItemKind(
+            5, _NOT_REPRESENTED, ("look",), "federation/{id}/delegate", "moot mandate give me", falls_due=True
+        ),
         "application": ItemKind(6, "%(words)s", ("look",), "together/{id}", "moot seat list"),
         "joining": ItemKind(5, _NOT_REPRESENTED, ("look",), "together/{id}", "moot mandate give me"),
     },

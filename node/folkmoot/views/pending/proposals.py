@@ -32,6 +32,7 @@ from folkmoot.views.queries.discussion.drafts import is_draft
 from folkmoot.views.queries.discussion.proposal_status import ProposalStatuses, get_adoption, is_reserved
 from folkmoot.views.queries.discussion.suggestions import list_unanswered_suggestions
 from folkmoot.views.queries.federation.upward_proposals import list_current_proposals, list_upward_proposals
+from folkmoot.views.queries.news_times import find_last_arrived
 from folkmoot_protocol.council.cached_value import CachedValue
 from folkmoot_protocol.council.council import Council
 from folkmoot_protocol.council.discussion.proposals import Proposal, Version
@@ -395,8 +396,8 @@ def _ask_about_alternative(
     support = 1 if proposal.id in council.head.adopted else _MIN_SUPPORT
     if wording.agree < support and not decides:
         return ActionRequest("new-alternative", awaited, version.time, author, fresh=True, says=says)
-    times = [] if count is None else sorted(map(council.time_of, count.assents))[:support]
-    time = max([version.time, *times])
+    assents = [] if count is None else sorted(count.assents, key=council.dag.rows.__getitem__)[:support]
+    time = council.time_of(find_last_arrived(snapshot.service, council, [version.id, *assents]))
     return ActionRequest("alternative", awaited, time, author, fresh=not decides, says=says, version=version.id)
 
 

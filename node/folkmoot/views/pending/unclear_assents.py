@@ -24,9 +24,10 @@ from folkmoot.views.queries.federation.binding_decisions import get_endorsement_
 from folkmoot.views.queries.federation.helper_ballots import names_helper_ballot
 from folkmoot.views.queries.federation.passed_questions import find_passed_question
 from folkmoot.views.queries.motions.assent_fate import AssentFate, find_assent_fate
-from folkmoot.views.queries.motions.assent_history import get_effect, list_changed_answers
+from folkmoot.views.queries.motions.assent_history import LONGEST_NOTICE_MS, get_effect, list_changed_answers
 from folkmoot.views.queries.motions.assent_lines import describe_assent_fate
 from folkmoot.views.queries.motions.twins import group_twins
+from folkmoot.views.queries.news_times import get_notice_start
 from folkmoot.views.schemas.pending import TurnAnswer
 from folkmoot_protocol.council.council import Council
 from folkmoot_protocol.council.operations.kinds import Admit, Adopt
@@ -38,7 +39,12 @@ def _list_fates(snapshot: CouncilSnapshot) -> Iterator[tuple[bytes, AssentFate, 
     """Yield `(member, fate, her line)` for the answers that need a request or a note."""
     service = snapshot.service
     council = snapshot.council
+    links = council.branch.links
+    since = council.time_of(links[-1].operation) - LONGEST_NOTICE_MS
     for motion, member in list_changed_answers(council):
+        settled = council.settled.get(motion)
+        if settled is not None and get_notice_start(snapshot.service, council, links[settled[0]].operation) < since:
+            continue
         if snapshot.me in (None, member) and member in snapshot.members:
             found = find_assent_fate(service, council, motion, member)
             if found is None or not found.is_noted:

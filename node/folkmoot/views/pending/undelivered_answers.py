@@ -22,7 +22,7 @@ from folkmoot.views.queries.federation.our_share import find_our_share
 from folkmoot.views.queries.federation.tally_delivery import find_holdup
 from folkmoot.views.queries.federation.tally_standing import find_short_tier
 from folkmoot.views.queries.motions.assent_history import LONGEST_NOTICE_MS, group_instructions
-from folkmoot.views.queries.news_times import get_arrival
+from folkmoot.views.queries.news_times import LONGEST_DELAY_MS, get_notice_start
 from folkmoot_protocol.council.council import Council
 from folkmoot_protocol.council.epoch_entry import InstructEntry, LeadEntry
 from folkmoot_protocol.council.voting.ballot import Ballot
@@ -60,7 +60,7 @@ def list_delivery_notes(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
         decided = get_epoch_time(snapshot.council, epoch)
         counts = [one.final for one in list_receiving_ballots(parent, entry["ballot"])]
         # A council that was cut off hears of the count long after it.
-        arrivals = [get_arrival(service, parent, one.operation) for one in counts if one is not None]
+        arrivals = [get_notice_start(service, parent, one.operation) for one in counts if one is not None]
         if len(arrivals) == len(counts) and expiry.has_expired(max([decided, *arrivals])):
             continue
         delivery = find_delivery(service, snapshot.council, epoch, entry)
@@ -80,7 +80,7 @@ def _list_lost_tallies(snapshot: CouncilSnapshot, expiry: NoticeExpiry) -> Itera
     questions = {question for _, question in group_instructions(home)} if sends_tallies(home) else set()
     for origin in list_councils_above(service, home) if questions else ():
         for ballot in (origin.ballot_box.ballots[id] for id in sorted(questions & origin.ballot_box.ballots.keys())):
-            if ballot.final is None or expiry.has_expired(get_arrival(service, origin, ballot.final.operation)):
+            if ballot.final is None or expiry.has_expired(get_notice_start(service, origin, ballot.final.operation)):
                 continue
             if find_standing(service, origin, ballot).phase == "failed":
                 continue  # It decides nothing, and may have ended before the closing time.
@@ -113,7 +113,13 @@ def _list_recent_answers(snapshot: CouncilSnapshot) -> Iterator[tuple[int, Instr
             continue
         # A teller's slow clock must not hide the note.
         time = max(get_epoch_time(council, epoch), council.time_of(entry["reason"]))
-        if not snapshot.has_passed(time + LONGEST_NOTICE_MS):
+        if snapshot.has_passed(time + LONGEST_DELAY_MS + LONGEST_NOTICE_MS):
+            continue
+        parent = snapshot.service.councils[entry["parent"]]
+        counts = (one.final for one in list_receiving_ballots(parent, entry["ballot"]))
+        arrivals = [get_notice_start(snapshot.service, parent, one.operation) for one in counts if one is not None]
+        arrivals.append(get_notice_start(snapshot.service, council, council.branch.links[epoch].operation))
+        if not snapshot.has_passed(max(time, *arrivals) + LONGEST_NOTICE_MS):
             yield epoch, entry
 
 

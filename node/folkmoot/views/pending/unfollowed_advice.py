@@ -24,6 +24,7 @@ from folkmoot.views.queries.federation.mandates import list_delegate_seats
 from folkmoot.views.queries.federation.member_answers import map_member_answers
 from folkmoot.views.queries.federation.tier_ballots import find_tier_question
 from folkmoot.views.queries.motions.assent_history import group_instructions
+from folkmoot.views.queries.news_times import NewsTimes, get_notice_start
 from folkmoot.views.schemas.answer_totals import AnswerTotals
 from folkmoot_protocol.council.council import Council
 from folkmoot_protocol.council.voting.ballot import Ballot
@@ -59,7 +60,9 @@ def _list_unfollowed(snapshot: CouncilSnapshot) -> Iterator[AnswerNote]:
         parent = origin if answering is home else answering
         recent = islice(reversed(origin.ballot_box.ballots.items()), _RECENT_BALLOTS)
         for id, ballot in {**origin.ballot_box.running, **dict(recent)}.items():
-            if ballot.endorsing or (ballot.final and expiry.has_expired(origin.time_of(ballot.final.operation))):
+            if ballot.endorsing or (
+                ballot.final and expiry.has_expired(get_notice_start(service, origin, ballot.final.operation))
+            ):
                 continue
             is_answered = (parent.id, id) in group_instructions(home) or list_instructing_ballots(home, id)
             if is_answered and not is_helper_ballot(service, origin, ballot):
@@ -116,7 +119,8 @@ def _find_recent_difference(
         return None
     motions = group_instructions(home).get((parent.id, ballot.id), ())
     answered_at = [home.time_of(assent) for motion in motions for assent in home.fold.list_assents(motion)]
-    return None if expiry.has_expired(max([totals.voted_at, *answered_at])) else totals
+    vote_arrived = NewsTimes(snapshot.service, totals.voted_at).get_time(totals.voted_at)
+    return None if expiry.has_expired(max([vote_arrived, *answered_at])) else totals
 
 
 def _describe_remedy(snapshot: CouncilSnapshot, ballot: Ballot, risk: AdviceRisk) -> str:

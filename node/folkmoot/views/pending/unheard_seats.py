@@ -78,7 +78,7 @@ def _list_rivals(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
     service = snapshot.service
     council = snapshot.council
     for rivals in list_rivals_to_report(service, council):
-        is_old = rivals.time is not None and snapshot.has_passed(rivals.time + _RIVALS_NOTICE_MS)
+        is_old = rivals.time is not None and snapshot.has_been_here_for(rivals.time, _RIVALS_NOTICE_MS)
         if is_old and not any(is_effect_proposed(service, council, SeatChild(id)) for id in rivals.applications):
             continue
         urgency = 1 if rivals.seat is None else None  # Agreements can only be withdrawn until the seat is given.

@@ -22,7 +22,8 @@ def _list_items(snapshot: CouncilSnapshot) -> Iterator[PendingItem]:
         return
     times = NewsTimes(snapshot.service, snapshot.now - _ASKING_PERIOD)
     for text in list_current_proposals(snapshot.service, snapshot.council, times.start):
-        request = _ask_delegate(snapshot, text) if text.awaits_delegate else _tell_of_withdrawal(snapshot, text, times)
+        build = _ask_delegate if text.awaits_delegate else _tell_of_withdrawal
+        request = build(snapshot, text, times)
         if request is not None:
             page = f"p/{text.proposal}?text={text.version}"
             yield PendingItem(text.version, (request,), text.title, page=page, is_optional=True, has_own_command=True)
@@ -38,8 +39,8 @@ def _list_delegates(snapshot: CouncilSnapshot, text: UpwardProposalAnswer) -> li
     ]
 
 
-def _ask_delegate(snapshot: CouncilSnapshot, text: UpwardProposalAnswer) -> ActionRequest:
-    is_old = snapshot.has_passed(text.time + _ASKING_PERIOD)
+def _ask_delegate(snapshot: CouncilSnapshot, text: UpwardProposalAnswer, times: NewsTimes) -> ActionRequest:
+    is_old = snapshot.has_passed(times.get_time(text.time) + _ASKING_PERIOD)
     delegates = _list_delegates(snapshot, text)
     says = _SUGGESTED if text.amends else None
     return ActionRequest("take-up", delegates, text.time, text.by, text.destination_name, fresh=is_old, says=says)

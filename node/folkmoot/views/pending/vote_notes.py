@@ -20,6 +20,7 @@ from folkmoot.views.queries.federation.answer_ballots import is_part_of_question
 from folkmoot.views.queries.federation.helper_ballots import describe_vote_above, find_readable_vote
 from folkmoot.views.queries.federation.seat_votes import find_delegate_key
 from folkmoot.views.queries.federation.seats import find_seat
+from folkmoot.views.queries.news_times import get_notice_start
 from folkmoot.views.schemas.fates import LastAnswer
 from folkmoot_protocol.council.assembly.item_ballot import ItemBallot
 from folkmoot_protocol.council.council import Council
@@ -111,11 +112,15 @@ def _list_recent_ballots(snapshot: CouncilSnapshot, council: Council, expiry: No
             continue
         if ballot.final is not None:
             # A vote can arrive long after the result.
-            events = [ballot.final.operation, *islice(reversed(ballot.casts), 1)] if council is snapshot.council else []
-            has_expired = expiry.has_expired(council.time_of(ballot.final.operation), events)
+            events = [ballot.final.operation, *islice(reversed(ballot.casts), 1)]
+            if council is snapshot.council:
+                has_expired = expiry.has_expired(council.time_of(ballot.final.operation), events)
+            else:
+                has_expired = expiry.has_expired(get_notice_start(snapshot.service, council, ballot.final.operation))
         else:
             standing = find_standing(snapshot.service, council, ballot)
-            has_expired = standing.phase == "failed" and expiry.has_expired(standing.end)
+            known = max(standing.end, get_notice_start(snapshot.service, council, ballot.id))
+            has_expired = standing.phase == "failed" and expiry.has_expired(known)
         if not has_expired:
             yield ballot
 

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from folkmoot.engine.councils.rules_offer import find_offer_time
 from folkmoot.views.messages.overview import describe_news
 from folkmoot.views.messages.reader_context import Reader
-from folkmoot.views.pending.inbox import QUIET_MS, list_inbox_items
+from folkmoot.views.pending.inbox import QUIET_MS, falls_due, list_inbox_items
 from folkmoot.views.queries.discussion.comments import is_withdrawn_question
 from folkmoot.views.queries.discussion.discussion_news import list_discussion_events, list_written, summarize_events
 from folkmoot.views.queries.discussion.drafts import is_draft
@@ -100,8 +100,9 @@ def build_home_news(visit: Visit, cards: Sequence[HomeCard], lines: int) -> Home
     start = news_times.start
 
     def get_news_time(event: PastEvent) -> int:
-        time = news_times.get_time(event.time)
-        return max(time, news_times.get_time(event.begun)) if event.begun else time
+        if not event.begun:
+            return news_times.get_time(event.time)
+        return max(news_times.get_time(date, falls_due=True) for date in (event.time, event.begun))
 
     def is_new(time: int, address: str) -> bool:
         return news_times.is_new(time, opened.get(get_page_key(address), 0))
@@ -230,7 +231,8 @@ def _list_notices(visit: Visit, since: int, reader: Reader) -> Iterator[PastEven
         if item.section == "news":
             text = describe_pending(visit, item, reader).words
             title, details = (text, "") if item.title is None else (item.title, text)
-            yield PastEvent(item.time, title, details, get_answer_path(visit, item))
+            begun = item.time if falls_due(item.kind) else 0
+            yield PastEvent(item.time, title, details, get_answer_path(visit, item), begun)
 
 
 def _list_new_seats(visit: Visit, reader: Reader) -> Iterator[PastEvent]:
@@ -241,7 +243,7 @@ def _list_new_seats(visit: Visit, reader: Reader) -> Iterator[PastEvent]:
             continue
         epoch = parent.branch.links[parent.head.members[Membership(seat)].since].operation
         time = parent.time_of(epoch)
-        if time <= reader.now < get_arrival(visit.service, parent, epoch) + WEEK_MS:
+        if reader.now < get_arrival(visit.service, parent, epoch) + WEEK_MS:
             text = reader.language.gettext("We now decide in %(name)s too.", name=visit.names.council(id))
             yield PastEvent(time, text, "", f"{visit.path}/federation/{format_operation_id(id)}")
 

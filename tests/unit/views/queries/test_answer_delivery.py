@@ -8,6 +8,7 @@ from folkmoot.views.pending.unclear_assents import list_assent_notes
 from folkmoot.views.queries.ballots.vote_progress import build_instruction_progress
 from folkmoot.views.queries.federation.held_reports import save_report
 from folkmoot.views.queries.federation.report_exchange import write_report
+from folkmoot.views.queries.news import list_news
 from folkmoot_protocol.council.teller_tasks.next_action import TellerTasks
 from folkmoot_protocol.ids import format_operation_id
 from tests.network.councils import keys_of
@@ -87,6 +88,16 @@ async def test_an_answer_that_arrives_is_done_and_needs_no_note(tmp_path, height
     assert await look(tmp_path / "counted", tower) == ("done", [])
 
 
+@pytest.mark.parametrize(("days", "count"), [(100, 1), (400, 0)])
+async def test_the_note_begins_when_the_count_arrives_unless_that_takes_a_year(tmp_path, days, count):
+    tower = await ask(tmp_path, 2)
+    answer_offline(tower)
+    await look(tmp_path / "laptop", tower)
+    tower.count(1)
+    pass_time(tower, days * DAY)
+    assert len((await look(tmp_path / "laptop", tower))[1]) == count
+
+
 async def test_an_answer_that_no_ballot_takes_fails_when_the_vote_above_ends(tmp_path):
     tower = AnsweringTower(tmp_path, 3)
     tower.open_vote()
@@ -113,6 +124,12 @@ async def test_without_the_log_above_the_wait_ends_with_the_reported_outcome_and
         home = service.get_council(tower.home.id)
         answer = [one for one in home.settled.values() if one[1]["kind"] == "instruct"][-1]
         assert build_instruction_progress(service, home, *answer).state == "pending"
-        save_report(service, home, tower.home.world.teller.node, report, below=False)
+        teller = tower.home.world.teller.node
+        save_report(service, home, teller, write_report(VisitorView(service), home, below=False), below=False)
+        for expected in ([FERRY], []):
+            tower.home.world.clock += DAY
+            mark = service.clock() - 1
+            save_report(service, home, teller, report, below=False)
+            assert [one.decided.title for one in list_news(service, home, None, mark, arrived=True)[:1]] == expected
         progress = build_instruction_progress(service, home, *answer)
         assert (progress.rule, "can tell whether" in progress.words) == ("kind", True)

@@ -7,6 +7,7 @@ from datetime import UTC
 import pytest
 
 from folkmoot.engine.storage.arrival_times import format_arrival_name
+from folkmoot.features.meeting.queries import MAX_DELAY
 from folkmoot.formats.parsing.dates import today
 from folkmoot.web.notifications.email_delivery import MailServer
 from folkmoot.web.notifications.email_digests import send_emails
@@ -182,14 +183,34 @@ async def test_it_is_still_news_after_a_restart(tmp_path):
     assert (word in said, "Compost" in said) == (True, False)
 
 
-async def test_news_from_a_fast_clock_can_be_marked_as_read(tmp_path):
+@pytest.mark.parametrize("channel", ["pages", "terminal"])
+async def test_news_from_a_fast_clock_stays_read_when_its_date_comes(tmp_path, channel):
     mill = Mill()
-    async with open_reader(tmp_path, mill, "pages") as reader:
+    async with open_reader(tmp_path, mill, channel) as reader:
         mill.world.clock += DAY
         word = mill.decision()
         mill.world.clock -= DAY - HOUR
-        looks = [await reader.look(), await reader.look()]
-    assert [word in said for said in looks] == [True, False]
+        looks = [await reader.look()]
+        for _ in range(2):
+            mill.world.clock += 13 * HOUR
+            looks.append(await reader.look())
+    assert [word in said for said in looks] == [True, False, False]
+
+
+async def test_an_entry_that_is_dated_in_advance_does_not_hide_what_falls_due(tmp_path):
+    mill = Mill()
+    world = mill.world
+    async with open_reader(tmp_path, mill, "pages") as reader:
+        start = world.clock
+        world.say(ADA, "meet.call", {"at": start + HOUR})
+        world.clock = start + HOUR + MAX_DELAY
+        mill.mention()
+        world.clock = start + 1000
+        await reader.house.hears()
+        world.clock += 1000
+        assert "mentioned" in await reader.look()
+        world.clock += DAY
+        assert "Did we meet?" in await reader.look()
 
 
 async def read_twice(mill: Mill, reader, word: str) -> list[bool]:

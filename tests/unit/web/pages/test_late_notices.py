@@ -131,9 +131,18 @@ def cancel_a_meeting():
 
 def miss_a_meeting():
     world = Mill().world
-    yield Setting(world, delay=DAY)
-    world.say(ADA, "meet.call", {"at": world.clock + HOUR})
+    yield Setting(world, delay=3 * DAY)
+    world.say(ADA, "meet.call", {"at": world.clock - 4 * HOUR})
     yield "Did we meet?"
+
+
+def leave_a_meeting_running():
+    world = Mill().world
+    begun = world.clock
+    meeting = world.say(ADA, "meet.call", {"at": begun})
+    yield Setting(world)
+    world.say(ADA, "meet.hold", {"on": meeting, "begun": begun}, (meeting,))
+    yield "Minutes"
 
 
 def sign_minutes_days_later():
@@ -182,6 +191,22 @@ def ask_for_contributions():
     yield Setting(commune.world, commune.people["Dov"].person)
     lines = (("home", "Dov"), -800), (None, 800)
     write_entry(commune.world, commune.people["Ada"].person, *lines, unit="EUR", heading="contributions")
+    yield "You owe the common fund"
+
+
+def ask_for_an_earlier_contribution():
+    commune = commune_after(TEXT)
+    world = commune.world
+    start = world.clock
+
+    def ask(date: int, amount: int) -> None:
+        lines = (("home", "Dov"), -amount), (None, amount)
+        with signing_at(world, date):
+            write_entry(world, commune.people["Ada"].person, *lines, unit="EUR", heading="contributions")
+
+    ask(start + DAY, 800)
+    yield Setting(world, commune.people["Dov"].person)
+    ask(start + HOUR, 300)
     yield "You owe the common fund"
 
 
@@ -241,7 +266,7 @@ def withdraw_the_original():
     yield "is not withdrawn"
 
 
-_QUICK = (count_a_ballot, miss_a_meeting)
+_QUICK = (count_a_ballot, miss_a_meeting, leave_a_meeting_running, ask_for_an_earlier_contribution)
 _STORIES = (
     *_QUICK,
     admit_a_member,

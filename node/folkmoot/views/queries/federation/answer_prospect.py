@@ -28,6 +28,7 @@ from folkmoot.views.queries.federation.instructions import own_instruction
 from folkmoot.views.queries.federation.member_answers import map_member_answers
 from folkmoot.views.queries.federation.tier_ballots import InstructingBallot, TierQuestion, find_tier_question
 from folkmoot.views.queries.motions.assent_history import group_instructions
+from folkmoot.views.queries.news_times import get_notice_start
 from folkmoot_protocol.council.council import Council
 from folkmoot_protocol.council.operations.ballot_effects import read_effect
 from folkmoot_protocol.council.operations.seats import Instruct
@@ -88,13 +89,13 @@ def describe_rival(service: CouncilSource, home: Council, ballot: Ballot) -> str
 
 
 def list_answered_questions(service: CouncilSource, commune: Council, since: int = 0) -> Iterator[TierQuestion]:
-    """Yield the votes two tiers up to which a member has proposed an answer, unless counted before `since` (ms)."""
+    """Yield the votes two tiers up to which a member has proposed an answer, unless the count came before `since`."""
     for origin, middle in list_tiers_above(service, commune):
         if middle is commune:
             continue
         moved = group_instructions(commune)
         for id, ballot in origin.ballot_box.ballots.items():
-            if ballot.final is not None and origin.time_of(ballot.final.operation) < since:
+            if ballot.final is not None and get_notice_start(service, origin, ballot.final.operation) < since:
                 continue
             is_answered = (middle.id, id) in moved or list_instructing_ballots(commune, id)
             tier = find_tier_question(service, commune, id) if is_answered else None

@@ -26,6 +26,7 @@ from folkmoot.views.queries.federation.result_reports import (
     build_result_report,
     decode_report,
 )
+from folkmoot.views.queries.news_times import save_reported_arrivals
 from folkmoot_protocol.council.council import Council
 from folkmoot_protocol.time_units import DAY_MS
 
@@ -76,14 +77,21 @@ def save_report(service: CouncilService, council: Council, teller: bytes, data: 
     """Store a teller's report, and forget outdated ones and those of former tellers.
     Raise `Malformed` if it is none.
     """
-    decode_report(data)
+    report = decode_report(data)
     now = service.clock()
     others = {one.node for one in council.head.tellers} - {teller}
     held = _load_received(service, council, below=below)
+    if held:  # The first report brings the past, which is no news.
+        known = {outcome for one in held for outcome in _list_outcomes(decode_report(one.data))}
+        save_reported_arrivals(service, _list_outcomes(report) - known)
     kept = [one for one in held if one.teller in others and now - one.time < _OUTDATED_MS]
     stored = msgspec.msgpack.encode([_Received(teller, now, data), *kept])
     service.save_fact(_format_fact_name(council, below=below), stored)
     service.signal_change()
+
+
+def _list_outcomes(report: ResultReport) -> set[tuple[bytes, int]]:
+    return {(id, one.time) for id, one in report.results.items()}
 
 
 def list_held_reports(service: CouncilSource, home: Council) -> list[HeldReport]:

@@ -7,6 +7,7 @@ from folkmoot.views.messages.json_data import build_effect_key, effect_data
 from folkmoot.views.queries.cache import cache_value, cached_by_motions
 from folkmoot.views.queries.last_answers import list_last_answers
 from folkmoot.views.queries.motions.twins import group_twins
+from folkmoot.views.queries.news_times import LONGEST_DELAY_MS
 from folkmoot_protocol.council.council import Council
 from folkmoot_protocol.council.operations.kinds import Admit, Effect, Move
 from folkmoot_protocol.council.operations.seats import Instruct
@@ -122,7 +123,7 @@ def _list_recent_decisions(council: Council) -> Iterator[tuple[bytes, Sequence[b
     each with its counted assents.
     """
     links = council.branch.links
-    since = council.time_of(links[-1].operation) - LONGEST_NOTICE_MS
+    since = council.time_of(links[-1].operation) - LONGEST_NOTICE_MS - LONGEST_DELAY_MS
     pending = council.pending().motions
     yield from ((id, council.count(motion).assents) for id, motion in pending.items() if council.passed(id))
     for id, (epoch, entry) in reversed(council.settled.items()):

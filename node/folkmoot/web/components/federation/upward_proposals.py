@@ -95,7 +95,7 @@ def list_suggestion_news(visit: Visit, since: int) -> Iterator[PastEvent]:
         for text in list_upward_proposals(service, home, draft):
             copy = add_question_above(service, home, text).last_copy
             if copy is not None and copy.used_in is not None:
-                time = min(versions[parse_operation_id(copy.used_in)].time, service.clock())
+                time = versions[parse_operation_id(copy.used_in)].time
                 words = visit.names.language.gettext("Your suggestion was used in %(name)s.", name=copy.council_name)
                 yield PastEvent(time, text.title or "", words, visit.get_page_path(draft))
 
