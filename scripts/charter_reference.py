@@ -26,6 +26,7 @@ from folkmoot_protocol.council.charter import (
     Threshold,
     parse_charter,
 )
+from folkmoot_protocol.council.teller_tasks.accepting_endorsements import GATHERING_TIME
 from folkmoot_protocol.council.voting.overtime import compute_overtime
 from folkmoot_protocol.ids import format_operation_id
 from folkmoot_protocol.time_units import DAY_SECONDS
@@ -319,6 +320,7 @@ def _describe_defaults() -> dict[str, object]:
         ("the same, if a member is a federation itself", f"at least {_format_time(TIERS_NOTICE)}"),
         ("the communes' time to answer a federation", _format_time(_FEDERATION.endorsement.notice)),
         *((f"the same, as suggested for {n} tiers", f"{days} days") for n, days in enumerate(ANSWER_DAYS[1:], 3)),
+        ("a question that needs a majority of all of a commune's members", _format_time(GATHERING_TIME // 1000)),
     ]
     return {
         "notice": _format_time(_USUAL.durations.notice),
