@@ -325,3 +325,15 @@ async def test_a_full_agenda_keeps_its_texts_when_another_gains_support(tmp_path
         world.move(CYD, {"kind": "adopt", "proposal": texts[-2], "version": texts[-2]}, (texts[-2],))
     async with open_pages(tmp_path, world) as restarted:
         assert await list_agenda(restarted, meeting) == after
+
+
+async def test_an_agenda_can_be_read_while_the_disk_takes_no_writes(tmp_path: Path) -> None:
+    world, _ = make_council()
+    world.proposal(BEN, "Bees")
+    meeting = call(world, 0)
+    world.say(ADA, "meet.hold", {"on": meeting, "begun": world.clock}, (meeting,))
+    async with open_pages(tmp_path, world) as hall:
+        await hall.page(ADA, "/")
+        hall.node.service._store._db.execute("pragma query_only=on")
+        assert "Bees" in await hall.page(ADA, f"/meet/{format_operation_id(meeting)}")
+        assert hall.node.service.disk.failure_reason is None

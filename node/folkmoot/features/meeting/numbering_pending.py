@@ -8,6 +8,7 @@ or closes a refused item, and a text that displaces another from a full agenda.
 """
 
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from datetime import date, tzinfo
 from functools import cached_property
 from typing import Final, cast
@@ -16,6 +17,7 @@ import msgspec
 
 from folkmoot.engine.councils.history_index import get_version, list_entries
 from folkmoot.engine.councils.visitor_view import CouncilSource
+from folkmoot.errors import StoreFailed
 from folkmoot.features.meeting.schemas import Sort
 from folkmoot.formats.parsing.dates import today
 from folkmoot.views.messages.discussion.comment_texts import comment_text
@@ -79,7 +81,8 @@ class MeetingStart:
     def save_shown(self, items: list[tuple[bytes, Sort]]) -> None:
         """Store the order of the agenda's items on this computer, if it has changed."""
         if items != self.shown:
-            self._service.save_fact(self._fact, msgspec.json.encode(items))
+            with suppress(StoreFailed):  # Reading the agenda on a full disk must not stop the node.
+                self._service.save_fact(self._fact, msgspec.json.encode(items))
             self.shown = items
 
     def find_late_cause(self, id: bytes, sort: Sort) -> bytes | None:
