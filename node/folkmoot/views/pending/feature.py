@@ -59,6 +59,7 @@ class CouncilSnapshot:
         self._lag = self.now - service.earliest_clock()
         self.day: date = today(self.now, zone)
         self.valid_until = next_day_start(self.now, zone)
+        self._times_by_span = dict[int, NewsTimes]()
 
     def has_passed(self, time: int) -> bool:
         """Return whether `time` (ms) has passed. If not, lower `valid_until` so that the snapshot expires by then."""
@@ -73,7 +74,9 @@ class CouncilSnapshot:
             return False
         if date + span + LONGEST_DELAY_MS < self.now:
             return True
-        return self.has_passed(NewsTimes(self.service, self.now - span).get_time(date) + span)
+        if span not in self._times_by_span:  # This can be asked for each member.
+            self._times_by_span[span] = NewsTimes(self.service, self.now - span)
+        return self.has_passed(self._times_by_span[span].get_time(date) + span)
 
     def has_vote_ended(self, end: int) -> bool:
         """Return whether a ballot's deadline (`end`, ms) has passed, allowing for this node's clock being fast.

@@ -58,7 +58,10 @@ def save_reported_arrivals(service: CouncilService, outcomes: Iterable[tuple[byt
 
 def _load_reported_arrivals(service: CouncilSource) -> list[tuple[bytes, int, int]]:
     stored = service.load_fact(_REPORTED_FACT)
-    return [] if stored is None else msgspec.msgpack.decode(stored, type=list[tuple[bytes, int, int]])
+    try:
+        return [] if stored is None else msgspec.msgpack.decode(stored, type=list[tuple[bytes, int, int]])
+    except msgspec.DecodeError:  # A repair copies facts unchecked, so a damaged one would stay for good.
+        return []
 
 
 class NewsTimes:
@@ -102,12 +105,12 @@ class NewsTimes:
         return self._arrivals.get_time(self._row_by_early_date.get(date, 0)) or date
 
     def _map_reported(self) -> dict[int, int]:
-        """Map the dates of the outcomes that came after the mark, and only in a report, to their arrival."""
+        """Map the dates of the outcomes that came only in a report to their arrival, if either is after the mark."""
         councils = self._service.councils.values()
         return {
             date: arrived
             for ballot, date, arrived in _load_reported_arrivals(self._service)
-            if arrived > self._mark and not any(ballot in council.ballot_box.ballots for council in councils)
+            if max(date, arrived) > self._mark and not any(ballot in council.ballot_box.ballots for council in councils)
         }
 
     def _list_arrived(self, council: Council) -> tuple[Sequence[int], Sequence[int]]:

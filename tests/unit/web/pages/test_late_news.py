@@ -9,6 +9,7 @@ import pytest
 from folkmoot.engine.storage.arrival_times import format_arrival_name
 from folkmoot.features.meeting.queries import MAX_DELAY
 from folkmoot.formats.parsing.dates import today
+from folkmoot.views.queries.news_times import NewsTimes, save_reported_arrivals
 from folkmoot.web.notifications.email_delivery import MailServer
 from folkmoot.web.notifications.email_digests import send_emails
 from folkmoot.web.opened_pages import get_page_key
@@ -197,6 +198,20 @@ async def test_news_from_a_fast_clock_stays_read_when_its_date_comes(tmp_path, c
     assert [word in said for said in looks] == [True, False, False]
 
 
+async def test_a_reported_outcome_from_a_fast_clock_is_news_once(tmp_path):
+    mill = Mill()
+    async with open_reader(tmp_path, mill, "pages") as reader:
+        service = reader.house.hall.local.service
+        date = mill.world.clock + DAY
+        told = []
+        for _ in range(3):
+            mark = mill.world.clock
+            mill.world.clock += 13 * HOUR
+            save_reported_arrivals(service, [(bytes(32), date)])
+            told.append(NewsTimes(service, mark).is_new(date))
+    assert told == [True, False, False]
+
+
 async def test_an_entry_that_is_dated_in_advance_does_not_hide_what_falls_due(tmp_path):
     mill = Mill()
     world = mill.world
@@ -285,5 +300,6 @@ async def test_a_damaged_time_of_arrival_is_ignored(tmp_path):
     async with open_reader(tmp_path, mill, "pages") as reader:
         word = await arrive_after_a_look(mill, reader, "decision")
         reader.house.node.store.save_facts({format_arrival_name(2): b"17\0", "arrived:0x": b"1"})
+        reader.house.node.store.save_fact("arrivals of reported outcomes", b"\x91\x93")
     async with open_reader(tmp_path, mill, "pages") as reader:
         assert word in await reader.read()
