@@ -1,7 +1,6 @@
 """Commands and programs add a substitute or a new key without using up a term. Scripts have to ask for that."""
 
 from contextlib import ExitStack, closing
-from datetime import UTC, datetime
 
 import pytest
 import trio
@@ -89,9 +88,6 @@ def test_a_substitute_joins_a_last_term_by_naming_its_delegate(found):
     assert (typed.end, typed.screen.count("This continues Ada's term")) == ("done", 1)
     assert mill.script("cleo", "ada", "ben").code == 0
     assert mill.list_proposed() == [(True, 2, 2)]
-    end = datetime.fromtimestamp(mill.term[1] // 1000, UTC)
-    assert f"for 90 days in all, ending on {end:%Y-%m-%d %H:%M} UTC" in mill.home.moot("motion", "list", "--json").out
-    assert "in all" not in mill.home.moot("council", "epochs").out
 
 
 def test_a_new_key_continues_a_last_term_at_a_terminal_and_a_script_is_told_how(found):

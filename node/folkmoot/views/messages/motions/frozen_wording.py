@@ -8,25 +8,17 @@ from string import Formatter
 from typing import Any, Final
 
 from folkmoot.engine.councils.foreign_subjects import find_asking_council
-from folkmoot.engine.councils.history_index import list_entries
 from folkmoot.engine.councils.visitor_view import CouncilSource
 from folkmoot.formats.documents.instruction_text import describe_instruction
 from folkmoot.formats.i18n.english import Language
 from folkmoot.formats.parsing.effect_sheet import EffectSheet
-from folkmoot.support.calendar_time import to_datetime
 from folkmoot.support.white_space import collapse_spaces
 from folkmoot.views.messages.ballots.shown_question import build_shown_question
 from folkmoot.views.messages.discussion.attachments import describe_version
 from folkmoot.views.messages.federation.passed_words import find_passed_title, read_whole_answer
 from folkmoot.views.messages.federation.reviews import describe_question, describe_subject, format_statement
 from folkmoot.views.messages.people import PeopleNames, short_council, short_key
-from folkmoot.views.messages.phrases import (
-    format_epoch_code,
-    format_member_names,
-    format_one_line,
-    format_term,
-    is_endless,
-)
+from folkmoot.views.messages.phrases import format_epoch_code, format_member_names, format_one_line, format_term
 from folkmoot_protocol.council.council import Council
 from folkmoot_protocol.council.operations.kinds import Rekey, SetShares, TellersChange
 from folkmoot_protocol.council.operations.seats import Instruct, Join, Mandated
@@ -207,7 +199,7 @@ def _map_values(
         "vote": lambda: name_vote(effect.get("decided") or effect["ballot"]),
         "parent": lambda: names.council(effect["parent"]),
         "delegates": lambda: ", then ".join(names.key_holder(one["person"]) for one in effect["delegates"]),
-        "term": lambda: _describe_term(council, effect, language),
+        "term": lambda: format_term(effect["since"], effect["until"], language),
         "person": lambda: names.key_holder(effect["person"]),
         "matter": lambda: matter,
         "commune": name_commune,
@@ -216,24 +208,6 @@ def _map_values(
         "question": lambda: describe_question(council, effect["subject"], effect["question"]),
         "text": lambda: format_statement(effect["text"]),
     }
-
-
-def _describe_term(council: Council, effect: Mapping[str, Any], language: Language) -> str:
-    """Give a term's length. Add its end if another mandate has the same dates, since one of them only continues it."""
-    since = effect["since"]
-    until = effect["until"]
-    length = format_term(since, until, language)
-    if effect["kind"] != "mandate" or is_endless(since, until):
-        return length
-    for _, entry in list_entries(council, "mandate"):
-        is_same_term = (entry["parent"], entry["since"], entry["until"]) == (effect["parent"], since, until)
-        if is_same_term and _list_devices(entry) != _list_devices(effect):
-            return f"{length} in all, ending on {to_datetime(until):%Y-%m-%d %H:%M} UTC"
-    return length
-
-
-def _list_devices(mandate: Mapping[str, Any]) -> list[bytes]:
-    return [one["device"] for one in mandate["delegates"]]
 
 
 def _find_instruction(service: CouncilSource, effect: Mapping[str, Any], title_of: TitleOf) -> tuple[str, str] | None:
