@@ -36,6 +36,8 @@ _Pair = tuple[str, str]
 
 _EDGE = ""
 """Stands for the beginning or the end of a list."""
+_MAX_LOOKALIKES = 2
+"""How many options can be expected that consist of the same part and another option, such as ``Lee, Ann``."""
 _NUMBER_OR_COMMA = re.compile(r"(?<![\d:./])\d+(?:(?:,\d{3})+(?!\d)|,\d\d?(?![\d:./]))|,")
 _BARE_NUMBERS = re.compile(r"\d+(?:,[1-9]\d*)+")
 _YEAR_OR_TIME = re.compile(r"\d{4}$|\d\d?:\d\d")
@@ -112,11 +114,13 @@ def split_comma_lists(
     if _has_other_separator(other_lists) and not any(column.is_beginning(tail) for _, tail in undecided):
         return {text: [text] for text in parts}
     # Corrections remove the very cells that showed how commas are used, so wording proves nothing beside them.
-    if not declared and all(len(listed) <= 1 for listed in other_lists):
+    if declared or any(len(listed) > 1 for listed in other_lists):
+        separating = set(filter(column.is_between_names, undecided))
+    else:
         inner = set(filter(column.is_within_name, column.pairs))
+        separating = column.find_separating(undecided - inner)
     names = {text: _join_parts(parts[text], inner) for text in parts}
     whole = {_get_key(found[0]) for found in names.values() if len(found) == 1}
-    is_reordered = _has_same_parts(parts.values())
     for line, text in texts:
         if _BARE_NUMBERS.fullmatch(text) and text not in declared:
             raise UnclearSign(line, text, text.split(","))
@@ -125,16 +129,9 @@ def split_comma_lists(
                 raise UnclearSign(line, name, split_at_commas(name))
         for head, tail in pairwise(parts[text]):
             pair = (_get_key(head), _get_key(tail))
-            is_two_names = not column.is_attached(pair) if is_reordered else column.is_between_names(pair)
-            if pair not in inner and not is_two_names:
+            if pair not in inner and pair not in separating:
                 raise UnclearSign(line, f"{head},{tail}".strip(), [head, tail])
     return names
-
-
-def _has_same_parts(lists: Iterable[Sequence[str]]) -> bool:
-    """Return whether each list has every part once, as in full rankings. A name's halves then never stand apart."""
-    keys = [sorted(map(_get_key, parts)) for parts in lists if parts]
-    return all(one == sorted(set(keys[0])) for one in keys)
 
 
 def _has_other_separator(lists: Sequence[Sequence[str]]) -> bool:
@@ -195,9 +192,11 @@ class _Neighbours:
         self._after: dict[str, set[str]] = defaultdict(set)
         self._before: dict[str, set[str]] = defaultdict(set)
         self._lower_case: set[str] = set()
+        self._repeated: set[str] = set()
         for parts in filter(None, lists):
             self.pairs.update(_list_pairs(parts))
             self._lower_case.update(_get_key(part) for part in parts if part.strip()[:2].islower())
+            self._repeated.update(key for key, count in Counter(map(_get_key, parts)).items() if count > 1)
             for head, tail in _list_pairs([_EDGE, *parts, _EDGE]):
                 self._after[head].add(tail)
                 self._before[tail].add(head)
@@ -236,6 +235,25 @@ class _Neighbours:
         is_answer = len(head) > 1 and parse_tick(head) is not None
         is_only_pair = len(self.pairs) == 1 and self.pairs[head, tail] > 1
         return self.is_closed(pair) or is_answer or is_only_pair
+
+    def find_separating(self, pairs: set[_Pair]) -> set[_Pair]:
+        """Return those of `pairs` that the column shows to be two names."""
+        if not any(map(self.is_proven, pairs)):
+            # Nothing shows that voters could choose several options.
+            return set()
+        return set(filter(self._is_two_names, pairs))
+
+    def _is_two_names(self, pair: _Pair) -> bool:
+        if self.is_between_names(pair):
+            return True
+        if self.is_attached(pair) or self.is_closed(pair) or self.is_worded_as_one(pair):
+            return False
+        # If one voter has a part twice, it seems to belong to two options.
+        if not self._repeated.isdisjoint(pair):
+            return False
+        # A form's first option rarely ends a list, and its last one rarely begins one.
+        sides = (self._after[pair[0]], self._before[pair[1]])
+        return self.is_proven(pair) or all(_EDGE in side or len(side) > _MAX_LOOKALIKES for side in sides)
 
     def is_worded_as_one(self, pair: _Pair) -> bool:
         """Return whether the tail begins no list, and goes on with the head's phrase or date."""

@@ -2,6 +2,7 @@
 
 import random
 import re
+from itertools import combinations
 
 import pytest
 
@@ -35,6 +36,11 @@ def test_an_option_that_is_never_ticked_alone_gets_its_votes() -> None:
 def test_a_cell_that_can_be_split_in_two_ways_is_refused(cells: list[str]) -> None:
     with pytest.raises(Malformed, match=r"'Lee, Ann' may be one name or two.*--separator none.*--separator comma"):
         read_ticks(cells)
+
+
+def test_options_that_are_ticked_with_many_others_need_not_stand_alone() -> None:
+    cells = [", ".join(ticked) for ticked in combinations(["Ann", "Bo", "Cy", "Di", "Ed", "Flo"], 3)]
+    assert read_ticks(cells) == [cell.replace(",", " +") for cell in cells]
 
 
 SIGNS = {", ": "comma", "; ": "semicolon", "\n": "line", " | ": "bar", "/": "slash", " → ": "arrow"}
