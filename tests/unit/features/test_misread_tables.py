@@ -148,10 +148,10 @@ INCOME = (
 )
 
 
-def test_a_direct_debit_beside_amounts_that_are_headed_as_income_came_in() -> None:
-    assert list_amounts(INCOME.format("Einnahme").encode()) == [150, 250, 350]
+def test_a_heading_for_income_does_not_turn_debits_into_income() -> None:
+    data = b"Date,Type,Credit\n14.05.25,Credit,1.50\n15.05.25,Debit,2.50\n16.05.25,Fee,3.50\n"
     with pytest.raises(LineError, match="cannot be read as money"):
-        list_amounts(INCOME.format("Einnahme").replace("Lastschrift", "Ausgang").encode())
+        list_amounts(data)
 
 
 def test_income_that_nothing_marks_as_such_is_read_after_following_the_advice() -> None:

@@ -1,5 +1,6 @@
 """Tests: a phone's scripts resend entries to a restored server, and a computer with the originals comes back."""
 
+import cProfile
 from contextlib import asynccontextmanager
 
 import pytest
@@ -7,8 +8,10 @@ import pytest
 from folkmoot.engine.councils.signed_again import SIGNED_AGAIN_FACT
 from folkmoot.engine.home.start_record import RESTORE_FACT
 from folkmoot.features.order.queries import list_active_orders, list_orders
+from folkmoot.features.order.repeats_queries import list_distinct_orders
 from folkmoot.views.messages.people import PeopleNames
 from folkmoot.views.queries.discussion.comments import list_comments
+from folkmoot.views.queries.discussion.proposal_status import count_comments
 from folkmoot_protocol.ids import format_operation_id
 from folkmoot_protocol.time_units import DAY_MS
 from tests.support.councils.account_entries import account, lines_of
@@ -126,7 +129,25 @@ async def test_a_copy_of_an_order_is_listed_only_while_each_has_a_request_of_its
         assert len(list_active_orders(council)) == 2
 
 
-@pytest.mark.parametrize("change", ["talk.erase", "talk.edit"])
+async def test_the_work_of_listing_orders_with_equal_times_grows_linearly():
+    world = found_council()
+
+    def count_calls_after(pairs):
+        for _ in range(pairs):
+            time = world.clock
+            for name in ("Jam", "Tea"):
+                world.clock = time
+                body = {"title": 0, "until": time + 9 * DAY_MS, "money": "EUR", "articles": [[name, "", 400, 1, 0]]}
+                world.say(ADA, "order.open", body, texts=(name,))
+        with cProfile.Profile() as profile:
+            list_distinct_orders(world.council)
+        return sum(entry.callcount for entry in profile.getstats())
+
+    few = count_calls_after(10)
+    assert count_calls_after(30) < 5 * few
+
+
+@pytest.mark.parametrize("change", ["erase the shown one", "erase the other", "edit"])
 async def test_a_comment_is_shown_once_with_the_replies_to_both_copies(tmp_path, change):
     world = found_council()
     proposal = world.proposal(ADA, "Bees")
@@ -156,12 +177,16 @@ async def test_a_comment_is_shown_once_with_the_replies_to_both_copies(tmp_path,
         page = await hall.page(ADA, f"/p/{format_operation_id(proposal)}")
         assert format_operation_id(original) not in page
         assert page.count(f'href="#{format_operation_id(copy)}"') == 3, "its own time and both replies link to it"
-        if change == "talk.erase":
-            lost.say(BEN, change, {"operation": copy, "attachments": [0]}, (copy,))
-        else:
-            lost.say(BEN, change, {"on": original, "text": 0}, (original,), texts=("They may sting",))
+        assert count_comments(service, council, [proposal]) == 3
+        if change == "edit":
+            lost.say(BEN, "talk.edit", {"on": original, "text": 0}, (original,), texts=("They may sting",))
+            await switch_on(hall, lost)
+            assert [level for level, _ in list_texts()] == [0, 1, 0, 1], "no edit is kept out of sight"
+        erased = original if change == "erase the other" else copy
+        lost.say(BEN, "talk.erase", {"operation": erased, "attachments": [0]}, (erased,))
         await switch_on(hall, lost)
-        assert [level for level, _ in list_texts()] == [0, 1, 0, 1], "no text is kept out of sight"
+        assert list_texts() == [(0, None), (1, "Rarely"), (1, "Wasps do")]
+        assert "sting" not in plain_page_text(await hall.page(ADA, f"/p/{format_operation_id(proposal)}"))
 
 
 async def test_cash_that_was_assigned_to_a_household_counts_once(tmp_path):

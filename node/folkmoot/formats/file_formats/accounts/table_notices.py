@@ -2,10 +2,11 @@
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
-from typing import Final
+from typing import Final, Literal
 
 from folkmoot.formats.file_formats.accounts.bank_headings import (
     AMBIGUOUS_TOTAL_WORDS,
+    BOOKING_DATE_HEADINGS,
     COLUMN_HEADINGS,
     NON_PAYMENT_WORDS,
     PENDING_WORDS,
@@ -21,7 +22,12 @@ _OWN_ACCOUNT_HEADINGS: Final = parse_phrases(
     "own account | my account | auftragskonto | iban auftragskonto | auftraggeberkonto | eigenes konto | iban bban"
 )
 """Headings of the account that a row is from. Below `Account number` or `IBAN`, some banks name the other side."""
+_VALUE_DATE_HEADINGS: Final = parse_phrases(
+    "value date | valuta | valutadatum | wertstellung | date de valeur | date valeur | fecha valor | data valuta"
+)
 _MAX_ROW_TEXT: Final = 80
+
+Mark = Literal["pending", "unclear"] | None
 
 
 def list_own_accounts(grid: PaymentGrid, proven: Sequence[str]) -> tuple[str, ...]:
@@ -56,20 +62,53 @@ def _get_words(row: Sequence[str], column: int) -> str:
     return normalize_words(row[column]) if column < len(row) else ""
 
 
-def is_marked_pending(grid: PaymentGrid, row: Sequence[str]) -> bool:
-    """Return whether a row has a word such as `Pending` as its status, or in place of a date."""
-    statuses = [column for column, cell in enumerate(grid.header) if normalize_words(cell) in COLUMN_HEADINGS["state"]]
-    return any(_get_words(row, column) in PENDING_WORDS for column in (*statuses, *grid.day_columns))
+def list_pending_marks(grid: PaymentGrid, rows: Iterable[Row]) -> list[Mark]:
+    """Return `pending` for each row that has such a word as its status, or in place of its booking date.
+
+    A row is `unclear` if several columns may hold the booking date, and only some of them have the word.
+    """
+    headings = [normalize_words(cell) for cell in grid.header]
+    statuses = [column for column, heading in enumerate(headings) if heading in COLUMN_HEADINGS["state"]]
+    bookings = [column for column, heading in enumerate(headings) if heading in BOOKING_DATE_HEADINGS]
+    if not bookings:
+        dates = _list_date_columns(grid)
+        bookings = [column for column in dates if _get_words(grid.header, column) not in _VALUE_DATE_HEADINGS] or dates
+
+    def find_mark(row: Sequence[str]) -> Mark:
+        marked = [_get_words(row, column) in PENDING_WORDS for column in bookings]
+        if all(marked) or any(_get_words(row, column) in PENDING_WORDS for column in statuses):
+            return "pending"
+        return "unclear" if any(marked) else None
+
+    return [find_mark(row) for _, row in rows]
 
 
-def list_undated_rows(grid: PaymentGrid, layout: AmountLayout) -> tuple[tuple[int, str], ...]:
-    """Return the line and the beginning of each booked payment that has no readable date."""
-    return quote_rows(row for row in _find_undated_rows(grid, layout) if not is_marked_pending(grid, row[1]))
+def _list_date_columns(grid: PaymentGrid) -> list[int]:
+    """Return the columns of dates, including those that have too many words such as `Pending` for `day_columns`."""
+    columns = list(grid.day_columns)
+    for column in set(range(len(grid.rows[0][1]))).difference(columns):
+        cells = {row[column] for _, row in grid.rows if column < len(row) and row[column]}
+        words = {cell for cell in cells if normalize_words(cell) in PENDING_WORDS}
+        if words and words != cells and all(map(is_day, cells - words)):
+            columns.append(column)
+    return columns
+
+
+def list_undated_rows(grid: PaymentGrid, layout: AmountLayout, payments: Iterable[int]) -> tuple[tuple[int, str], ...]:
+    """Return the line and the beginning of each payment that is left out because its date is unreadable or unclear.
+
+    payments: the indexes of the rows that are imported.
+    """
+    undated = _find_undated_rows(grid, layout)
+    named = [row for row, mark in zip(undated, list_pending_marks(grid, undated), strict=True) if mark != "pending"]
+    unclear = {index for index, mark in enumerate(list_pending_marks(grid, grid.rows)) if mark == "unclear"}
+    named += [grid.rows[index] for index in unclear.difference(payments)]
+    return quote_rows(sorted(named))
 
 
 def count_undated_pending(grid: PaymentGrid, layout: AmountLayout) -> int:
     """Return how many payments have no date because the bank has yet to book them."""
-    return sum(is_marked_pending(grid, row) for _, row in _find_undated_rows(grid, layout))
+    return list_pending_marks(grid, _find_undated_rows(grid, layout)).count("pending")
 
 
 def _find_undated_rows(grid: PaymentGrid, layout: AmountLayout) -> list[Row]:

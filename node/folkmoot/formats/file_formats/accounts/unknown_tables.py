@@ -45,9 +45,10 @@ from folkmoot.formats.file_formats.accounts.payment_grid import (
     list_grids,
 )
 from folkmoot.formats.file_formats.accounts.table_notices import (
+    Mark,
     count_undated_pending,
-    is_marked_pending,
     list_own_accounts,
+    list_pending_marks,
     list_rows_without_amount,
     list_undated_rows,
     quote_rows,
@@ -403,7 +404,7 @@ def _read_by_layout(grid: PaymentGrid, layout: AmountLayout, unit: str | None) -
     values = compute_amounts(grid, layout)
     rows = _list_payment_rows(grid, layout)
     payments = list(_list_payments(grid, layout, rows, [values[row] for row in rows], unit))
-    pending = sum(_list_pending(grid)) + count_undated_pending(grid, layout)
+    pending = _list_pending(grid).count("pending") + count_undated_pending(grid, layout)
     ends = find_closing_balance(grid, layout, rows) if payments else None
     if ends is None and len({payment.unit for payment in payments}) == 1:
         ends = find_labelled_balance(grid, layout, rows)
@@ -421,12 +422,10 @@ def _read_by_layout(grid: PaymentGrid, layout: AmountLayout, unit: str | None) -
 
 def _list_payment_rows(grid: PaymentGrid, layout: AmountLayout) -> list[int]:
     """Return the indexes of a bank statement's rows that are booked payments, and not balances, totals or zero."""
-    is_pending = _list_pending(grid)
+    marks = _list_pending(grid)
     values = compute_amounts(grid, layout)
     return [
-        row
-        for row, value in enumerate(values)
-        if value and not is_pending[row] and not _is_total_row(grid, row, values)
+        row for row, value in enumerate(values) if value and marks[row] is None and not _is_total_row(grid, row, values)
     ]
 
 
@@ -448,10 +447,10 @@ def _is_total_row(grid: PaymentGrid, index: int, values: Sequence[int]) -> bool:
     )
 
 
-def _list_pending(grid: PaymentGrid) -> list[bool]:
-    """Return, for each row, whether the bank has yet to book its payment.
+def _list_pending(grid: PaymentGrid) -> list[Mark]:
+    """Return, for each row, whether the bank has yet to book its payment. None if it is booked.
 
-    A row is pending if its status or one of its dates says so, or if its cell for the booking date is empty.
+    A row is pending if it is marked as such, or if its cell for the booking date is empty.
     """
     booking_columns = [
         column
@@ -459,12 +458,10 @@ def _list_pending(grid: PaymentGrid) -> list[bool]:
         if column < len(grid.header) and normalize_words(grid.header[column]) in BOOKING_DATE_HEADINGS
     ]
 
-    def is_pending(row: Sequence[str]) -> bool:
-        if is_marked_pending(grid, row):
-            return True
-        return any(column >= len(row) or not row[column] for column in booking_columns)
-
-    return [is_pending(row) for _, row in grid.rows]
+    return [
+        "pending" if any(column >= len(row) or not row[column] for column in booking_columns) else mark
+        for (_, row), mark in zip(grid.rows, list_pending_marks(grid, grid.rows), strict=True)
+    ]
 
 
 def _list_payments(
@@ -592,8 +589,8 @@ def _collect_notices(
         if column is not None:
             sources.append((payment.unit, _get_heading(grid, column) or str(column + 1)))
     accounts = list_own_accounts(grid, proven_accounts)
-    without_amount = list_rows_without_amount(grid, layout, _list_pending(grid))
-    return Notices(accounts, list_undated_rows(grid, layout), tuple(dict.fromkeys(sources)), without_amount)
+    without_amount = list_rows_without_amount(grid, layout, list(map(bool, _list_pending(grid))))
+    return Notices(accounts, list_undated_rows(grid, layout, rows), tuple(dict.fromkeys(sources)), without_amount)
 
 
 def _get_heading(grid: PaymentGrid, column: int) -> str:

@@ -22,8 +22,6 @@ _OTHER_HEADINGS: Final = parse_phrases(
     "title | titel | salutation | anrede | method | payment method | paid by | card type | zahlungsart | zahlungsweise"
 )
 """Headings below which `Dr` is a doctor, and `Credit` or `Debit` a way to pay."""
-_DIRECT_DEBIT_WORDS: Final = parse_phrases("lastschrift | debit")
-"""Directions that are a way to pay if the amounts are headed as income."""
 _UNBOOKED_WORDS: Final = PENDING_WORDS | parse_phrases(
     "scheduled | upcoming | standing orders | next date | next payment | vorgemerkte | daueraufträge"
 )
@@ -54,8 +52,6 @@ def check_directions(grid: PaymentGrid, layout: AmountLayout) -> None:
             continue
         cells = [(line, row[column] if column < len(row) else "") for line, row in grid.rows]
         words = [normalize_words(cell) or cell for _, cell in cells]
-        if grid.has_heading(layout.amount, "in") and _has_only_direct_debits(words):
-            continue
         paid = {word for word, amount in zip(words, amounts, strict=True) if amount}
         third = _find_third_direction(words)
         if third != _NEUTRAL and any(_agrees_with(signs, words) for signs in grid.signs.values()):
@@ -76,12 +72,6 @@ def check_directions(grid: PaymentGrid, layout: AmountLayout) -> None:
                 f"'{shorten_text(cell)}' cannot be read as money that came in or went out. If all the money in this table came in, just delete this column. Otherwise use the word that other rows have for that, or delete the row if the money stayed in this account. If you have imported this file with wrong signs before, undo those entries first.",
                 cell,
             )
-
-
-def _has_only_direct_debits(words: Sequence[str]) -> bool:
-    """Return whether some of `words` mean outgoing money, and each of those can also be a way to pay."""
-    outgoing = OUTGOING_WORDS.intersection(words)
-    return bool(outgoing) and outgoing <= _DIRECT_DEBIT_WORDS and _NEUTRAL not in words
 
 
 def _agrees_with(signs: Sequence[str], words: Sequence[str]) -> bool:

@@ -17,6 +17,7 @@ from folkmoot.views.queries.ballots.handovers import find_deciding_committee
 from folkmoot.views.queries.discussion.alternatives import ProposalVersions, Wording, arrange_versions
 from folkmoot.views.queries.discussion.amendments import Amendments, AmendmentTracer, Carried
 from folkmoot.views.queries.discussion.drafts import is_draft
+from folkmoot.views.queries.discussion.repeated_comments import map_repeated_comments
 from folkmoot.views.queries.federation.deciding_delegates import name_deciding_federation
 from folkmoot.views.queries.outcomes.setbacks import find_text_setback
 from folkmoot.views.schemas import StandingAnswer
@@ -123,6 +124,12 @@ def list_comment_ids(council: Council, roots: Iterable[bytes]) -> list[bytes]:
         ids += replies
         stack += replies
     return ids
+
+
+def count_comments(service: CouncilSource, council: Council, roots: Iterable[bytes]) -> int:
+    """Count the comments of `list_comment_ids`. One that was signed again counts once."""
+    ids = list_comment_ids(council, roots)
+    return len(ids) - len(map_repeated_comments(service, council, ids))
 
 
 class ProposalStatuses:
@@ -311,7 +318,7 @@ class ProposalStatuses:
             met=best is not None and best.met,
             lapsed=setback is not None and setback.kind == "expired",
             texts=[self.names.person(version.author) for version in list_latest_versions(council, proposal)],
-            comments=len(list_comment_ids(council, [*proposal.versions, *(fact.id for fact in motions)])),
+            comments=count_comments(self._service, council, [*proposal.versions, *(fact.id for fact in motions)]),
             ballot=None if ballot is None else format_operation_id(ballot.id),
             until=None if vote is None else vote.end,
             all_answered=vote is not None and vote.all_answered,

@@ -11,9 +11,10 @@ MAX_COPIES: Final = 8
 
 
 def map_repeated_comments(service: CouncilSource, council: Council, ids: Iterable[bytes]) -> dict[bytes, bytes]:
-    """Return each copy among a discussion's operations `ids` -> the equal comment that arrived here first.
+    """Return each copy among a discussion's operations `ids` -> the equal comment that is shown for it.
 
-    A copy that was edited, hidden or erased on its own is left out, since it has to be shown.
+    That is the one of which most was erased, or else the one that arrived here first. A copy that was edited or hidden
+    on its own has to be shown too, unless the other's text was erased.
     """
     remarks = council.discussion.remarks
     copies = dict[bytes, bytes]()
@@ -26,17 +27,37 @@ def map_repeated_comments(service: CouncilSource, council: Council, ids: Iterabl
             group.append(id)
             if first is not None:
                 copies[id] = first
-    return copies
+    shown = dict[bytes, bytes]()
+    for id, first in copies.items():
+        shown[first] = _pick_shown(council, shown.get(first, first), id)
+    return {id: shown[first] for copy, first in copies.items() for id in (first, copy) if id != shown[first]}
 
 
-def may_be_copies(council: Council, one: bytes, other: bytes) -> bool:
-    """Return whether neither of two operations builds on the other, and the same texts were erased in both."""
+def are_concurrent(council: Council, one: bytes, other: bytes) -> bool:
+    """Return whether neither of two operations builds on the other."""
     earlier, later = sorted((council.dag.rows[one], council.dag.rows[other]))
-    return council.erased(one) == council.erased(other) and not council.dag.past_among([later], [earlier])
+    return not council.dag.past_among([later], [earlier])
+
+
+def _is_text_erased(council: Council, id: bytes) -> bool:
+    return council.discussion.remarks[id].text in council.erased(id)
+
+
+def _pick_shown(council: Council, first: bytes, later: bytes) -> bytes:
+    return max(first, later, key=lambda id: (_is_text_erased(council, id), len(council.erased(id))))
+
+
+def _can_replace(council: Council, shown: bytes, copy: bytes) -> bool:
+    if _is_text_erased(council, shown):
+        return True
+    return council.erased(copy) <= council.erased(shown) and _list_changes(council, copy) <= _list_changes(
+        council, shown
+    )
 
 
 def _is_copy(service: CouncilSource, council: Council, id: bytes, first: bytes) -> bool:
-    if not may_be_copies(council, id, first) or not _list_changes(council, id) <= _list_changes(council, first):
+    shown = _pick_shown(council, first, id)
+    if not _can_replace(council, shown, id if shown == first else first) or not are_concurrent(council, id, first):
         return False
     one, other = (service.find_envelope(council.id, key) for key in (id, first))
     if one is None or other is None:

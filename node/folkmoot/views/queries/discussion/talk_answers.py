@@ -7,7 +7,7 @@ from folkmoot.views.messages.discussion.attachments import attachment_text, list
 from folkmoot.views.messages.people import PeopleNames
 from folkmoot.views.queries.discussion.comments import list_comments
 from folkmoot.views.queries.discussion.hidden_comments import build_hiding_answer, is_hidden
-from folkmoot.views.queries.discussion.proposal_status import list_comment_ids
+from folkmoot.views.queries.discussion.proposal_status import count_comments
 from folkmoot.views.schemas.talks import TalkAnswer, TalkLine
 from folkmoot_protocol.council.council import Council
 from folkmoot_protocol.council.discussion.talks import Talk
@@ -27,7 +27,7 @@ def list_talk_lines(service: CouncilSource, council: Council, most: int | None =
             title=load_title(service, council, talk.id, talk.body.title),
             author=names.person(talk.author),
             time=talk.time,
-            comments=len(list_comment_ids(council, [talk.id])),
+            comments=count_comments(service, council, [talk.id]),
             hidden=is_hidden(council, talk.id),
         )
         for talk in nlargest(len(talks) if most is None else most, talks, key=lambda talk: (talk.time, talk.id))
