@@ -13,7 +13,6 @@ from urllib.request import ProxyHandler, Request, build_opener
 import pytest
 
 from folkmoot.engine.home.config import load_config
-from folkmoot.runtime.demo import village
 from folkmoot.testing import hall_at
 from folkmoot.views.schemas import NodeAnswer
 from folkmoot.web.static_files import get_static_path
@@ -118,7 +117,7 @@ def fetch_in_german(address: str) -> bytes:
 def test_a_node_serves_its_first_pages_after_its_program_has_moved(
     program: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(village, "_SOURCE", program)
+    monkeypatch.setenv("PYTHONPATH", str(program))
     with hall_at(tmp_path / "data", "ana") as hall:
         log = load_config(hall.home).log_path
         client = hall._process.client()

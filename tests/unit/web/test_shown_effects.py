@@ -12,8 +12,9 @@ from folkmoot_protocol.ids import format_operation_id
 from tests.support.federations.endorsing_federations import found_named_commune
 from tests.support.pages.page_client import open_pages
 
-NODE = Path(__file__).parents[3] / "node" / "folkmoot"
-KINDS = dict(re.findall(r"(?m)^([^:\n]+): (.*)", (NODE.parent / "tests/unit/council/operations/kinds.txt").read_text()))
+ROOT = Path(__file__).parents[3]
+NODE = ROOT / "node" / "folkmoot"
+KINDS = dict(re.findall(r"(?m)^([^:\n]+): (.*)", (ROOT / "tests/unit/council/operations/kinds.txt").read_text()))
 LIST_WORDLESS = """
 import { isDeciding } from "./sending/deciding_kinds.js";
 import { RECEIPTS } from "./words/receipt_words.js";
