@@ -108,3 +108,5 @@ def begin_story(browser, hall, fault=None, write_diary=lambda line: None):
         if fault:
             plant_fault(page.context, fault)
         yield Story(hall, page, write_diary)
+        # A handler that is still at work when its context closes would fail the next test.
+        page.context.unroute_all(behavior="ignoreErrors")
