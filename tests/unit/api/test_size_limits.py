@@ -300,7 +300,8 @@ def test_the_limit_of_a_float_is_named_if_it_is_written_as_a_whole_number(limit:
 
 
 def test_a_dry_run_refuses_what_is_too_large(here: RunningNode, ana: Program) -> None:
-    words = ("order", "open", "Tea", "--in", "2d", *(f"--article={number} {'茶' * 70}=4" for number in range(100)))
+    articles = [f"--article={number} {'茶' * 70}=4" for number in range(100)]
+    words = ("--as", "ana", "order", "open", "Tea", "--in", "2d", *articles)
     for done in (here.home.moot(*words, passphrase=PASSPHRASE), here.home.moot(*words, "--dry-run")):
         assert done.code == 1
         assert_plain(done.err, MAX_HEADER)

@@ -57,7 +57,7 @@ def test_a_secret_vote_is_enabled_cast_verified_and_exported(hall: Hall, tmp_pat
     assert "Your shell may have stored your vote" in typed.err
     assert typed.err.count(READERS) == 1
     with_reason = hall.moot("cleo", "ballot", "cast", "Which tree?", "elm", "--reason", "It is larger")
-    assert "a reason could reveal" in with_reason.err
+    assert "cannot have a reason" in with_reason.err
     first = hall.sign("cleo", "ballot", "cast", "Which tree?", "oak", "--json").json
     assert first["choice"] is None
     hall.sign("cleo", "ballot", "cast", "Which tree?", "elm")

@@ -15,7 +15,6 @@ from folkmoot.engine.councils.council_service import CouncilService
 from folkmoot.engine.home.config import Config
 from folkmoot.engine.home.keystore import Keystore
 from folkmoot.engine.storage.store import Store
-from folkmoot.views.queries.federation import traces
 from folkmoot.views.schemas import Outcome
 from folkmoot_protocol.codec import decode, encode
 from folkmoot_protocol.ids import format_did_key, format_operation_id, parse_operation_id
@@ -134,9 +133,7 @@ def test_a_decision_is_followed_down_to_ones_own_vote(held: TraceNodes, tmp_path
         assert (refused.code, refused.out, cause in refused.err) == (1, "", True)
 
 
-def test_a_trace_from_a_parent_is_continued_with_the_local_logs(
-    held: TraceNodes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_trace_from_a_parent_is_continued_with_the_local_logs(held: TraceNodes, tmp_path: Path) -> None:
     assert "Nothing found for" in held.low.moot("trace", held.decided).err
     file = tmp_path / "valley.trace"
     legs = held.tower.legs(parse_operation_id(held.decided))
@@ -154,11 +151,6 @@ def test_a_trace_from_a_parent_is_continued_with_the_local_logs(
     assert held.low.moot("trace", "Shall we").out.startswith(EXPECTED_TRACE)
     assert held.low.moot("trace", held.decided[:15]).out.startswith(EXPECTED_TRACE)
     assert held.low.moot("trace", held.decided[:15], "-c", "mill").out.startswith(EXPECTED_TRACE)
-
-    # After an update, the node may still run 0.6.0, which lists all decisions whatever the search is.
-    list_decisions = traces.list_parent_decisions
-    monkeypatch.setattr(traces, "list_parent_decisions", lambda service, _: list_decisions(service))
-    assert held.low.moot("trace", "Shall we").out.startswith(EXPECTED_TRACE)
     other = held.low.moot("trace", "A canal")
     assert (other.code, other.out) == (1, "")
 

@@ -53,6 +53,6 @@ def test_the_type_has_exactly_the_kinds_and_fields_of_the_vectors():
 def test_mypy_refuses_exactly_the_wrong_fields(tmp_path):
     command = [sys.executable, "-m", "mypy", "--strict", "--config-file=", "--no-site-packages"]
     command += ["--follow-imports=silent", f"--cache-dir={tmp_path}", "-c", PROGRAM]
-    done = subprocess.run(command, cwd=VECTORS.parents[1], capture_output=True, text=True, check=False)
+    done = subprocess.run(command, cwd=VECTORS.parents[1] / "protocol", capture_output=True, text=True, check=False)
     wrong = {str(number) for number, line in enumerate(PROGRAM.splitlines(), 1) if line.endswith("# wrong")}
     assert set(re.findall(r"<string>:(\d+): error", done.stdout)) == wrong, done.stdout + done.stderr

@@ -113,7 +113,7 @@ def test_examples_in_the_library_readme_work(
     Path("mill.log").write_bytes(b"".join(pack_log(head, ((envelope, [large]) for envelope in world.said))))
     certificate = json.loads((FOLDER / "certificates.json").read_text())["certificates"][0]
     Path("vote.cbor").write_bytes(bytes.fromhex(certificate["file"]))
-    for example in (Path(folkmoot_protocol.__file__).parent / "README.md").read_text().split("```python\n")[2:]:
+    for example in (Path(folkmoot_protocol.__file__).parents[1] / "README.md").read_text().split("```python\n")[2:]:
         exec(example.split("```")[0], {})
     log, findings = capsys.readouterr().out.splitlines()
     assert log.startswith("1 2 [] ('Which operations have an effect")

@@ -72,7 +72,6 @@ READ_THE_DISK = {
     "node/folkmoot/features/app/starter_command.py",  # a command
     "node/folkmoot/plugins/loading.py",  # at the start
     "node/folkmoot/runtime/demo/street_topics.py",  # a command
-    "node/folkmoot/runtime/demo/village.py",  # a command
     "node/folkmoot/runtime/hosting/privileges.py",  # /proc
     "node/folkmoot/runtime/maintenance/doctor.py",  # a command
     "node/folkmoot/support/build.py",  # at the start

@@ -81,13 +81,14 @@ class NewsTimes:
         self.start = min(mark, max(oldest, mark - LONGEST_DELAY_MS, 0))
         """The date after which to search for news."""
 
-    def is_new(self, date: int, opened: int = 0, *, falls_due: bool = False) -> bool:
+    def is_new(self, date: int, opened: int | None = None, *, falls_due: bool = False) -> bool:
         """Return whether an item with this date is news.
 
         opened: when the reader last opened the item's own page.
         falls_due: as in `get_time`.
         """
-        return self.get_time(date, falls_due=falls_due) > max(self._mark, opened)
+        mark = self._mark if opened is None else max(self._mark, opened)
+        return self.get_time(date, falls_due=falls_due) > mark
 
     def get_time(self, date: int, *, falls_due: bool = False) -> int:
         """Return when an item with this date became news. An arrival before the mark may be ignored.

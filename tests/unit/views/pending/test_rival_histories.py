@@ -136,6 +136,7 @@ def test_the_notice_ends_a_month_after_the_seat_was_given(tmp_path):
     us.clock += 31 * DAY
     assert us.list_notices(tmp_path) == ["seat-rivals"], "the motion is still open"
     us.grant()
+    assert us.list_notices(tmp_path) == ["seat-rivals"], "the month begins when the decision arrives"
     us.clock += 29 * DAY
     assert us.list_notices(tmp_path) == ["seat-rivals"]
     us.clock += 2 * DAY
