@@ -14,11 +14,12 @@ def list_distinct_orders(council: Council) -> list[Order]:
     groups = dict[Hashable, list[Order]]()
     for order in council.orders.all():
         groups.setdefault((order.by, order.time), []).append(order)
+    repeated = [group for group in groups.values() if 1 < len(group) <= MAX_COPIES]
+    if not repeated:
+        return list(council.orders.all())
     steps = _map_steps(council)
     copies = set[bytes]()
-    for group in groups.values():
-        if not 1 < len(group) <= MAX_COPIES:
-            continue
+    for group in repeated:
         for order in group:
             comments = (council.discussion.remarks[id] for id in list_comment_ids(council, [order.id]))
             steps[order.id].update((one.author, one.time) for one in comments)
